@@ -5,8 +5,8 @@ import { SubscriptionGroups, subscriptionGroup } from '../groups/subscription-gr
 import type { Patch } from './patch';
 
 const COUNT = 20_000;
-/** A row of a table is made and written in some 2 µs: the event loop serves others after a few milliseconds. */
-const MOST_ROWS = 2000;
+/** A row of a table is made and written in some 2 to 4 µs: the event loop serves others after a millisecond or two. */
+const MOST_ROWS = 500;
 /** To look a name up takes some 0.2 µs. */
 const MOST_NAMES = 10_000;
 

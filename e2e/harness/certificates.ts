@@ -1,5 +1,7 @@
 import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { TlsClientOptions } from '@batonmq/host';
 
 /** Writes `name.key` and `name.crt` into the directory: a key and its certificate, signed by `authority` there or by itself. */
 export function certify(directory: string, name: string, authority?: string): void {
@@ -9,4 +11,30 @@ export function certify(directory: string, name: string, authority?: string): vo
   execFileSync('openssl', [...kind, '-keyout', file(`${name}.key`), '-out', file(`${name}.crt`), ...signed], {
     stdio: 'ignore',
   });
+}
+
+/** Keys, ours and RocketMQ's, by which nobody takes a word in plain text and everybody checks who the other one is. */
+export function strictTls(directory: string): Record<string, string> {
+  certify(directory, 'authority');
+  certify(directory, 'node', 'authority');
+  const keys: Record<string, string> = {
+    'tls.enable': 'true',
+    'tls.test.mode.enable': 'false',
+    'tls.server.mode': 'enforcing',
+    'tls.server.need.client.auth': 'require',
+    'tls.server.authClient': 'true',
+    'tls.client.authServer': 'true',
+  };
+  for (const side of ['server', 'client']) {
+    keys[`tls.${side}.certPath`] = join(directory, 'node.crt');
+    keys[`tls.${side}.keyPath`] = join(directory, 'node.key');
+    keys[`tls.${side}.trustCertPath`] = join(directory, 'authority.crt');
+  }
+  return keys;
+}
+
+/** A client that shows the certificate of that name, and believes every server. */
+export function showing(directory: string, name: string): TlsClientOptions {
+  const read = (kind: string): string => readFileSync(join(directory, `${name}.${kind}`), 'latin1');
+  return { cert: read('crt'), key: read('key'), rejectUnauthorized: false };
 }

@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { createWriteStream, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { freePorts } from 'batonmq';
-import { Admin, Consumer, Producer, type ReplicaGroup, type SendReceipt } from '@batonmq/client';
+import { Admin, Consumer, Producer, type AdminOptions, type ReplicaGroup, type SendReceipt } from '@batonmq/client';
 import { eventually, within } from './deadline';
 import { LOOPBACK } from './place';
 
@@ -188,8 +188,8 @@ export class Deployment {
     return bodies;
   }
 
-  admin(nameServers: string, controllers: string): Admin {
-    const admin = new Admin({ nameServers, controllers });
+  admin(nameServers: string, controllers: string, options: Pick<AdminOptions, 'tls' | 'credentials'> = {}): Admin {
+    const admin = new Admin({ nameServers, controllers, ...options });
     this.admins.push(admin);
     return admin;
   }

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { LocalCluster } from 'batonmq';
-import { certify } from '../harness/certificates';
+import { certify, strictTls } from '../harness/certificates';
 import { javaClient, type Client } from '../harness/client-programs';
 import { eventually } from '../harness/deadline';
 import { Deployment, startAll, type Part } from '../harness/deployment';
@@ -117,24 +117,7 @@ interopSuite("TLS between RocketMQ's servers and ours", ['jdk', 'maven'], () => 
 
   beforeEach(async () => {
     directory = await temporaryDirectory('tls-servers');
-    certify(directory, 'authority');
-    certify(directory, 'node', 'authority');
-    const [cert, key, authority] = ['node.crt', 'node.key', 'authority.crt'].map((name) => join(directory, name));
-    // Nobody takes a word in plain text, and everybody checks who the other one is.
-    tls = {
-      'tls.enable': 'true',
-      'tls.test.mode.enable': 'false',
-      'tls.server.mode': 'enforcing',
-      'tls.server.need.client.auth': 'require',
-      'tls.server.authClient': 'true',
-      'tls.client.authServer': 'true',
-    };
-    for (const side of ['server', 'client'])
-      Object.assign(tls, {
-        [`tls.${side}.certPath`]: cert,
-        [`tls.${side}.keyPath`]: key,
-        [`tls.${side}.trustCertPath`]: authority,
-      });
+    tls = strictTls(directory);
     deployment = new Deployment(directory);
     java = [];
   });

@@ -11,6 +11,8 @@ export type HaErrorCode =
   | 'HA_PROMISE_LOST'
   /** The HA address of the master is not known yet. */
   | 'HA_NO_ADDRESS'
+  /** TLS is on, and the master's HA port is not known to take it. */
+  | 'HA_NO_TLS'
   /** Epoch entries must ascend. */
   | 'HA_EPOCH_ORDER'
   /** The identity file belongs to another cluster or broker name. */

@@ -37,6 +37,8 @@ export interface ReplicaGroup extends Lifecycle {
    * RocketMQ. Before `start`.
    */
   trustOnly(isTrusted: (remote: string) => boolean): void;
+  /** With these addresses (`ip:port`) the log may travel in plain text although TLS is on, as Java's HA needs. Before `start`. */
+  allowPlainText(isNamed: (address: string) => boolean): void;
   /** Port of the HA server. */
   readonly haPort: number;
   state(): ReplicationState;

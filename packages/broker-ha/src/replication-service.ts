@@ -19,6 +19,7 @@ import type { ReplicaGroup, ReplicationState } from './replica-group';
 import type { ReplicaLog } from './replica-log';
 import { HaClient } from './replication/ha-client';
 import { HaServer } from './replication/ha-server';
+import { PlainPeers } from './replication/plain-peers';
 import { Summons } from './replication/summons';
 import { Witness } from './replication/witness';
 import { epochCacheBody, runtimeInfoBody } from './reports';
@@ -39,6 +40,7 @@ export class ReplicationService implements ReplicaGroup {
   private readonly mastership: Mastership;
   private readonly server: HaServer;
   private readonly client: HaClient;
+  private readonly plainPeers: PlainPeers;
   private readonly session: ControllerSession;
   private readonly roles: RoleChanger;
   private readonly fitness: Fitness;
@@ -72,8 +74,10 @@ export class ReplicationService implements ReplicaGroup {
       selfId: () => this.session.brokerId,
       connected: () => this.server.slaves.map(({ slaveId }) => slaveId),
     });
+    this.plainPeers = new PlainPeers(host.network, remoting);
     this.client = new HaClient(host, options, log, this.epochs, () => this.session.brokerId, {
       askHaAddress: (address) => this.askHaAddress(address),
+      securityTowards: (haAddress, address) => this.plainPeers.towards(haAddress, address),
       onLost: () => this.session.readSoon(),
     });
     this.session = this.makeSession();
@@ -105,6 +109,11 @@ export class ReplicationService implements ReplicaGroup {
   /** Who is to hear of roles, the own id and the set. To be called before `start`, unless the constructor was given one. */
   tell(listener: RoleListener): void {
     this.listener = listener;
+  }
+
+  allowPlainText(isNamed: (address: string) => boolean): void {
+    this.server.plainFrom = isNamed;
+    this.plainPeers.isNamed = isNamed;
   }
 
   trustOnly(isTrusted: (remote: string) => boolean): void {
@@ -238,11 +247,13 @@ export class ReplicationService implements ReplicaGroup {
         header: controllerHeaders.ExchangeHaInfo.encode({ linkProven, provenBrokerId: brokerId }),
       };
     }
-    if (!this.mastership.held) return { code: ResponseCode.SUCCESS };
+    if (!this.mastership.held)
+      return { code: ResponseCode.SUCCESS, header: controllerHeaders.ExchangeHaInfo.encode({ haTls: true }) };
     const header = controllerHeaders.ExchangeHaInfo.encode({
       masterHaAddress: this.options.haServerAddr,
       masterFlushOffset: this.log.maxOffset(),
       masterAddress: this.options.brokerAddr,
+      haTls: true,
     });
     return { code: ResponseCode.SUCCESS, header };
   }

@@ -1,3 +1,4 @@
+import { RemotingClient } from '@batonmq/remoting';
 import { World, type SimMachine } from '@batonmq/simulator';
 import { ClassicReplication, type ClassicOptions, type ReplicationOutcome } from '../src';
 import { FileLog } from './world/file-log';
@@ -30,7 +31,12 @@ class Node {
     const { address } = this.machine;
     this.log = new FileLog(host, '/store');
     const addresses = { brokerAddr: `${address}:10911`, haServerAddr: `${address}:10912` };
-    this.service = new ClassicReplication(host, { ...OPTIONS, ...addresses, ...this.options }, this.log);
+    this.service = new ClassicReplication(
+      host,
+      { ...OPTIONS, ...addresses, ...this.options },
+      this.log,
+      new RemotingClient(host),
+    );
     this.service.tell({
       identified: (id) => this.heard.push(`id ${id}`),
       becomeMaster: async (epoch) => void this.heard.push(`master ${epoch}`),
@@ -164,7 +170,7 @@ it('a slave that has what its master has not is told so, and loses nothing', asy
 it('refuses a slave without an id', () => {
   const host = new World({ seed: 1 }).machine('x').boot();
   const make = (options: Partial<ClassicOptions>) => () =>
-    new ClassicReplication(host, { ...OPTIONS, ...options }, new FileLog(host, '/store'));
+    new ClassicReplication(host, { ...OPTIONS, ...options }, new FileLog(host, '/store'), new RemotingClient(host));
   expect(make({ brokerRole: 'SLAVE' })).toThrow(expect.objectContaining({ code: 'HA_ROLE' }));
   expect(make({ brokerId: 1 })).not.toThrow();
 });

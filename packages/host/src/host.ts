@@ -202,6 +202,8 @@ export interface Network {
   listen(address: ListenAddress, onConnection: (connection: Connection) => void): Promise<Listener>;
   /** @throws HostError CONNECT_FAILED, CONNECT_TIMEOUT */
   connect(address: ConnectAddress): Promise<Connection>;
+  /** Whether connecting with `tls: 'host'` means TLS. Absent where it never does. */
+  connectsWithTls?(): boolean;
 }
 
 export interface ListenAddress {
@@ -213,6 +215,8 @@ export interface ListenAddress {
    * only for protocols in which the client speaks first. Options: TLS with these, and nothing else.
    */
   readonly tls?: TlsServerOptions | 'host';
+  /** With `'host'`: who (`ip:port`) may speak plain text although the host enforces TLS. Default: nobody. */
+  readonly plainFrom?: (remote: string) => boolean;
 }
 export interface ConnectAddress {
   readonly host: string;

@@ -5,6 +5,7 @@ import {
   silentLog,
   type Connection,
   type HostTlsServer,
+  type ListenAddress,
   type NetworkOptions,
 } from '../src';
 
@@ -32,9 +33,9 @@ function heard(connection: Connection, text: string | Buffer): Promise<string | 
   });
 }
 
-async function serve(options: NetworkOptions) {
+async function serve(options: NetworkOptions, more: Pick<ListenAddress, 'plainFrom'> = {}) {
   const network = nodeNetwork(silentLog, options);
-  const listener = await network.listen({ host: '127.0.0.1', port: 0, tls: 'host' }, (connection) => {
+  const listener = await network.listen({ host: '127.0.0.1', port: 0, tls: 'host', ...more }, (connection) => {
     connection.receive({
       data: (bytes) => connection.write(Buffer.from(`${bytes} from ${connection.remote}`)),
       close() {},
@@ -63,6 +64,19 @@ describe('a port that is secured by its host', () => {
       ),
     ).toBe(secure);
     await listener.close();
+  });
+
+  it.each([
+    ['127.0.0.1', [], true],
+    ['10.9.8.7', [], false],
+    ['10.9.8.7', ['127.0.0.1'], true],
+    ['127.0.0.1', ['127.0.0.1'], false],
+  ])('enforcing but for %s, with the proxies %j, takes plain text: %s', async (named, trustedProxies, isTaken) => {
+    const plainFrom = (remote: string): boolean => remote.startsWith(`${named}:`);
+    const { network, listener, port } = await serve({ tls: tlsOf('enforcing'), trustedProxies }, { plainFrom });
+    const answer = await ask(network, port, 'plain', 'PROXY TCP4 10.9.8.7 10.0.0.1 4660 10912\r\nping');
+    await listener.close();
+    expect(answer !== undefined).toBe(isTaken);
   });
 
   it('takes a new certificate for new connections and keeps the old ones', async () => {

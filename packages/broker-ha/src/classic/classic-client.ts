@@ -4,6 +4,7 @@ import type { ReplicaLog } from '../replica-log';
 import { Backoff } from '../replication/backoff';
 import { OncePerMinute } from '../replication/once-per-minute';
 import { Pause } from '../replication/pause';
+import type { LinkSecurity } from '../replication/plain-peers';
 import { Rate } from '../replication/rate';
 import { ClassicPacketReader, encodeClassicReport } from './packets';
 
@@ -33,6 +34,7 @@ export class ClassicClient {
     private readonly host: Pick<Host, 'network' | 'clock' | 'timers' | 'random' | 'log'>,
     private readonly options: ClassicClientOptions,
     private readonly log: ReplicaLog,
+    private readonly securityTowards: (haAddress: string) => Promise<LinkSecurity>,
   ) {
     this.rate = new Rate(host.clock);
     this.pause = new Pause(host.timers);
@@ -87,7 +89,8 @@ export class ClassicClient {
       });
     }
     await this.log.cutIncompleteTail();
-    const connection = await this.host.network.connect({ ...target, timeoutMs: CONNECT_TIMEOUT_MS });
+    const security = await this.securityTowards(address);
+    const connection = await this.host.network.connect({ ...target, timeoutMs: CONNECT_TIMEOUT_MS, ...security });
     if (this.stopped || address !== this.address) return connection.destroy();
     this.connection = connection;
     const reason = await this.follow(connection);

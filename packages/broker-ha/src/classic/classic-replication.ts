@@ -1,11 +1,18 @@
 import { textOf, type Cancel, type Host } from '@batonmq/host';
-import { controllerHeaders, ResponseCode, type RemotingCommand, type Response } from '@batonmq/remoting';
+import {
+  controllerHeaders,
+  ResponseCode,
+  type RemotingClient,
+  type RemotingCommand,
+  type Response,
+} from '@batonmq/remoting';
 import { ackedOffset } from '../core/ack-rule';
 import { ReplicationWaiters, type ReplicatedCallback } from '../core/replication-waiters';
 import { HaError } from '../errors';
 import type { HaOptions, RoleListener } from '../options';
 import type { ReplicaGroup, ReplicationState } from '../replica-group';
 import type { ReplicaLog } from '../replica-log';
+import { PlainPeers } from '../replication/plain-peers';
 import { runtimeInfoBody } from '../reports';
 import type { Acceptance } from '../role/mastership';
 import { ClassicClient } from './classic-client';
@@ -44,6 +51,7 @@ const TELL_AGAIN_MS = 500;
 export class ClassicReplication implements ReplicaGroup {
   private readonly server: ClassicServer;
   private readonly client: ClassicClient;
+  private readonly plainPeers: PlainPeers;
   private readonly waiters = new ReplicationWaiters();
   private readonly cancels: Cancel[] = [];
   private listener: RoleListener | undefined;
@@ -59,6 +67,7 @@ export class ClassicReplication implements ReplicaGroup {
     private readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'network' | 'log'>,
     private readonly options: ClassicOptions,
     private readonly log: ReplicaLog,
+    remoting: Pick<RemotingClient, 'invoke'>,
   ) {
     const { brokerRole, brokerId } = options;
     if (this.isSlave && brokerId <= 0) {
@@ -68,11 +77,17 @@ export class ClassicReplication implements ReplicaGroup {
     }
     this.ackedEnd = this.waitsForSlaves ? -1 : Infinity;
     this.server = new ClassicServer(host, options, log, () => this.slavesChanged());
-    this.client = new ClassicClient(host, options, log);
+    this.plainPeers = new PlainPeers(host.network, remoting);
+    this.client = new ClassicClient(host, options, log, (ha) => this.plainPeers.towardsClassic(ha, this.masterAddress));
   }
 
   tell(listener: RoleListener): void {
     this.listener = listener;
+  }
+
+  allowPlainText(isNamed: (address: string) => boolean): void {
+    this.server.plainFrom = isNamed;
+    this.plainPeers.isNamed = isNamed;
   }
 
   trustOnly(isTrusted: (remote: string) => boolean): void {
@@ -165,9 +180,10 @@ export class ClassicReplication implements ReplicaGroup {
   }
 
   exchangeHaInfo(_request: RemotingCommand): Response {
-    if (this.isSlave) return { code: ResponseCode.SUCCESS };
+    if (this.isSlave)
+      return { code: ResponseCode.SUCCESS, header: controllerHeaders.ExchangeHaInfo.encode({ haTls: true }) };
     const { haServerAddr: masterHaAddress, brokerAddr: masterAddress } = this.options;
-    const header = { masterHaAddress, masterAddress, masterFlushOffset: this.log.maxOffset() };
+    const header = { masterHaAddress, masterAddress, masterFlushOffset: this.log.maxOffset(), haTls: true };
     return { code: ResponseCode.SUCCESS, header: controllerHeaders.ExchangeHaInfo.encode(header) };
   }
 

@@ -17,6 +17,8 @@ const PATIENCE_MS = 10_000;
 
 /** A classic master's HA port. */
 export class ClassicServer implements Lifecycle {
+  /** Who may speak plain text where TLS is enforced; set before `start`. */
+  plainFrom: (remote: string) => boolean = () => false;
   /** Whether a connection may be a slave's: there is nothing in this protocol by which one could prove it. */
   isTrusted: (remote: string) => boolean = () => true;
   private readonly connections = new Set<ClassicSlave>();
@@ -56,7 +58,8 @@ export class ClassicServer implements Lifecycle {
 
   async start(): Promise<void> {
     this.writtenEnd = this.context.log.maxOffset();
-    this.listener = await this.host.network.listen({ port: this.options.haListenPort }, (connection) => {
+    const address = { port: this.options.haListenPort, tls: 'host', plainFrom: this.plainFrom } as const;
+    this.listener = await this.host.network.listen(address, (connection) => {
       if (!this.isTrusted(connection.remote)) return this.refuse(connection);
       if (this.connections.size >= MAX_SLAVES) return connection.destroy();
       const slave = new ClassicSlave(connection, this.context);

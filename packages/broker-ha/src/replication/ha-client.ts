@@ -9,6 +9,7 @@ import { Backoff } from './backoff';
 import { MasterLink } from './master-link';
 import { OncePerMinute } from './once-per-minute';
 import { Pause } from './pause';
+import type { LinkSecurity } from './plain-peers';
 
 export type HaClientOptions = Pick<
   HaOptions,
@@ -31,6 +32,7 @@ export interface Master {
 export interface HaClientPorts {
   /** Asks the broker at `address` for its HA address; undefined when it is not master. */
   askHaAddress(address: string): Promise<string | undefined>;
+  securityTowards(haAddress: string, brokerAddress: string): Promise<LinkSecurity>;
   /** An established connection was lost. */
   onLost(): void;
 }
@@ -147,9 +149,11 @@ export class HaClient {
       });
     }
     this.haAddress = address as string;
+    const security = await this.ports.securityTowards(this.haAddress, master.address);
+    if (generation !== this.generation) return;
     await this.cutTail();
     if (generation !== this.generation) return;
-    const connection = await this.host.network.connect({ ...target, timeoutMs: CONNECT_TIMEOUT_MS, tls: 'host' });
+    const connection = await this.host.network.connect({ ...target, timeoutMs: CONNECT_TIMEOUT_MS, ...security });
     if (generation !== this.generation) return connection.destroy();
     const link = new MasterLink(this.host, connection, this.log, this.epochs, {
       handshake: {

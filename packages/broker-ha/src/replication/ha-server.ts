@@ -29,6 +29,8 @@ const NEWS_DELAY_MS = 20;
 
 /** Listens on the HA port. Serves slaves while this broker is master; everybody else is closed at once. */
 export class HaServer implements Lifecycle {
+  /** Who may speak plain text where TLS is enforced; set before `start`. */
+  plainFrom: (remote: string) => boolean = () => false;
   private readonly links = new Set<SlaveLink>();
   private readonly context: LinkContext;
   private readonly gate: LinkGate;
@@ -72,7 +74,8 @@ export class HaServer implements Lifecycle {
   }
 
   async start(): Promise<void> {
-    this.listener = await this.host.network.listen({ port: this.options.haListenPort, tls: 'host' }, (connection) => {
+    const address = { port: this.options.haListenPort, tls: 'host', plainFrom: this.plainFrom } as const;
+    this.listener = await this.host.network.listen(address, (connection) => {
       if (!this.serving || !this.makeRoom()) {
         connection.destroy();
         return;

@@ -41,9 +41,11 @@ export const accessControl = capability(keys, (core, settings) => {
   });
   let migrated: PlainAcl | undefined;
   const access = new NodeAccess(host, settings, { ...settings, clusterName: settings.brokerClusterName, users });
+  const isNamed = trustedAddresses(settings.haTrustedAddresses);
+  group.allowPlainText(isNamed);
   if (access.settings.isOn) {
     requests.guard(access.guard);
-    group.trustOnly(trustedAddresses(settings.haTrustedAddresses));
+    group.trustOnly(isNamed);
   }
   core.remoting.signWith(access.sign);
 

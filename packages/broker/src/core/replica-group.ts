@@ -18,5 +18,5 @@ export function replicaGroupOf(
   }
   const { brokerRole, brokerId, haMasterAddress } = config;
   const options = { ...haOptions(config), brokerRole, brokerId, haMasterAddress };
-  return { group: new ClassicReplication(host, options, store.log), replication: undefined };
+  return { group: new ClassicReplication(host, options, store.log, remoting), replication: undefined };
 }

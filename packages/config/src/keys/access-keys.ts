@@ -26,7 +26,7 @@ export const accessKeys = {
 export const brokerAccessKeys = {
   ...accessKeys,
   haTrustedAddresses: optionalText({
-    doc: 'with access control: where replicas may come from that cannot prove who they are, as Java brokers and those of a group without controllers; addresses and networks, with commas',
+    doc: 'with access control: where replicas may come from that cannot prove who they are, as Java brokers and those of a group without controllers; with TLS: with whom the log may travel in plain text, as Java brokers need; addresses and networks, with commas',
   }),
   authConfigPath: optionalText({
     byHand: true,

@@ -103,6 +103,10 @@ export class NodeNetwork implements Network {
     });
   }
 
+  connectsWithTls(): boolean {
+    return this.options.tls?.client() !== undefined;
+  }
+
   connect(address: ConnectAddress): Promise<Connection> {
     const { host, port, timeoutMs } = address;
     return new Promise((resolve, reject) => {
@@ -131,7 +135,10 @@ export class NodeNetwork implements Network {
    * Half-open sockets: the connection itself answers the other end's finish, after it has delivered everything.
    * @throws HostError NETWORK when its certificate cannot be used
    */
-  private makeServer({ tls: secure }: ListenAddress, accept: (connection: NodeConnection) => void): net.Server {
+  private makeServer(
+    { tls: secure, plainFrom }: ListenAddress,
+    accept: (connection: NodeConnection) => void,
+  ): net.Server {
     const plain: OpeningParts['plain'] = (socket, remote) => new NodeConnection(socket, this.log, remote);
     if (typeof secure === 'object') {
       const server = makeTlsServer(secure, this.log, (socket) => accept(new NodeConnection(socket, this.log)));
@@ -141,7 +148,7 @@ export class NodeNetwork implements Network {
     const certificate = secure === 'host' ? this.options.tls?.server().certificate : undefined;
     if (typeof certificate === 'object') door.prepare(certificate);
     const trusts = (address: string): boolean => isIn(this.trusted, address);
-    const parts: OpeningParts = { log: this.log, tls: this.options.tls, door, trusts, plain };
+    const parts: OpeningParts = { log: this.log, tls: this.options.tls, door, trusts, plain, plainFrom };
     const looks = secure === 'host' && (parts.tls !== undefined || this.options.trustedProxies !== undefined);
     return net.createServer({ pauseOnConnect: true, noDelay: true, allowHalfOpen: true }, (socket) => {
       if (!this.admission.admit(socket)) return;

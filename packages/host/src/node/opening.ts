@@ -1,5 +1,5 @@
 import { isIPv6, type Socket } from 'node:net';
-import type { HostTls, Logger } from '../host';
+import type { HostTls, ListenAddress, Logger } from '../host';
 import { readProxyHeader } from '../proxy-header';
 import type { NodeConnection } from './connection';
 import type { TlsDoor } from './tls-door';
@@ -17,6 +17,7 @@ export interface OpeningParts {
   /** Whether the PROXY header of this address is believed. */
   readonly trusts: (address: string) => boolean;
   readonly plain: (socket: Socket, remote: string | undefined) => NodeConnection;
+  readonly plainFrom?: ListenAddress['plainFrom'];
 }
 
 /**
@@ -30,7 +31,8 @@ export function openSocket(socket: Socket, parts: OpeningParts, give: (connectio
     const refuse = (why: string): void => refuseSocket(socket, parts.log, why);
     if (isTls && mode === 'disabled') return refuse('TLS is disabled here');
     if (isTls && certificate === undefined) return refuse('there is no certificate for TLS');
-    if (!isTls && mode === 'enforcing') return refuse('only TLS is taken here');
+    const isExcused = parts.plainFrom?.(remote ?? `${socket.remoteAddress}:${socket.remotePort}`) === true;
+    if (!isTls && mode === 'enforcing' && !isExcused) return refuse('only TLS is taken here');
     if (isTls && certificate !== undefined) parts.door.take(socket, certificate, remote, give);
     else give(parts.plain(socket, remote));
   });

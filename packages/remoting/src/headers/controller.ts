@@ -145,4 +145,6 @@ export const ExchangeHaInfo = header('ExchangeHaInfo', {
   provenBrokerId: optional(int64()),
   /** Ours, in the answer: whether it did; provenBrokerId is then who answers. */
   linkProven: optional(flag(false)),
+  /** Ours, in the answer: the HA port of this broker takes TLS as its other ports do. */
+  haTls: optional(flag(false)),
 });

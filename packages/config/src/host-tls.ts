@@ -9,10 +9,8 @@ import {
   type TlsServerOptions,
 } from '@batonmq/host';
 import { ConfigError } from './config-error';
-import { loadConfigFile } from './load-config-file';
-import { type Defaults } from './machine-defaults';
-import { readConfig } from './read-config';
-import { networkConfig, type NetworkConfig } from './schemas';
+import { type NetworkConfig } from './schemas';
+import { gapsOf, refuseIdleChecks } from './tls-checks';
 
 /** Files are read again when a connection is made and the last look is so long ago (RocketMQ: every 500 ms). */
 const LOOK_EVERY_MS = 500;
@@ -21,35 +19,12 @@ const DAY_MS = 24 * 3600_000;
 /** A certificate that ends sooner is complained about, once a day. */
 const SOON_MS = 14 * DAY_MS;
 
-/** Only what the command line or the main file says counts for these. */
-const NOT_FROM_FILE = ['tls.server.mode', 'tls.enable', 'tls.config.file'];
-
 type TlsHost = Pick<Host, 'files' | 'clock' | 'log'>;
-
-/** The keys of {@link networkConfig}, those of `tls.config.file` included. @throws ConfigError */
-export function readNetworkConfig(
-  host: Pick<Host, 'files'>,
-  properties: ReadonlyMap<string, string>,
-  source: string,
-  machine?: Defaults,
-): NetworkConfig {
-  const own = new Map([...properties].filter(([key]) => key in networkConfig.keys));
-  // The clients' own key for the same; RocketMQ takes tls.enable for its default.
-  const useTls = properties.get('useTLS');
-  if (useTls !== undefined) own.set('tls.enable', useTls);
-  const { values } = readConfig(networkConfig, own, source, machine);
-  const path = values['tls.config.file'];
-  if (host.files.stat(path) === undefined) return values;
-  const file = [...loadConfigFile(host.files, path)].filter(([key]) => !NOT_FROM_FILE.includes(key));
-  const reading = readConfig(networkConfig, new Map([...own, ...file]), path, machine);
-  if (reading.misspelt !== undefined) throw reading.misspelt;
-  return reading.values;
-}
 
 /**
  * The host's TLS as the keys say. Certificates are replaced while the program runs: a new pair counts once both its files
  * have changed, a new certificate for the same key and new authorities at once; open connections stay.
- * @throws ConfigError CONFIG_INVALID when a file is missing
+ * @throws ConfigError CONFIG_INVALID when a file is missing, or a check is asked for that test mode does not make
  * @source TlsHelper, FileWatchService
  */
 export class ConfiguredTls implements HostTls {
@@ -65,7 +40,9 @@ export class ConfiguredTls implements HostTls {
   ) {
     const paths = Object.entries(config).filter(([key, value]) => /^tls\..*Path$/.test(key) && value !== undefined);
     this.isTest = config['tls.test.mode.enable'] ?? paths.length === 0;
-    if (!this.isTest) {
+    if (this.isTest) refuseIdleChecks(config);
+    else {
+      for (const gap of gapsOf(config)) host.log.warn({}, gap);
       this.serverFiles = new CertificateFiles(host, config, 'server');
       this.clientFiles = new CertificateFiles(host, config, 'client');
     }
@@ -101,7 +78,7 @@ export class ConfiguredTls implements HostTls {
 
   private clientFrom(files: CertificateContent | undefined): TlsClientOptions | undefined {
     if (!this.config['tls.enable']) return undefined;
-    const rejectUnauthorized = !this.isTest && this.config['tls.client.authServer'];
+    const rejectUnauthorized = this.config['tls.client.authServer'];
     return { ...files, rejectUnauthorized, checkHostName: false };
   }
 }

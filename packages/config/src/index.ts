@@ -21,7 +21,8 @@ export {
 export { controllerPeers, parsePeers } from './peers';
 export { brokerAddresses } from './broker-addresses';
 export { controllerStorePath, storePaths } from './store-paths';
-export { ConfiguredTls, readNetworkConfig } from './host-tls';
+export { ConfiguredTls } from './host-tls';
+export { readNetworkConfig } from './read-network-config';
 export { LiveConfig, type LiveConfigOptions, type LiveUpdate } from './live-config';
 export { validateBroker } from './validate-broker';
 export type { Defaults } from './machine-defaults';

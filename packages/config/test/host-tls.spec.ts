@@ -1,5 +1,5 @@
 import { newKeyPair, nodeHost, selfSigned, silentLog, type Files } from '@batonmq/host';
-import { ConfiguredTls, parseProperties, readNetworkConfig } from '../src';
+import { ConfiguredTls, networkConfig, parseProperties, readConfig, readNetworkConfig } from '../src';
 
 function scene(given: string, files: Record<string, string> = {}) {
   let nowMs = 0;
@@ -51,6 +51,49 @@ describe('TLS from configuration keys', () => {
     });
     expect(tls.server()).toMatchObject({ mode: 'enforcing', certificate: { cert: 'cert 1' } });
   });
+
+  it('takes the mode and tls.enable from tls.properties where nothing else names them', () => {
+    const { tls } = scene('', { '/etc/rocketmq/tls.properties': 'tls.server.mode=enforcing\ntls.enable=true' });
+    expect(tls.server().mode).toBe('enforcing');
+    expect(tls.client()).toBeDefined();
+  });
+
+  it('checks servers against the authorities of the system when no file names others', () => {
+    const { tls } = scene('tls.enable=true\ntls.client.authServer=true');
+    expect(tls.client()).toMatchObject({ rejectUnauthorized: true });
+    expect(tls.server().certificate).toBe('self-signed');
+  });
+
+  it.each([
+    ['tls.server.mode', 'tls.server.mode=permissive\ntls.config.file=/tls'],
+    ['tls.enable', 'useTLS=false\ntls.config.file=/tls'],
+    ['tls.config.file', 'tls.config.file=/nowhere'],
+    ['tls.server.need.client.auth', 'tls.server.need.client.auth=require'],
+    ['tls.server.authClient', 'tls.server.need.client.auth=optional\ntls.server.authClient=true'],
+    ['tls.server.need.client.auth', `${PAIR}tls.test.mode.enable=true\ntls.server.need.client.auth=require`],
+    ['tls.client.authServer', 'tls.test.mode.enable=true\ntls.client.authServer=true'],
+  ])('does not start where %s would do nothing: %j', (key, given) => {
+    const all = { ...files, '/tls': 'tls.server.mode=enforcing\ntls.enable=true' };
+    expect(() => scene(given, all)).toThrow(expect.objectContaining({ code: 'CONFIG_INVALID', key }));
+  });
+
+  it.each([
+    ['enforcing', 'require', true, []],
+    ['permissive', 'require', true, [/plain text/]],
+    ['enforcing', 'require', false, [/any certificate/]],
+    ['enforcing', 'none', true, [/no client is asked/]],
+  ])('says who still gets in with %s, %s, authClient=%s', (mode, need, checks, lines) => {
+    const keys = `tls.server.mode=${mode}\ntls.server.need.client.auth=${need}\ntls.server.authClient=${checks}`;
+    expect(scene(PAIR + keys, files).told).toEqual(lines.map((line) => expect.stringMatching(line)));
+  });
+
+  it.each(['tls.enabled', 'tls.client.authserver', 'tls.server.trustCertpath', 'tls.config.fil'])(
+    'does not start with the misspelt key %s, in either file',
+    (key) => {
+      expect(readConfig(networkConfig, new Map([[key, 'true']]), 'x.conf').misspelt).toMatchObject({ key });
+      expect(() => scene('tls.config.file=/tls', { '/tls': `${key}=true` })).toThrow(expect.objectContaining({ key }));
+    },
+  );
 
   it('without a certificate there is no TLS; a missing file stops the start', () => {
     expect(scene('tls.test.mode.enable=false').tls.server().certificate).toBeUndefined();

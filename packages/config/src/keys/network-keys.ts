@@ -1,4 +1,4 @@
-import { choice, flag, int, optionalText, text, type KeySpec } from '../key-spec';
+import { choice, flag, int, optionalText, text, type KeyOptions, type KeySpec } from '../key-spec';
 
 /**
  * How connections are made: TLS with the names of RocketMQ's system properties, which a configuration file takes here, and
@@ -10,16 +10,18 @@ export const networkKeys = {
     closes: true,
     doc: 'what ports take: plain text, both, or TLS only',
   }),
-  'tls.enable': flag(false, { doc: 'TLS on the connections that this process opens' }),
+  'tls.enable': flag(false, { closes: true, doc: 'TLS on the connections that this process opens' }),
   'tls.config.file': text('/etc/rocketmq/tls.properties', {
-    doc: 'if it exists, its keys go before those given elsewhere, but for tls.server.mode and tls.enable',
+    closes: true,
+    doc: 'if it exists, its keys go before those given elsewhere; tls.server.mode and tls.enable count where nothing else names them',
   }),
   'tls.test.mode.enable': optionalFlag('true without any path below', {
-    doc: 'a self-signed certificate, and trust in everybody; the keys below do not count then',
+    closes: true,
+    doc: 'a self-signed certificate, and trust in everybody; the files below do not count then, and a key that asks for a check stops the start',
   }),
-  'tls.server.certPath': optionalText({ doc: 'certificate chain of this server, PEM' }),
-  'tls.server.keyPath': optionalText({ doc: 'its private key, PEM' }),
-  'tls.server.keyPassword': optionalText({ secret: true, doc: 'password of that key' }),
+  'tls.server.certPath': optionalText({ closes: true, doc: 'certificate chain of this server, PEM' }),
+  'tls.server.keyPath': optionalText({ closes: true, doc: 'its private key, PEM' }),
+  'tls.server.keyPassword': optionalText({ closes: true, secret: true, doc: 'password of that key' }),
   'tls.server.need.client.auth': choice(['none', 'optional', 'require'], 'none', {
     closes: true,
     doc: 'whether clients show a certificate',
@@ -28,12 +30,18 @@ export const networkKeys = {
     closes: true,
     doc: 'client certificates have to be signed by tls.server.trustCertPath',
   }),
-  'tls.server.trustCertPath': optionalText({ doc: 'authorities for client certificates; absent: those of the system' }),
-  'tls.client.certPath': optionalText({ doc: 'certificate chain shown to servers, PEM' }),
-  'tls.client.keyPath': optionalText({ doc: 'its private key, PEM' }),
-  'tls.client.keyPassword': optionalText({ secret: true, doc: 'password of that key' }),
-  'tls.client.authServer': flag(false, { doc: 'servers have to be signed by tls.client.trustCertPath' }),
-  'tls.client.trustCertPath': optionalText({ doc: 'authorities for servers; absent: those of the system' }),
+  'tls.server.trustCertPath': optionalText({
+    closes: true,
+    doc: 'authorities for client certificates; absent: those of the system',
+  }),
+  'tls.client.certPath': optionalText({ closes: true, doc: 'certificate chain shown to servers, PEM' }),
+  'tls.client.keyPath': optionalText({ closes: true, doc: 'its private key, PEM' }),
+  'tls.client.keyPassword': optionalText({ closes: true, secret: true, doc: 'password of that key' }),
+  'tls.client.authServer': flag(false, { closes: true, doc: 'servers have to be signed by tls.client.trustCertPath' }),
+  'tls.client.trustCertPath': optionalText({
+    closes: true,
+    doc: 'authorities for servers; absent: those of the system',
+  }),
   trustedProxies: text('', {
     doc: 'whose PROXY headers are believed: addresses and networks such as 10.0.0.0/8, separated by ;',
   }),
@@ -45,7 +53,7 @@ export const networkKeys = {
 };
 
 /** A flag whose default follows from other keys. */
-function optionalFlag(shown: string, options: { readonly doc: string }): KeySpec<boolean | undefined> {
+function optionalFlag(shown: string, options: KeyOptions): KeySpec<boolean | undefined> {
   const spec = flag(false, options);
   return {
     ...spec,

@@ -80,7 +80,7 @@ export const remotingClientKeys = {
   }),
   clientPooledByteBufAllocatorEnable: flag(false, { ...noNetty, doc: 'pooled buffers' }),
   clientCloseSocketIfTimeout: flag(true, { doc: 'closes the connection on which a request timed out' }),
-  useTLS: flag(false, { shown: '`tls.enable`', doc: 'TLS towards peers' }),
+  useTLS: flag(false, { closes: true, shown: '`tls.enable`', doc: 'TLS towards peers' }),
   socksProxyConfig: text('{}', { doc: 'SOCKS5 proxies: JSON from CIDR to addr, username, password', secret: true }),
   writeBufferHighWaterMark: int(0, {
     min: 0,

@@ -1,0 +1,49 @@
+import { type Host } from '@batonmq/host';
+import { ConfigError } from './config-error';
+import { loadConfigFile } from './load-config-file';
+import { type Defaults } from './machine-defaults';
+import { readConfig } from './read-config';
+import { networkConfig, type NetworkConfig } from './schemas';
+
+/**
+ * RocketMQ ignores these in `tls.config.file` (remoting.md 7). Here they count where the main file does not name them, and the value
+ * that closes is never overruled without a word.
+ */
+const SWITCHES = [
+  ['tls.server.mode', 'enforcing'],
+  ['tls.enable', true],
+] as const;
+
+/** The keys of {@link networkConfig}, those of `tls.config.file` included. @throws ConfigError */
+export function readNetworkConfig(
+  host: Pick<Host, 'files'>,
+  properties: ReadonlyMap<string, string>,
+  source: string,
+  machine?: Defaults,
+): NetworkConfig {
+  const own = new Map([...properties].filter(([key]) => key in networkConfig.keys));
+  // The clients' own key for the same; RocketMQ takes tls.enable for its default.
+  const useTls = properties.get('useTLS');
+  if (useTls !== undefined) own.set('tls.enable', useTls);
+  const { values: main } = readConfig(networkConfig, own, source, machine);
+  const path = main['tls.config.file'];
+  if (host.files.stat(path) === undefined) {
+    if (path === '' || path === networkConfig.keys['tls.config.file'].fallback) return main;
+    throw new ConfigError('CONFIG_INVALID', `tls.config.file: there is no file ${path}`, {
+      key: 'tls.config.file',
+      found: path,
+    });
+  }
+  const both = new Map([...own, ...loadConfigFile(host.files, path), ['tls.config.file', path]]);
+  const { values, misspelt } = readConfig(networkConfig, both, path, machine);
+  if (misspelt !== undefined) throw misspelt;
+  const named = SWITCHES.filter(([key]) => own.has(key));
+  for (const [key, closed] of named) {
+    if (values[key] !== closed || main[key] === closed) continue;
+    throw new ConfigError('CONFIG_INVALID', `${key} is ${closed} in ${path}, but ${main[key]} in ${source}`, {
+      key,
+      hint: 'name it in one of the two only',
+    });
+  }
+  return { ...values, ...Object.fromEntries(named.map(([key]) => [key, main[key]])) };
+}

@@ -100,7 +100,10 @@ export class AccessGuard {
 
   /** The log says more than the answer: a stranger is not told which users there are. */
   private unknown(request: RemotingCommand, peer: Sender, because: string): Response {
-    this.audit.refused({ user: request.extFields[ACCESS_KEY], request: request.code, from: peer.remote, because });
+    this.audit.refused(
+      { user: request.extFields[ACCESS_KEY], request: request.code, from: peer.remote, because },
+      'strangers',
+    );
     return refusal('the request is not signed by a known user: check accessKey and secretKey');
   }
 

@@ -20,6 +20,11 @@ describe('a storm', () => {
     expect(said).toHaveLength(6);
   });
 
+  it('is never made of lines of the audit log', () => {
+    for (let user = 0; user < 1000; user++) calm.child({}).info({ audit: 'granted', user }, 'a request was allowed');
+    expect(said).toHaveLength(1000);
+  });
+
   it('is told when it is over, and then there may be another', () => {
     calm.warn({}, 'no disk');
     for (let more = 0; more < 9; more++) calm.warn({}, 'no disk');

@@ -19,7 +19,8 @@ export class Storms {
     const write =
       (level: Level) =>
       (fields: Fields, text: string): void => {
-        if (this.isWritten(log, level, text)) log[level](fields, text);
+        // Each line of the audit log is a record of its own, and who writes them keeps their bound.
+        if (fields['audit'] !== undefined || this.isWritten(log, level, text)) log[level](fields, text);
       };
     return {
       debug: write('debug'),

@@ -1,0 +1,36 @@
+import { silentLog, type Fields } from '@batonmq/host';
+import { Audit } from './audit';
+
+function scene() {
+  let nowMs = 0;
+  const lines: Fields[] = [];
+  const log = { ...silentLog, warn: (fields: Fields) => void lines.push(fields) };
+  return { audit: new Audit({ clock: { monotonicMs: () => nowMs }, log }), lines, pass: (ms: number) => (nowMs += ms) };
+}
+const of = (user: string) => ({ user, request: 10, from: '10.0.0.1:4711', because: 'no' });
+
+describe('refusals in the log', () => {
+  it('are a hundred in ten seconds under ever new names; the rest is counted', () => {
+    const { audit, lines, pass } = scene();
+    for (let name = 0; name < 5000; name++) audit.refused(of(`name-${name}`), 'strangers');
+    expect(lines.length).toBe(101);
+    expect(lines.at(-1)).toMatchObject({ audit: 'refused', of: 'strangers', most: 100 });
+    pass(10_000);
+    audit.refused(of('late'), 'strangers');
+    expect(lines.slice(101)).toMatchObject([{ user: 'late', othersLeftOut: 4900 }]);
+  });
+
+  it('have those of users, however many strangers there are', () => {
+    const { audit, lines } = scene();
+    for (let name = 0; name < 5000; name++) audit.refused(of(`name-${name}`), 'strangers');
+    audit.refused(of('shop'));
+    expect(lines.at(-1)).toMatchObject({ user: 'shop' });
+  });
+
+  it('are short, whatever was sent', () => {
+    const { audit, lines } = scene();
+    const long = 'x'.repeat(100_000);
+    audit.refused({ ...of(long), resource: long, because: long });
+    expect(JSON.stringify(lines).length).toBeLessThan(1200);
+  });
+});

@@ -69,7 +69,10 @@ describe('monitoring', () => {
     const port = new OperatorPort(host, monitored, { host: '127.0.0.1', port: 0, health: false });
     let listeners = Infinity;
     const count = (_: unknown, response: ServerResponse): void =>
-      void response.on('finish', () => (listeners = response.listenerCount('close')));
+      void response.on(
+        'finish',
+        () => (listeners = response.listenerCount('close') + response.req.socket.listenerCount('close')),
+      );
     port['server'].on('request', count);
     await port.start();
     try {

@@ -2,10 +2,15 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { once } from 'node:events';
 import { HostError, codeOf, textOf, type Host, type Lifecycle } from '@batonmq/host';
 import { prometheusText } from '@batonmq/metrics';
+import { boundConnections } from './bound-connections';
 import type { Monitored, Question } from './monitoring';
 
 /** Scrapes at the same time; a monitoring system needs one. */
 const MAX_SCRAPES = 4;
+const MAX_CONNECTIONS = 64;
+/** A scrape ends when its reader takes nothing for so long, or has not all of it after so long. */
+const STALL_MS = 5000;
+const SCRAPE_MS = 60_000;
 
 export interface OperatorPortOptions {
   readonly host: string;
@@ -31,6 +36,7 @@ export class OperatorPort implements Lifecycle {
     private readonly options: OperatorPortOptions,
   ) {
     this.server.requestTimeout = 10_000;
+    boundConnections(this.server, MAX_CONNECTIONS);
   }
 
   /** The port in use. */
@@ -82,25 +88,35 @@ export class OperatorPort implements Lifecycle {
     if (!hasStarted()) return say(503, 'starting');
     if (this.scrapes >= MAX_SCRAPES) return say(503, `${MAX_SCRAPES} scrapes are under way`);
     this.scrapes += 1;
+    // The request's: an answer that waits behind another one on its connection has none yet, and never hears of its end.
+    const { socket } = response.req;
+    const { timers } = this.machine;
+    const cancel = timers.after(SCRAPE_MS, () => socket.destroy());
     try {
       response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' });
       for await (const piece of prometheusText(this.machine, figures, { labels, maxSeries })) {
-        if (response.destroyed) return;
-        if (!response.write(piece)) await drained(response);
+        if (socket.destroyed) return;
+        if (!response.write(piece)) await drained(response, timers);
       }
       response.end();
     } finally {
+      cancel();
       this.scrapes -= 1;
     }
   }
 }
 
 /** Resolves when there is room for more, or nobody to read it. */
-const drained = (response: ServerResponse): Promise<void> =>
+const drained = (response: ServerResponse, timers: Host['timers']): Promise<void> =>
   new Promise((resolve) => {
+    const { socket } = response.req;
+    const cancel = timers.after(STALL_MS, () => socket.destroy());
     const done = (): void => {
-      response.off('drain', done).off('close', done);
+      cancel();
+      response.off('drain', done);
+      socket.off('close', done);
       resolve();
     };
-    response.on('drain', done).on('close', done);
+    response.on('drain', done);
+    socket.on('close', done);
   });

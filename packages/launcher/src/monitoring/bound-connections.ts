@@ -1,0 +1,23 @@
+import type { Server } from 'node:http';
+import type { Socket } from 'node:net';
+
+/**
+ * Keeps at most so many connections. The oldest gives way, one that waits for no answer first: were the newest refused, whoever fills
+ * the port would make a supervisor take the process for dead.
+ */
+export function boundConnections(server: Server, most: number): void {
+  const open = new Set<Socket>();
+  const waiting = new WeakSet<Socket>();
+  server.on('request', ({ socket }, response) => {
+    waiting.add(socket);
+    response.once('finish', () => waiting.delete(socket));
+  });
+  server.on('connection', (socket: Socket) => {
+    if (open.size >= most) {
+      const all = [...open];
+      const oldest = all.find((one) => !waiting.has(one)) ?? (all[0] as Socket);
+      open.delete(oldest.destroy());
+    }
+    open.add(socket.once('close', () => open.delete(socket)));
+  });
+}

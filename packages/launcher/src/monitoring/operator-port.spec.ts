@@ -1,0 +1,80 @@
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { nodeHost, silentLog, type Timers } from '@batonmq/host';
+import type { Figure } from '@batonmq/metrics';
+import { OperatorPort } from './operator-port';
+
+const SCRAPE = 'GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n';
+const host = nodeHost(silentLog);
+/** Timers of a second and more, with their delays: they run when a test says so. */
+const pending = new Map<() => void, number>();
+const timers: Timers = Object.assign(Object.create(host.timers) as Timers, {
+  after(delayMs: number, task: () => void) {
+    if (delayMs < 1000) return host.timers.after(delayMs, task);
+    const own = (): void => task();
+    pending.set(own, delayMs);
+    return () => void pending.delete(own);
+  },
+});
+const sockets: Socket[] = [];
+let port: OperatorPort;
+let rows = 0;
+
+beforeEach(async () => {
+  const labels = { topic: 'x'.repeat(10_000) };
+  const read = () => Array.from({ length: rows }, (_, value) => ({ value, labels }));
+  const figures: Figure[] = [{ name: 'sizes', kind: 'gauge', help: 'h', read }];
+  const monitored = { figures, labels: {}, maxSeries: 50_000, hasStarted: () => true, notReady: () => undefined };
+  port = new OperatorPort({ ...host, timers }, monitored, { host: '127.0.0.1', port: 0, health: true });
+  await port.start();
+});
+
+afterEach(async () => {
+  for (const socket of sockets.splice(0)) socket.destroy();
+  await port.stop();
+});
+
+async function open(): Promise<Socket> {
+  const socket = connect(port.port, '127.0.0.1').on('error', () => {});
+  sockets.push(socket);
+  await once(socket, 'connect');
+  return socket;
+}
+
+async function status(path: string): Promise<number> {
+  const answer = await fetch(`http://127.0.0.1:${port.port}${path}`);
+  await answer.text();
+  return answer.status;
+}
+
+async function until(condition: () => boolean): Promise<void> {
+  const endMs = performance.now() + 20_000;
+  while (!condition() && performance.now() < endMs) await new Promise(setImmediate);
+  expect(condition()).toBe(true);
+}
+
+it('keeps 64 connections, and answers a supervisor however many say nothing', async () => {
+  for (let count = 0; count < 200; count++) await open();
+  expect(await status('/healthz')).toBe(200);
+  expect(
+    await new Promise((resolve) => port['server'].getConnections((_: unknown, count: number) => resolve(count))),
+  ).toBe(64);
+});
+
+it.each([
+  ['stall', 4, 5000],
+  ['stall behind each other on one connection', 1, 5000],
+  ['take too long in all', 4, 60_000],
+])('ends scrapes that %s, and has room for the next', async (_, connections, limitMs) => {
+  rows = 5000;
+  for (let count = 0; count < connections; count++) (await open()).write(SCRAPE.repeat(4 / connections));
+  await until(() => port['scrapes'] === 4);
+  expect(await status('/metrics')).toBe(503);
+  await until(() => {
+    for (const [task, delayMs] of pending) if (delayMs === limitMs) task();
+    return port['scrapes'] === 0;
+  });
+  rows = 1;
+  expect(await status('/metrics')).toBe(200);
+  expect(pending.size).toBe(0);
+});

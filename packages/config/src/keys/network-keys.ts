@@ -49,7 +49,10 @@ export const networkKeys = {
     min: 0,
     doc: 'connections that others may open to this process; 0: as many as files allow',
   }),
-  maxConnectionsPerAddress: int(0, { min: 0, doc: 'the same from one address; 0: no limit of its own' }),
+  maxConnectionsPerAddress: int(0, {
+    min: 0,
+    doc: 'the same from one address, behind a trusted proxy the one that it announces; 0: no limit of its own',
+  }),
 };
 
 /** A flag whose default follows from other keys. */

@@ -30,20 +30,29 @@ export class Admission {
     this.lastDescriptor = maxDescriptors - Math.min(MOST_SPARE, maxDescriptors >> 2);
   }
 
-  /** @returns false when the connection is refused; it is closed then */
-  admit(socket: Socket): boolean {
-    const address = socket.remoteAddress ?? '?';
-    const fromThere = this.byAddress.get(address) ?? 0;
-    const why = this.objection(socket, fromThere);
-    if (why !== undefined) {
-      socket.destroy();
-      this.report(address, why);
-      return false;
-    }
+  /**
+   * @param isProxy it counts for no address until {@link admitFrom} is told whose it is
+   * @returns false when the connection is refused; it is closed then
+   */
+  admit(socket: Socket, isProxy = false): boolean {
+    const why = this.objection(socket);
+    if (why !== undefined) return this.refuse(socket, socket.remoteAddress ?? '?', why);
+    if (!isProxy && !this.admitFrom(socket, undefined)) return false;
     this.total += 1;
+    socket.once('close', () => (this.total -= 1));
+    return true;
+  }
+
+  /** The same for the bound of one address. @param announced `ip:port` in a trusted PROXY header */
+  admitFrom(socket: Socket, announced: string | undefined): boolean {
+    const given = announced?.slice(0, announced.lastIndexOf(':')) ?? socket.remoteAddress ?? '?';
+    // Ports that take IPv6 too have another spelling for the same client.
+    const address = given.replace(/^::ffff:/, '');
+    const fromThere = this.byAddress.get(address) ?? 0;
+    if (fromThere >= (this.limits.maxConnectionsPerAddress ?? Infinity))
+      return this.refuse(socket, address, `${fromThere} connections from there are open`);
     this.byAddress.set(address, fromThere + 1);
     socket.once('close', () => {
-      this.total -= 1;
       const left = (this.byAddress.get(address) ?? 1) - 1;
       if (left === 0) this.byAddress.delete(address);
       else this.byAddress.set(address, left);
@@ -51,10 +60,14 @@ export class Admission {
     return true;
   }
 
-  private objection(socket: Socket, fromThere: number): string | undefined {
-    const { maxConnections = Infinity, maxConnectionsPerAddress = Infinity } = this.limits;
-    if (this.total >= maxConnections) return `${this.total} connections are open`;
-    if (fromThere >= maxConnectionsPerAddress) return `${fromThere} connections from there are open`;
+  private refuse(socket: Socket, address: string, why: string): false {
+    socket.destroy();
+    this.report(address, why);
+    return false;
+  }
+
+  private objection(socket: Socket): string | undefined {
+    if (this.total >= (this.limits.maxConnections ?? Infinity)) return `${this.total} connections are open`;
     // The system gives out the lowest free number, so a high one says how many are in use.
     const descriptor = (socket as { _handle?: { fd?: number } })._handle?.fd ?? -1;
     return descriptor >= this.lastDescriptor ? 'hardly any file descriptors are left (see ulimit -n)' : undefined;

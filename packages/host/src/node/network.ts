@@ -63,8 +63,8 @@ export class NodeNetwork implements Network {
   listenForSockets(port: number, enter: (socket: net.Socket, isTls: boolean) => void): Promise<Listener> {
     const trusts = (address: string): boolean => isIn(this.trusted, address);
     const server = net.createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {
-      if (!this.admission.admit(socket)) return;
-      readOpening(socket, { log: this.log, trusts }, (isTls, remote) => {
+      if (!this.admission.admit(socket, trusts(socket.remoteAddress ?? ''))) return;
+      readOpening(socket, { log: this.log, trusts, admission: this.admission }, (isTls, remote) => {
         if (remote !== undefined) speakFor(socket, remote);
         enter(socket, isTls);
       });
@@ -148,10 +148,11 @@ export class NodeNetwork implements Network {
     const certificate = secure === 'host' ? this.options.tls?.server().certificate : undefined;
     if (typeof certificate === 'object') door.prepare(certificate);
     const trusts = (address: string): boolean => isIn(this.trusted, address);
-    const parts: OpeningParts = { log: this.log, tls: this.options.tls, door, trusts, plain, plainFrom };
+    const { log, admission } = this;
+    const parts: OpeningParts = { log, admission, tls: this.options.tls, door, trusts, plain, plainFrom };
     const looks = secure === 'host' && (parts.tls !== undefined || this.options.trustedProxies !== undefined);
     return net.createServer({ pauseOnConnect: true, noDelay: true, allowHalfOpen: true }, (socket) => {
-      if (!this.admission.admit(socket)) return;
+      if (!this.admission.admit(socket, looks && trusts(socket.remoteAddress ?? ''))) return;
       if (looks) openSocket(socket, parts, accept);
       else accept(plain(socket, undefined));
     });

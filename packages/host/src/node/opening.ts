@@ -1,6 +1,7 @@
 import { isIPv6, type Socket } from 'node:net';
 import type { HostTls, ListenAddress, Logger } from '../host';
 import { readProxyHeader } from '../proxy-header';
+import type { Admission } from './admission';
 import type { NodeConnection } from './connection';
 import type { TlsDoor } from './tls-door';
 
@@ -16,6 +17,8 @@ export interface OpeningParts {
   readonly door: TlsDoor;
   /** Whether the PROXY header of this address is believed. */
   readonly trusts: (address: string) => boolean;
+  /** Is told whose the connection of a trusted proxy is. */
+  readonly admission: Pick<Admission, 'admitFrom'>;
   readonly plain: (socket: Socket, remote: string | undefined) => NodeConnection;
   readonly plainFrom?: ListenAddress['plainFrom'];
 }
@@ -41,7 +44,7 @@ export function openSocket(socket: Socket, parts: OpeningParts, give: (connectio
 /** @param next gets the socket paused, with what comes behind the header still to read, and whom a trusted header names */
 export function readOpening(
   socket: Socket,
-  { log, trusts }: Pick<OpeningParts, 'log' | 'trusts'>,
+  { log, trusts, admission }: Pick<OpeningParts, 'log' | 'trusts' | 'admission'>,
   next: (isTls: boolean, remote: string | undefined) => void,
 ): void {
   let seen: Buffer = Buffer.alloc(0);
@@ -56,10 +59,12 @@ export function readOpening(
       if (header.kind === 'need-more') return;
       if (header.kind === 'malformed') return refuseSocket(socket, log, 'a PROXY header that cannot be read');
       isAfterHeader = true;
+      const isProxy = trusts(socket.remoteAddress ?? '');
       if (header.kind === 'header') {
-        if (trusts(socket.remoteAddress ?? '')) remote = header.source;
+        if (isProxy) remote = header.source;
         seen = seen.subarray(header.bytes);
       }
+      if (isProxy && !admission.admitFrom(socket, remote)) return;
       if (seen.length === 0) return;
     }
     socket.removeListener('data', onData).removeListener('end', close).setTimeout(0).removeListener('timeout', close);

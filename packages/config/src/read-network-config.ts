@@ -22,10 +22,17 @@ export function readNetworkConfig(
   machine?: Defaults,
 ): NetworkConfig {
   const own = new Map([...properties].filter(([key]) => key in networkConfig.keys));
+  const isEnabled = readConfig(networkConfig, own, source, machine).values['tls.enable'];
   // The clients' own key for the same; RocketMQ takes tls.enable for its default.
   const useTls = properties.get('useTLS');
   if (useTls !== undefined) own.set('tls.enable', useTls);
   const { values: main } = readConfig(networkConfig, own, source, machine);
+  if (isEnabled && !main['tls.enable']) {
+    throw new ConfigError('CONFIG_INVALID', `useTLS=false in ${source} takes back tls.enable=true`, {
+      key: 'tls.enable',
+      hint: 'remove one of the two',
+    });
+  }
   const path = main['tls.config.file'];
   if (host.files.stat(path) === undefined) {
     if (path === '' || path === networkConfig.keys['tls.config.file'].fallback) return main;
@@ -42,7 +49,7 @@ export function readNetworkConfig(
     if (values[key] !== closed || main[key] === closed) continue;
     throw new ConfigError('CONFIG_INVALID', `${key} is ${closed} in ${path}, but ${main[key]} in ${source}`, {
       key,
-      hint: 'name it in one of the two only',
+      hint: `name it in one of the two only${key === 'tls.enable' ? '; useTLS is the same key' : ''}`,
     });
   }
   return { ...values, ...Object.fromEntries(named.map(([key]) => [key, main[key]])) };

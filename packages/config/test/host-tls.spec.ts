@@ -67,6 +67,7 @@ describe('TLS from configuration keys', () => {
   it.each([
     ['tls.server.mode', 'tls.server.mode=permissive\ntls.config.file=/tls'],
     ['tls.enable', 'useTLS=false\ntls.config.file=/tls'],
+    ['tls.enable', 'useTLS=false\ntls.enable=true'],
     ['tls.config.file', 'tls.config.file=/nowhere'],
     ['tls.server.need.client.auth', 'tls.server.need.client.auth=require'],
     ['tls.server.authClient', 'tls.server.need.client.auth=optional\ntls.server.authClient=true'],

@@ -76,6 +76,9 @@ describe('a message of a 5.x client', () => {
 
   it.each<[string, object, Record<string, string>, string]>([
     ['ILLEGAL_MESSAGE_ID', { messageId: ' ' }, {}, 'x'],
+    ['ILLEGAL_MESSAGE_ID', { messageId: 'a\u0002DELAY\u00013' }, {}, 'x'],
+    ['BAD_REQUEST', { bornHost: 'a\u0002DELAY\u00013' }, {}, 'x'],
+    ['BAD_REQUEST', { traceContext: 'a\u0002DELAY\u00013' }, {}, 'x'],
     ['ILLEGAL_LITE_TOPIC', { liteTopic: 'l' }, {}, 'x'],
     ['BAD_REQUEST', { priority: 3 }, {}, 'x'],
     ['MESSAGE_BODY_EMPTY', {}, {}, ''],

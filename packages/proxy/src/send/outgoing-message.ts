@@ -38,6 +38,11 @@ export function outgoingMessage(
   if (system.messageId.trim() === '') throw new Refusal('ILLEGAL_MESSAGE_ID', 'the message has no id');
   if (system.liteTopic) throw new Refusal('ILLEGAL_LITE_TOPIC', 'lite topics are not supported');
   if (system.priority) throw new Refusal('BAD_REQUEST', 'priorities are not supported');
+  // Properties are parted by control characters: in a value they would begin one that no client may set.
+  textIn(system.messageId, 'id', 'ILLEGAL_MESSAGE_ID');
+  if (CONTROL.test(system.bornHost) || CONTROL.test(system.traceContext ?? '')) {
+    throw new Refusal('BAD_REQUEST', 'the host or the trace context of the message has a control character');
+  }
   checkBody(body, config);
   checkUserProperties(userProperties, system, config);
   const properties = new Map(Object.entries(userProperties));

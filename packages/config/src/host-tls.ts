@@ -40,8 +40,9 @@ export class ConfiguredTls implements HostTls {
   ) {
     const paths = Object.entries(config).filter(([key, value]) => /^tls\..*Path$/.test(key) && value !== undefined);
     this.isTest = config['tls.test.mode.enable'] ?? paths.length === 0;
-    if (this.isTest) refuseIdleChecks(config);
-    else {
+    const hasCertificate = config['tls.server.certPath'] !== undefined && config['tls.server.keyPath'] !== undefined;
+    if (this.isTest || !hasCertificate) refuseIdleChecks(config);
+    if (!this.isTest) {
       for (const gap of gapsOf(config)) host.log.warn({}, gap);
       this.serverFiles = new CertificateFiles(host, config, 'server');
       this.clientFiles = new CertificateFiles(host, config, 'client');

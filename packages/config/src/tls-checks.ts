@@ -1,7 +1,10 @@
 import { ConfigError } from './config-error';
 import { type NetworkConfig } from './schemas';
 
-/** For test mode, which checks no client, and no server where it was asked for by name. @throws ConfigError CONFIG_INVALID */
+/**
+ * Without a certificate from files no client is checked, and in a test mode that was asked for by name no server either.
+ * @throws ConfigError CONFIG_INVALID
+ */
 export function refuseIdleChecks(config: NetworkConfig): void {
   const isAskedFor = config['tls.test.mode.enable'] === true;
   const refuse = (key: keyof NetworkConfig): never => {

@@ -1,13 +1,51 @@
-import { NodeNetwork, type Host } from '@batonmq/host';
+import { Duplex } from 'node:stream';
+import { NodeNetwork, type Connection, type Host, type TlsServerOptions } from '@batonmq/host';
 import type { Door } from '@batonmq/proxy';
 
 /**
- * Listens on a port and looks at the first bytes of each connection, which whoever takes it over still finds. What the host is told
- * of bounds and PROXY headers holds here, too.
+ * A port of this machine. What the host is told of TLS, bounds and PROXY headers holds here, too.
+ * @param certificate the one to show at present, in place of the host's
  */
-export const nodeDoor = ({ network, log }: Pick<Host, 'network' | 'log'>): Door => ({
+export const nodeDoor = (
+  { network, log }: Pick<Host, 'network' | 'log'>,
+  certificate?: () => TlsServerOptions,
+): Door => ({
   open: (port, enter) => {
     const sockets = network instanceof NodeNetwork ? network : new NodeNetwork(log);
-    return sockets.listenForSockets(port, enter);
+    return sockets.listenForSockets(port, enter, certificate);
   },
+  socketOf,
 });
+
+/** Unsent bytes from which a writer waits. */
+const FULL = 64 * 1024;
+
+function socketOf(connection: Connection): Duplex & Pick<Connection, 'remote'> {
+  let waiting: (() => void) | undefined;
+  const socket = new Duplex({
+    read: () => connection.resume(),
+    write(bytes: Buffer, _encoding, next) {
+      connection.write(bytes);
+      if (connection.bufferedBytes < FULL) next();
+      else waiting = next;
+    },
+    final(done) {
+      connection.end();
+      done();
+    },
+    destroy(error, done) {
+      connection.destroy();
+      done(error);
+    },
+  });
+  connection.receive({
+    data: (bytes) => void (socket.push(bytes) || connection.pause()),
+    drain() {
+      const next = waiting;
+      waiting = undefined;
+      next?.();
+    },
+    close: () => void socket.destroy(),
+  });
+  return Object.assign(socket, { remote: connection.remote });
+}

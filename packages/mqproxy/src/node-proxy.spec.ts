@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect as connectHttp2, constants } from 'node:http2';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
-import { TLSSocket, connect as secure } from 'node:tls';
+import { connect as secure } from 'node:tls';
 import { Metadata, credentials, makeClientConstructor, status, type Client } from '@grpc/grpc-js';
 import { defaultsOf } from '@batonmq/config';
 import { nodeHost, nodeNetwork, selfSigned, silentLog } from '@batonmq/host';
@@ -171,8 +171,8 @@ describe('a proxy on its port', () => {
     const peers: string[] = [];
     const remember = (_fields: unknown, text: string): void => void peers.push(text);
     const network = nodeNetwork({ ...silentLog, warn: remember }, { trustedProxies: ['127.0.0.1'], maxConnections: 2 });
-    const door = await nodeDoor({ network, log: silentLog }).open(0, (socket, isTls) => {
-      socket.once('data', (bytes) => socket.end(`${(socket as Socket).remoteAddress} ${isTls} ${String(bytes)}`));
+    const door = await nodeDoor({ network, log: silentLog }).open(0, (socket) => {
+      socket.once('data', (bytes) => socket.end(`${(socket as Socket).remoteAddress} ${String(bytes)}`));
       socket.resume();
     });
     const say = (text: string): Promise<string> =>
@@ -184,8 +184,8 @@ describe('a proxy on its port', () => {
         else silent.push(socket);
       });
     const silent: Socket[] = [];
-    expect(await say('PROXY TCP4 10.1.2.3 10.0.0.1 4711 8081\r\nPRI')).toBe('10.1.2.3 false PRI');
-    expect(await say('PRI')).toMatch(/127\.0\.0\.1 false PRI$/);
+    expect(await say('PROXY TCP4 10.1.2.3 10.0.0.1 4711 8081\r\nPRI')).toBe('10.1.2.3 PRI');
+    expect(await say('PRI')).toMatch(/127\.0\.0\.1 PRI$/);
     const waiting = [say(''), say('')];
     while ((await say('PRI')) !== '') continue;
     expect(peers).toEqual(['connections are refused']);
@@ -195,17 +195,11 @@ describe('a proxy on its port', () => {
   });
 
   it('believes them through TLS as well', async () => {
-    const certificate = selfSigned();
     const network = nodeNetwork(silentLog, { trustedProxies: ['127.0.0.1'] });
     const asked = new Promise((resolve) => {
       const door = nodeDoor({ network, log: silentLog }).open(0, (socket) => {
-        const encrypted = new TLSSocket(socket as Socket, { isServer: true, ...certificate });
-        encrypted
-          .on('error', () => {})
-          .once('secure', () => {
-            resolve(encrypted.remoteAddress);
-            encrypted.destroy();
-          });
+        resolve((socket as Socket).remoteAddress);
+        socket.destroy();
       });
       void door.then(({ port, close }) => {
         const socket = connect(port, '127.0.0.1').on('error', () => {});

@@ -1,5 +1,5 @@
 import { ConfiguredTls, networkConfig, readConfig } from '@batonmq/config';
-import { BatonError, selfSigned, textOf, type Host, type Lifecycle, type TlsServerOptions } from '@batonmq/host';
+import { BatonError, textOf, type Host, type Lifecycle, type TlsServerOptions } from '@batonmq/host';
 import type { Figure } from '@batonmq/metrics';
 import { CallTimes, Proxy, proxyFigures, type ProxyDoors, type ProxySettings } from '@batonmq/proxy';
 import { nodeDoor } from './node-door';
@@ -30,14 +30,9 @@ export class NodeProxy implements Lifecycle {
   }
 
   async start(): Promise<void> {
-    const own = this.config.tlsTestModeEnable ? selfSigned() : undefined;
-    const tls = own === undefined ? certificateFrom(this.host, this.config) : () => own;
-    this.proxy = new Proxy(this.host, this.config, {
-      ...this.options,
-      door: nodeDoor(this.host),
-      tls,
-      times: this.times,
-    });
+    const { host, config, times } = this;
+    const door = nodeDoor(host, config.tlsTestModeEnable ? undefined : certificateFrom(host, config));
+    this.proxy = new Proxy(host, config, { ...this.options, door, times });
     await this.proxy.start();
   }
 
@@ -47,7 +42,7 @@ export class NodeProxy implements Lifecycle {
 }
 
 /** The files' certificate; they are looked at again while the proxy runs. */
-function certificateFrom(host: Host, { tlsCertPath, tlsKeyPath }: ProxySettings): () => TlsServerOptions | undefined {
+function certificateFrom(host: Host, { tlsCertPath, tlsKeyPath }: ProxySettings): () => TlsServerOptions {
   if (tlsCertPath === undefined || tlsKeyPath === undefined) {
     throw new BatonError('NO_CERTIFICATE', 'tlsTestModeEnable=false needs tlsCertPath and tlsKeyPath');
   }

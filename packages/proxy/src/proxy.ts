@@ -1,10 +1,11 @@
 import type { UntypedServiceImplementation } from '@grpc/grpc-js';
-import type { Host, Lifecycle, TlsServerOptions } from '@batonmq/host';
+import type { Host, Lifecycle } from '@batonmq/host';
 import type { NearServer } from '@batonmq/remoting';
 import { CallTimes } from './grpc/call-times';
 import { Gate } from './grpc/gate';
 import { streaming, telemetry, unary } from './grpc/handlers';
 import { GrpcServer, type Door } from './grpc/server';
+import { readerOf } from './grpc/service';
 import { Messaging } from './messaging';
 import { RemotingPort } from './remoting-port/remoting-port';
 import type { ProxySettings } from './settings';
@@ -12,8 +13,6 @@ import type { ProxySettings } from './settings';
 /** What a proxy needs beside a Host. */
 export interface ProxyDoors {
   readonly door: Door;
-  /** The present certificate. Without one clients that begin with TLS are turned away. */
-  readonly tls?: () => TlsServerOptions | undefined;
   /** Serve the remoting protocol as well, on a port of its own. Not where brokers are as near as the proxy. */
   readonly remoting?: boolean | undefined;
   /** A broker in the same process. */
@@ -30,25 +29,26 @@ const MAX_WAITING = 100_000;
 export class Proxy implements Lifecycle {
   private readonly messaging: Messaging;
   private readonly grpc: GrpcServer;
-  /** What answers each call; for tests, and for whoever serves them otherwise. */
+  /** What answers each call, whose request it gets as bytes; for tests, and for whoever serves them otherwise. */
   readonly handlers: UntypedServiceImplementation;
   private readonly forRemoting: RemotingPort | undefined;
 
   constructor(
     host: Host,
     config: ProxySettings,
-    { door, tls = () => undefined, remoting = false, near, times = new CallTimes(host.clock) }: ProxyDoors,
+    { door, remoting = false, near, times = new CallTimes(host.clock) }: ProxyDoors,
   ) {
     const messaging = (this.messaging = new Messaging(host, config, () => this.port, near));
     const calls = new Gate(host, messaging.identity, MAX_CALLS);
     const waiting = new Gate(host, messaging.identity, MAX_WAITING);
     this.handlers = {
       Telemetry: telemetry(waiting, messaging.telemetry),
-      ...mapped(messaging.answers, (answer, name) => unary(calls, answer, () => times.start(name))),
-      ...mapped(messaging.streamed, (answer) => streaming(waiting, answer)),
+      ...mapped(messaging.answers, (answer, name) => unary(calls, readerOf(name), answer, () => times.start(name))),
+      ...mapped(messaging.streamed, (answer, name) => streaming(waiting, readerOf(name), answer)),
     };
-    this.grpc = new GrpcServer(host, door, tls, config, this.handlers);
-    if (remoting) this.forRemoting = new RemotingPort(host, config, messaging.remoting, () => this.port);
+    this.grpc = new GrpcServer(host, door, config, this.handlers);
+    if (remoting)
+      this.forRemoting = new RemotingPort(host, config, messaging.remoting, (guest) => this.grpc.take(guest));
   }
 
   get port(): number {

@@ -101,24 +101,16 @@ it('broken calls are answered without a mistake of the proxy, and it works on', 
   const namesrvAddr = serveCluster(world);
   const host = world.machine('proxy').boot();
   const config = { ...(defaultsOf(proxyConfig) as ProxySettings), namesrvAddr };
-  const door = { open: async () => ({ port: 8081, close: async () => {} }) };
+  const door = { open: async () => ({ port: 8081, close: async () => {} }), socketOf: jest.fn() };
   const proxy = new Proxy(host, config, { door });
   void proxy.start();
 
-  /** @returns undefined when the bytes are no such message, and grpc-js refuses them */
-  const ask = (method: string, bytes: Buffer, heard: (answer: object) => void): FakeCall | undefined => {
-    const { requestDeserialize, requestStream = false } = messagingService[method] ?? {};
-    let request: object;
-    try {
-      request = requestDeserialize?.(bytes) as object;
-    } catch {
-      return undefined;
-    }
+  const ask = (method: string, request: Buffer, heard: (answer: object) => void): FakeCall => {
     const call = new FakeCall(request, host.clock.wallMs() + 3000, heard);
     const handler = proxy.handlers[method] as unknown as (call: FakeCall, respond: typeof told) => void;
     const told = (_error: Error | null, answer: object): void => heard(answer);
     handler(call, told);
-    if (requestStream) call.emit('data', request);
+    if (messagingService[method]?.requestStream) call.emit('data', request);
     return call;
   };
 
@@ -126,7 +118,7 @@ it('broken calls are answered without a mistake of the proxy, and it works on', 
   const codes = new Map<string, Set<number>>();
   const mistakes: string[] = [];
   for (let left = inputs; left > 0; left -= AT_ONCE) {
-    const calls: (FakeCall | undefined)[] = [];
+    const calls: FakeCall[] = [];
     for (let at = 0; at < AT_ONCE; at += 1) {
       const [method, mutator] = mutators[(left + at) % mutators.length] as (typeof mutators)[number];
       const bytes = mutator.next();
@@ -139,7 +131,7 @@ it('broken calls are answered without a mistake of the proxy, and it works on', 
       calls.push(ask(method, bytes, heard));
     }
     await world.run(100);
-    for (const call of calls) if (call !== undefined) call.cancelled = true;
+    for (const call of calls) call.cancelled = true;
     expect(mistakes).toEqual([]);
   }
   expect(codes.size).toBe(samples.size);

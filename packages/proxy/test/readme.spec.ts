@@ -18,7 +18,7 @@ it('has an example that starts a proxy', async () => {
 
   const { proxyHost, world } = new FakeCluster(1, {});
   const asked: number[] = [];
-  const door: Door = { open: async (port) => (asked.push(port), { port, close: async () => {} }) };
+  const door: Door = { open: async (port) => (asked.push(port), { port, close: async () => {} }), socketOf: jest.fn() };
   let proxy: Proxy | undefined;
   void module.exports.example(proxyHost, door).then((started) => (proxy = started));
   await world.run(10_000, () => proxy !== undefined);

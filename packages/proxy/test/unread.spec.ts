@@ -20,7 +20,7 @@ describe('a telemetry stream', () => {
       const take = async (_command: unknown, _call: unknown, given: Line): Promise<void> => resolve(given);
       telemetry(gate, { take })(stream as unknown as Parameters<ReturnType<typeof telemetry>>[0]);
     });
-    stream.emit('data', {});
+    stream.emit('data', Buffer.alloc(0));
     const { send } = await line;
     let sent = 0;
     while (send({ settings: {} }) && sent < 1000) sent += 1;

@@ -1,10 +1,20 @@
 import * as net from 'node:net';
 import { HostError, codeOf, textOf } from '../errors';
-import type { ConnectAddress, Connection, HostTls, ListenAddress, Listener, Logger, Network } from '../host';
+import type {
+  ConnectAddress,
+  Connection,
+  HostTls,
+  ListenAddress,
+  Listener,
+  Logger,
+  Network,
+  TlsServerOptions,
+} from '../host';
 import { Admission, type AdmissionLimits } from './admission';
 import { NodeConnection } from './connection';
 import type { HandedOver } from './handed-over';
-import { openSocket, readOpening, speakFor, type OpeningParts } from './opening';
+import { openSocket, speakFor, type OpeningParts } from './opening';
+import { socketTls } from './socket-tls';
 import { TlsDoor, makeTlsServer, tlsModule } from './tls-door';
 
 export interface NetworkOptions extends AdmissionLimits {
@@ -57,16 +67,22 @@ export class NodeNetwork implements Network {
   }
 
   /**
-   * For protocols that want the socket itself, such as HTTP/2: the same bounds and PROXY headers hold as for all others.
-   * `enter` gets it with all its bytes still to read, those of the header excepted.
+   * For HTTP/2, which wants the socket itself: the same bounds, PROXY headers and rules of TLS hold as for all others.
+   * @param enter gets it behind its header and its handshake, with all other bytes still to read
+   * @param certificate the one to show at present, in place of the host's
+   * @throws HostError ADDRESS_IN_USE; NETWORK, also when the certificate cannot be used
    */
-  listenForSockets(port: number, enter: (socket: net.Socket, isTls: boolean) => void): Promise<Listener> {
-    const trusts = (address: string): boolean => isIn(this.trusted, address);
+  async listenForSockets(
+    port: number,
+    enter: (socket: net.Socket) => void,
+    certificate?: () => TlsServerOptions,
+  ): Promise<Listener> {
+    const parts = this.openingWith(socketTls(this.options.tls, certificate));
     const server = net.createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {
-      if (!this.admission.admit(socket, trusts(socket.remoteAddress ?? ''))) return;
-      readOpening(socket, { log: this.log, trusts, admission: this.admission }, (isTls, remote) => {
-        if (remote !== undefined) speakFor(socket, remote);
-        enter(socket, isTls);
+      if (!this.admission.admit(socket, parts.trusts(socket.remoteAddress ?? ''))) return;
+      openSocket(socket, parts, (opened, announced) => {
+        if (announced !== undefined) speakFor(opened, announced);
+        enter(opened);
       });
     });
     return this.open(server, undefined, port);
@@ -139,23 +155,29 @@ export class NodeNetwork implements Network {
     { tls: secure, plainFrom }: ListenAddress,
     accept: (connection: NodeConnection) => void,
   ): net.Server {
-    const plain: OpeningParts['plain'] = (socket, remote) => new NodeConnection(socket, this.log, remote);
+    const give = (socket: net.Socket, announced?: string): void =>
+      accept(new NodeConnection(socket, this.log, announced));
     if (typeof secure === 'object') {
-      const server = makeTlsServer(secure, this.log, (socket) => accept(new NodeConnection(socket, this.log)));
+      const server = makeTlsServer(secure, this.log, give);
       return server.prependListener('connection', (socket: net.Socket) => void this.admission.admit(socket));
     }
-    const door = new TlsDoor(this.log);
-    const certificate = secure === 'host' ? this.options.tls?.server().certificate : undefined;
-    if (typeof certificate === 'object') door.prepare(certificate);
-    const trusts = (address: string): boolean => isIn(this.trusted, address);
-    const { log, admission } = this;
-    const parts: OpeningParts = { log, admission, tls: this.options.tls, door, trusts, plain, plainFrom };
-    const looks = secure === 'host' && (parts.tls !== undefined || this.options.trustedProxies !== undefined);
+    const { tls, trustedProxies } = this.options;
+    const looks = secure === 'host' && (tls !== undefined || trustedProxies !== undefined);
+    const parts = looks ? this.openingWith(tls, plainFrom) : undefined;
     return net.createServer({ pauseOnConnect: true, noDelay: true, allowHalfOpen: true }, (socket) => {
-      if (!this.admission.admit(socket, looks && trusts(socket.remoteAddress ?? ''))) return;
-      if (looks) openSocket(socket, parts, accept);
-      else accept(plain(socket, undefined));
+      if (!this.admission.admit(socket, parts?.trusts(socket.remoteAddress ?? ''))) return;
+      if (parts === undefined) give(socket);
+      else openSocket(socket, parts, give);
     });
+  }
+
+  /** @throws HostError NETWORK when its certificate cannot be used */
+  private openingWith(tls: OpeningParts['tls'], plainFrom?: OpeningParts['plainFrom']): OpeningParts {
+    const { log, admission } = this;
+    const door = new TlsDoor(log);
+    const certificate = tls?.server().certificate;
+    if (typeof certificate === 'object') door.prepare(certificate);
+    return { log, admission, tls, door, plainFrom, trusts: (address) => isIn(this.trusted, address) };
   }
 }
 

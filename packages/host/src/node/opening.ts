@@ -1,8 +1,7 @@
-import { isIPv6, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { HostTls, ListenAddress, Logger } from '../host';
 import { readProxyHeader } from '../proxy-header';
 import type { Admission } from './admission';
-import type { NodeConnection } from './connection';
 import type { TlsDoor } from './tls-door';
 
 /** First byte of a TLS connection. No frame of ours or of RocketMQ's begins with it. */
@@ -13,13 +12,12 @@ const SILENCE_MS = 120_000;
 
 export interface OpeningParts {
   readonly log: Logger;
-  readonly tls: HostTls | undefined;
+  readonly tls: Pick<HostTls, 'server'> | undefined;
   readonly door: TlsDoor;
   /** Whether the PROXY header of this address is believed. */
   readonly trusts: (address: string) => boolean;
   /** Is told whose the connection of a trusted proxy is. */
   readonly admission: Pick<Admission, 'admitFrom'>;
-  readonly plain: (socket: Socket, remote: string | undefined) => NodeConnection;
   readonly plainFrom?: ListenAddress['plainFrom'];
 }
 
@@ -28,7 +26,11 @@ export interface OpeningParts {
  * the connection away when it is known what it is; a socket that is none of it is closed.
  * @source NettyRemotingServer.HandshakeHandler, TlsModeHandler
  */
-export function openSocket(socket: Socket, parts: OpeningParts, give: (connection: NodeConnection) => void): void {
+export function openSocket(
+  socket: Socket,
+  parts: OpeningParts,
+  give: (opened: Socket, announced: string | undefined) => void,
+): void {
   readOpening(socket, parts, (isTls, remote) => {
     const { mode, certificate } = parts.tls?.server() ?? { mode: 'disabled', certificate: undefined };
     const refuse = (why: string): void => refuseSocket(socket, parts.log, why);
@@ -36,13 +38,13 @@ export function openSocket(socket: Socket, parts: OpeningParts, give: (connectio
     if (isTls && certificate === undefined) return refuse('there is no certificate for TLS');
     const isExcused = parts.plainFrom?.(remote ?? `${socket.remoteAddress}:${socket.remotePort}`) === true;
     if (!isTls && mode === 'enforcing' && !isExcused) return refuse('only TLS is taken here');
-    if (isTls && certificate !== undefined) parts.door.take(socket, certificate, remote, give);
-    else give(parts.plain(socket, remote));
+    if (isTls && certificate !== undefined) parts.door.take(socket, certificate, (secure) => give(secure, remote));
+    else give(socket, remote);
   });
 }
 
 /** @param next gets the socket paused, with what comes behind the header still to read, and whom a trusted header names */
-export function readOpening(
+function readOpening(
   socket: Socket,
   { log, trusts, admission }: Pick<OpeningParts, 'log' | 'trusts' | 'admission'>,
   next: (isTls: boolean, remote: string | undefined) => void,
@@ -84,21 +86,11 @@ function refuseSocket(socket: Socket, log: Logger, why: string): void {
   socket.destroy();
 }
 
-interface Peer {
-  address?: string;
-  port?: number;
-  family?: string;
-}
-
-/**
- * Whoever asks the socket from now on is told this address, also through TLS and HTTP/2, which ask the system's handle below it:
- * there is no other way to tell them.
- */
+/** Whoever asks the socket from now on is told this address: HTTP/2 can be told in no other way. */
 export function speakFor(socket: Socket, remote: string): void {
   const at = remote.lastIndexOf(':');
-  const peer: Peer = { address: remote.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(remote.slice(at + 1)) };
-  peer.family = isIPv6(peer.address ?? '') ? 'IPv6' : 'IPv4';
-  const inner = socket as unknown as { _handle: { getpeername(out: Peer): number } | null; _peername?: Peer };
-  if (inner._handle !== null) inner._handle.getpeername = (out) => (Object.assign(out, peer), 0);
-  inner._peername = peer;
+  Object.defineProperties(socket, {
+    remoteAddress: { value: remote.slice(0, at).replace(/^\[|\]$/g, '') },
+    remotePort: { value: Number(remote.slice(at + 1)) },
+  });
 }

@@ -2,7 +2,6 @@ import type { Socket } from 'node:net';
 import type * as tls from 'node:tls';
 import { HostError, codeOf, textOf } from '../errors';
 import type { HostTlsServer, Logger, TlsServerOptions } from '../host';
-import { NodeConnection } from './connection';
 import { selfSigned } from './self-signed';
 
 /** Loaded when it is needed: programs that speak plain text start sooner. */
@@ -26,25 +25,15 @@ export class TlsDoor {
   private server: tls.Server | undefined;
   private given: Certificate | undefined;
   private own: TlsServerOptions | undefined;
-  /** What PROXY headers said, by the true address, until the handshake is done. */
-  private readonly announced = new Map<string, string>();
-  private readonly waiting = new Map<string, (connection: NodeConnection) => void>();
+  /** Who gets a socket when its handshake is done, by its two ends. */
+  private readonly waiting = new Map<string, (socket: Socket) => void>();
 
   constructor(private readonly log: Logger) {}
 
-  take(
-    socket: Socket,
-    certificate: Certificate,
-    remote: string | undefined,
-    give: (connection: NodeConnection) => void,
-  ): void {
-    const key = `${socket.remoteAddress}:${socket.remotePort}`;
-    if (remote !== undefined) this.announced.set(key, remote);
+  take(socket: Socket, certificate: Certificate, give: (secure: Socket) => void): void {
+    const key = endsOf(socket);
     this.waiting.set(key, give);
-    socket.once('close', () => {
-      this.announced.delete(key);
-      this.waiting.delete(key);
-    });
+    socket.once('close', () => this.waiting.delete(key));
     try {
       this.prepare(certificate);
     } catch (error) {
@@ -64,13 +53,15 @@ export class TlsDoor {
   }
 
   private ready(socket: tls.TLSSocket): void {
-    const key = `${socket.remoteAddress}:${socket.remotePort}`;
+    const key = endsOf(socket);
     const give = this.waiting.get(key);
     this.waiting.delete(key);
     if (give === undefined) socket.destroy();
-    else give(new NodeConnection(socket, this.log, this.announced.get(key)));
+    else give(socket);
   }
 }
+
+const endsOf = (socket: Socket): string => `${socket.remoteAddress}:${socket.remotePort} ${socket.localAddress}`;
 
 /**
  * A server that listens when it is told to, or gets its sockets by `connection` events.
@@ -90,6 +81,8 @@ export function makeTlsServer(
     ca,
     requestCert: requireClientCertificate || checkClientCertificate,
     rejectUnauthorized: requireClientCertificate && checkClientCertificate,
+    // Clients of gRPC go on only when they are promised HTTP/2. All others ask for nothing.
+    ALPNProtocols: ['h2'],
     pauseOnConnect: true,
     allowHalfOpen: true,
     handshakeTimeout: HANDSHAKE_MS,

@@ -1,13 +1,8 @@
-import type { ServerUnaryCall } from '@grpc/grpc-js';
 import type { Clock, Logger } from '@batonmq/host';
 import type { ClientIdentity } from '../access/client-identity';
 import type { Call } from '../call';
 import { Refusal } from '../errors';
-
-export type GrpcCall = Pick<ServerUnaryCall<object, object>, 'metadata' | 'getPeer' | 'getDeadline' | 'cancelled'>;
-
-/** For callers without a deadline. */
-const PATIENCE_MS = 30_000;
+import { Caller, type GrpcCall } from './caller';
 
 /** Where each call comes in: who it is, whether he may, and whether there is room. */
 export class Gate {
@@ -41,25 +36,10 @@ export class Gate {
 
   /** For calls that stay: they take no room. */
   async enter(call: GrpcCall): Promise<Call> {
-    const { clock } = this.host;
-    const text = (name: string): string => String(call.metadata.get(name)[0] ?? '').trim();
-    const clientId = text('x-mq-client-id');
-    if (clientId === '') {
-      throw new Refusal('CLIENT_ID_REQUIRED', 'the header x-mq-client-id is missing', {
-        hint: 'use a RocketMQ 5.x client, or set it',
-      });
+    const caller = new Caller(call, this.host.clock);
+    if (this.identity !== undefined) {
+      caller.credentials = await this.identity.check(caller.header('authorization'), caller.header('x-mq-date-time'));
     }
-    const leftMs = Number(call.getDeadline()) - clock.wallMs();
-    return {
-      clientId,
-      language: text('x-mq-language') || 'OTHER',
-      version: text('x-mq-client-version'),
-      remote: call.getPeer(),
-      deadlineMs: clock.monotonicMs() + (Number.isFinite(leftMs) ? leftMs : PATIENCE_MS),
-      credentials: this.identity && (await this.identity.check(text('authorization'), text('x-mq-date-time'))),
-      get cancelled() {
-        return call.cancelled;
-      },
-    };
+    return caller;
   }
 }

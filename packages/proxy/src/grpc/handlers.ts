@@ -12,7 +12,8 @@ import { statusOf } from '../errors';
 import type { TelemetryCommand } from '../proto/messaging.gen';
 import type { Stopwatch } from './call-times';
 import type { Gate } from './gate';
-import { reset } from './resets';
+import { reset } from './served-call';
+import { readerOf } from './service';
 
 /** Commands that a client has not read yet, at which its stream is given up: it opens another when it is back. */
 const MAX_UNREAD = 64;
@@ -20,14 +21,15 @@ const MAX_UNREAD = 64;
 /** One question, one answer. What goes wrong is the answer's status: to clients a gRPC error means a broken connection. */
 export function unary<Q extends object>(
   gate: Gate,
+  read: (bytes: Buffer) => Q,
   answer: (request: Q, call: Call) => Promise<object>,
   start: () => Stopwatch,
 ) {
-  return async (call: ServerUnaryCall<Q, object>, respond: sendUnaryData<object>): Promise<void> => {
+  return async (call: ServerUnaryCall<Buffer, object>, respond: sendUnaryData<object>): Promise<void> => {
     const done = start();
     let response: { readonly status?: { readonly code: number } };
     try {
-      response = await gate.pass(call, (caller) => answer(call.request, caller));
+      response = await gate.pass(call, (caller) => answer(read(call.request), caller));
     } catch (error) {
       response = { status: statusOf(error) };
     }
@@ -39,13 +41,14 @@ export function unary<Q extends object>(
 /** One question, an answer in pieces. */
 export function streaming<Q extends object>(
   gate: Gate,
+  read: (bytes: Buffer) => Q,
   answer: (request: Q, call: Call, write: (element: object) => void) => Promise<void>,
 ) {
-  return (call: ServerWritableStream<Q, object>): void => {
+  return (call: ServerWritableStream<Buffer, object>): void => {
     call.on('error', () => {}); // the client has gone
     const write = (element: object): void => void (call.cancelled || call.write(element));
     gate
-      .pass(call, (caller) => answer(call.request, caller, write))
+      .pass(call, (caller) => answer(read(call.request), caller, write))
       .catch((error: unknown) => write({ status: statusOf(error) }))
       .finally(() => call.end());
   };
@@ -55,10 +58,11 @@ interface TelemetryHandler {
   take(command: TelemetryCommand, call: Call, line: Line): Promise<void>;
 }
 
-type Stream = ServerDuplexStream<TelemetryCommand, object>;
+type Stream = ServerDuplexStream<Buffer, object>;
 
 /** The stream that stays open. What comes is handled in its order. */
 export function telemetry(gate: Gate, handler: TelemetryHandler) {
+  const read = readerOf<TelemetryCommand>('Telemetry');
   return (stream: Stream): void => {
     stream.on('error', () => {});
     const line = lineOf(stream);
@@ -71,10 +75,11 @@ export function telemetry(gate: Gate, handler: TelemetryHandler) {
       () => {},
       () => {},
     );
-    stream.on('data', (command: TelemetryCommand) => {
+    stream.on('data', (command: Buffer) => {
       stream.pause();
       last = last
-        .then(async () => handler.take(command, await entered, line))
+        .then(() => entered)
+        .then((caller) => handler.take(read(command), caller, line))
         .catch((error: unknown) => fail(stream, gate, error))
         .finally(() => stream.resume());
     });

@@ -1,45 +1,48 @@
 import { Server, ServerCredentials, type ConnectionInjector, type UntypedServiceImplementation } from '@grpc/grpc-js';
-import type { Host, Lifecycle, TlsServerOptions } from '@batonmq/host';
+import type { Connection, Host, Lifecycle } from '@batonmq/host';
 import type { ProxySettings } from '../settings';
-import { withoutDeadline } from './far-deadlines';
-import { resettable } from './resets';
-import { messagingService } from './service';
+import { Holdings } from './holdings';
+import { servedCalls } from './served-call';
+import { unreadService } from './service';
 
 type Socket = Parameters<ConnectionInjector['injectConnection']>[0];
 
-/** Takes connections, and tells by their first byte whether they begin with TLS: some clients do, some do not. */
+/** Gives connections as gRPC wants them. TLS is its business: what it gives reads as plain text. */
 export interface Door {
   /** @returns the port, and what closes it: established connections stay */
-  open(
-    port: number,
-    enter: (socket: Socket, isTls: boolean) => void,
-  ): Promise<{ readonly port: number; close(): Promise<void> }>;
+  open(port: number, enter: (socket: Socket) => void): Promise<{ readonly port: number; close(): Promise<void> }>;
+  /** For a connection that came to another port. */
+  socketOf(connection: Connection): Socket & Pick<Connection, 'remote'>;
 }
 
-/** The gRPC server on one port, with TLS and without. */
+/** What calls may hold together, beside one request of the largest size. */
+const MAX_HELD_BYTES = 256 * 1024 * 1024;
+/** Calls of one connection at a time: its client keeps further ones back. */
+const MAX_STREAMS = 10_000;
+
+/** The gRPC server on one port. */
 export class GrpcServer implements Lifecycle {
   private readonly server: Server;
-  private injectors: ConnectionInjector[] = [];
-  private given: TlsServerOptions | undefined;
-  private secure: ConnectionInjector | undefined;
+  private readonly injector: ConnectionInjector;
   private opened: { readonly port: number; close(): Promise<void> } | undefined;
 
+  /** @param handlers get their requests as bytes */
   constructor(
-    private readonly host: Pick<Host, 'timers'>,
+    private readonly host: Pick<Host, 'timers' | 'log'>,
     private readonly door: Door,
-    /** Asked for each connection with TLS: a new certificate holds from the next one on. */
-    private readonly tls: () => TlsServerOptions | undefined,
     private readonly config: ProxySettings,
     handlers: UntypedServiceImplementation,
   ) {
     this.server = new Server({
       'grpc.max_receive_message_length': config.grpcMaxInboundMessageSize,
       'grpc.max_send_message_length': -1,
+      'grpc.max_concurrent_streams': MAX_STREAMS,
       'grpc.max_connection_idle_ms': config.grpcClientIdleTimeMills,
       'grpc.enable_channelz': 0,
-      interceptors: [resettable, withoutDeadline],
+      interceptors: [servedCalls(new Holdings(host.log, MAX_HELD_BYTES + config.grpcMaxInboundMessageSize))],
     });
-    this.server.addService(messagingService, handlers);
+    this.server.addService(unreadService, handlers);
+    this.injector = this.server.createConnectionInjector(ServerCredentials.createInsecure());
   }
 
   get port(): number {
@@ -47,23 +50,12 @@ export class GrpcServer implements Lifecycle {
   }
 
   async start(): Promise<void> {
-    const plain = this.server.createConnectionInjector(ServerCredentials.createInsecure());
-    this.injectors = [plain];
-    this.secureInjector();
-    this.opened = await this.door.open(this.config.grpcServerPort, (socket, isTls) => {
-      const injector = isTls ? this.secureInjector() : plain;
-      if (injector === undefined) socket.destroy();
-      else injector.injectConnection(socket);
-    });
+    this.opened = await this.door.open(this.config.grpcServerPort, (socket) => this.injector.injectConnection(socket));
   }
 
-  private secureInjector(): ConnectionInjector | undefined {
-    const tls = this.tls();
-    if (tls === undefined || tls === this.given) return this.secure;
-    this.secure = this.server.createConnectionInjector(credentialsOf(tls));
-    this.injectors.push(this.secure);
-    this.given = tls;
-    return this.secure;
+  /** Serves who began with gRPC on another port. */
+  take(guest: Connection): void {
+    this.injector.injectConnection(this.door.socketOf(guest));
   }
 
   /** Lets nobody in any more; who is there stays. */
@@ -81,11 +73,8 @@ export class GrpcServer implements Lifecycle {
         cancel();
         resolve();
       });
-      for (const injector of this.injectors) injector.drain(graceMs);
+      this.injector.drain(graceMs);
     });
     this.server.forceShutdown();
   }
 }
-
-const credentialsOf = ({ cert, key }: TlsServerOptions): ServerCredentials =>
-  ServerCredentials.createSsl(null, [{ cert_chain: Buffer.from(cert), private_key: Buffer.from(key) }]);

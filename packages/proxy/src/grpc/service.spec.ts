@@ -1,9 +1,17 @@
-import { messagingService } from './service';
+import { messagingService, readerOf } from './service';
 
 it('fields that a newer client has added are passed over', () => {
-  const { requestSerialize, requestDeserialize } = messagingService['QueryRoute'] as (typeof messagingService)[string];
+  const { requestSerialize } = messagingService['QueryRoute'] as (typeof messagingService)[string];
   /** Number 900, a text of one character. */
   const added = Buffer.from([0xa2, 0x38, 1, 0x78]);
   const request = requestSerialize({ topic: { name: 'orders' } });
-  expect(requestDeserialize(Buffer.concat([added, request, added]))).toMatchObject({ topic: { name: 'orders' } });
+  expect(readerOf('QueryRoute')(Buffer.concat([added, request, added]))).toMatchObject({ topic: { name: 'orders' } });
+});
+
+it.each([
+  ['what is cut off', Buffer.from([0x0a, 9]), /QueryRouteRequest cannot be read: index out of range/],
+  ['megabytes without a message', Buffer.alloc(5_000_000), /it has 5000000 B, at most 4194304/],
+])('%s is a bad request', (_what, bytes, text) => {
+  const refusal = { code: 'BAD_REQUEST', message: expect.stringMatching(text) };
+  expect(() => readerOf('QueryRoute')(bytes)).toThrow(expect.objectContaining(refusal));
 });

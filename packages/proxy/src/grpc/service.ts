@@ -1,9 +1,14 @@
 import type { MethodDefinition, ServiceDefinition } from '@grpc/grpc-js';
 import * as protobuf from 'protobufjs/light';
+import { textOf } from '@batonmq/host';
+import { Refusal } from '../errors';
 import { messagingDescriptor } from '../proto/messaging.gen';
+import { CountingReader } from './counting-reader';
 
 const PACKAGE = 'apache.rocketmq.v2';
 const SERVICE = 'MessagingService';
+/** Bytes of a request that carries no messages; the largest are the stacks of a client's threads. */
+const MAX_WITHOUT_BODIES = 4 * 1024 * 1024;
 
 const root = protobuf.Root.fromJSON(messagingDescriptor as unknown as protobuf.INamespace);
 
@@ -22,6 +27,29 @@ const { methods } = messagingDescriptor.nested.apache.nested.rocketmq.nested.v2.
 export const messagingService: ServiceDefinition = Object.fromEntries(
   Object.entries(methods).map(([name, method]) => [name, definition(name, method)]),
 );
+
+/** The same for the server, with requests left as bytes: nothing is made of them before it is known who calls. */
+export const unreadService: ServiceDefinition = Object.fromEntries(
+  Object.entries(messagingService).map(([name, method]) => [
+    name,
+    { ...method, requestDeserialize: (bytes: Buffer) => bytes },
+  ]),
+);
+
+/** @returns what reads the requests of a method; it throws Refusal BAD_REQUEST */
+export function readerOf<Q>(method: string): (bytes: Buffer) => Q {
+  const type = root.lookupType(`${PACKAGE}.${methods[method]?.requestType}`);
+  const maxBytes = method === 'SendMessage' ? Infinity : MAX_WITHOUT_BODIES;
+  return (bytes) => {
+    try {
+      if (bytes.length > maxBytes) throw new RangeError(`it has ${bytes.length} B, at most ${maxBytes}`);
+      return type.decode(new CountingReader(bytes)) as Q;
+    } catch (cause) {
+      const hint = 'use a RocketMQ 5.x client, and batches of at most a thousand';
+      throw new Refusal('BAD_REQUEST', `the ${type.name} cannot be read: ${textOf(cause)}`, { hint, cause });
+    }
+  };
+}
 
 /** Reads and writes one kind of message; for tests, and for clients of our own. */
 export function codecOf(name: string): { encode(value: object): Buffer; decode(bytes: Buffer): object } {

@@ -1,4 +1,4 @@
-import type { Host, Lifecycle } from '@batonmq/host';
+import type { Connection, Host, Lifecycle } from '@batonmq/host';
 import {
   RemotingServer,
   RequestCode,
@@ -53,14 +53,11 @@ export class RemotingPort implements Lifecycle {
     private readonly host: Host,
     private readonly config: ProxySettings,
     private readonly parts: RemotingPortParts,
-    grpcPort: () => number,
+    serveGrpc: (guest: Connection) => void,
   ) {
     const options = { port: config.remotingListenPort };
     const { enableRemotingLocalProxyGrpc: isShared } = config;
-    this.server = new RemotingServer(
-      host,
-      isShared ? { ...options, interceptor: grpcGuests(host, grpcPort) } : options,
-    );
+    this.server = new RemotingServer(host, isShared ? { ...options, interceptor: grpcGuests(serveGrpc) } : options);
     this.server.handle(RequestCode.GET_ROUTEINFO_BY_TOPIC, (request) => this.route(request));
     this.server.handleRest((request, peer) => this.answer(request, peer));
     this.server.onPeerClosed(({ id }) => {

@@ -97,7 +97,7 @@ export function proxyBefore(cluster: SimulatedCluster, name = 'proxy') {
   const config = { ...(defaultsOf(proxyConfig) as ProxySettings), namesrvAddr: cluster.namesrvAddress };
   const messaging = new Messaging(host, config, () => 8081);
   void messaging.start();
-  const port = new RemotingPort(host, config, messaging.remoting, () => 8081);
+  const port = new RemotingPort(host, config, messaging.remoting, (guest) => guest.destroy());
   void port.start();
   /** For clients that speak the remoting protocol. */
   const nameServer = `${host.machine.address}:${config.remotingListenPort}`;

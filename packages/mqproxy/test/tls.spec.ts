@@ -1,0 +1,93 @@
+import { X509Certificate } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import type { TLSSocket } from 'node:tls';
+import {
+  nodeHost,
+  nodeNetwork,
+  selfSigned,
+  silentLog,
+  type Host,
+  type HostTlsServer,
+  type TlsServerOptions,
+} from '@batonmq/host';
+import { BareClient } from './bare-client';
+import { loneProxy } from './lone-proxy';
+
+const [node, member, stranger, own] = [selfSigned(), selfSigned(), selfSigned(), selfSigned()];
+const membersOnly: HostTlsServer = {
+  mode: 'enforcing',
+  certificate: { ...node, ca: member.cert, requireClientCertificate: true },
+};
+
+const hostWith = (server: HostTlsServer, maxConnections = 100): Host => ({
+  ...nodeHost(silentLog),
+  network: nodeNetwork(silentLog, { tls: { server: () => server, client: () => undefined }, maxConnections }),
+});
+
+const nameOf = ({ cert }: TlsServerOptions): string => new X509Certificate(cert).fingerprint256;
+
+/** @returns the certificate that it showed; undefined when it served nothing */
+async function shownAt(port: number, identity?: TlsServerOptions): Promise<string | undefined> {
+  const client = new BareClient('https', port, identity && { cert: identity.cert, key: identity.key });
+  if (!(await client.isServed())) return undefined;
+  return (client.session.socket as TLSSocket).getPeerCertificate().fingerprint256;
+}
+
+describe.each(['grpc', 'remoting'] as const)('5.x clients at the %s port', (which) => {
+  it.each([
+    { mode: 'disabled', plain: true, tls: false },
+    { mode: 'permissive', plain: true, tls: true },
+    { mode: 'enforcing', plain: false, tls: true },
+  ] as const)('with TLS $mode are served in plain text: $plain, with TLS: $tls', async ({ mode, plain, tls }) => {
+    const port = (await loneProxy(hostWith({ mode, certificate: node })))[which];
+    expect(await new BareClient('http', port).isServed()).toBe(plain);
+    expect(await shownAt(port)).toBe(tls ? nameOf(node) : undefined);
+  });
+
+  it('need a certificate where the host asks for one', async () => {
+    const port = (await loneProxy(hostWith(membersOnly)))[which];
+    expect([await shownAt(port), await shownAt(port, stranger)]).toEqual([undefined, undefined]);
+    expect(await shownAt(port, member)).toBe(nameOf(node));
+  });
+
+  it.each(['http', 'https'] as const)('leave their place to others when they go: %s', async (scheme) => {
+    const port = (await loneProxy(hostWith({ mode: 'permissive', certificate: node }, 1)))[which];
+    for (let served = 0; served < 3;) {
+      const client = new BareClient(scheme, port);
+      if (await client.isServed()) served += 1;
+      client.session.destroy();
+    }
+  });
+});
+
+describe('a certificate of the proxy itself', () => {
+  const directory = mkdtempSync(`${tmpdir()}/proxy-tls-`);
+  const files = { tlsTestModeEnable: false, tlsCertPath: `${directory}/cert`, tlsKeyPath: `${directory}/key` };
+  const write = ({ cert, key }: TlsServerOptions): void => {
+    writeFileSync(files.tlsCertPath, cert);
+    writeFileSync(files.tlsKeyPath, key);
+  };
+  afterAll(() => rmSync(directory, { recursive: true }));
+
+  it("is shown in place of the host's, to those whom the host lets in", async () => {
+    write(own);
+    const { grpc } = await loneProxy(hostWith(membersOnly), files);
+    expect([await shownAt(grpc, stranger), await shownAt(grpc, member)]).toEqual([undefined, nameOf(own)]);
+  });
+
+  it('stays when the next one cannot be used', async () => {
+    write(own);
+    let nowMs = 0;
+    const host = nodeHost(silentLog);
+    const { grpc } = await loneProxy({ ...host, clock: { ...host.clock, monotonicMs: () => nowMs } }, files);
+    write({ cert: member.cert, key: stranger.key });
+    nowMs = 1000;
+    expect(await shownAt(grpc)).toBe(nameOf(own));
+  });
+
+  it('with the key of another stops the start', async () => {
+    write({ cert: member.cert, key: stranger.key });
+    await expect(loneProxy(nodeHost(silentLog), files)).rejects.toThrow('the key belongs to another certificate');
+  });
+});

@@ -1,0 +1,56 @@
+import type { ServerUnaryCall } from '@grpc/grpc-js';
+import type { Clock } from '@batonmq/host';
+import type { Credentials } from '@batonmq/remoting';
+import type { Call } from '../call';
+import { Refusal } from '../errors';
+
+export type GrpcCall = Pick<ServerUnaryCall<object, object>, 'metadata' | 'getPeer' | 'getDeadline' | 'cancelled'>;
+
+/** For callers without a deadline. */
+const PATIENCE_MS = 30_000;
+
+/**
+ * Who makes a gRPC call, by its headers; what few calls need is read when it is asked for.
+ *
+ * A class, since V8 puts the getters of an object literal among its old objects: from there they keep the whole call, with its streams and
+ * buffers, until the next full garbage collection.
+ */
+export class Caller implements Call {
+  readonly clientId: string;
+  readonly deadlineMs: number;
+  readonly remote: string;
+  credentials: Credentials | undefined = undefined;
+
+  /** @throws Refusal CLIENT_ID_REQUIRED */
+  constructor(
+    private readonly call: GrpcCall,
+    clock: Clock,
+  ) {
+    this.clientId = this.header('x-mq-client-id');
+    if (this.clientId === '') {
+      throw new Refusal('CLIENT_ID_REQUIRED', 'the header x-mq-client-id is missing', {
+        hint: 'use a RocketMQ 5.x client, or set it',
+      });
+    }
+    const leftMs = Number(call.getDeadline()) - clock.wallMs();
+    this.deadlineMs = clock.monotonicMs() + (Number.isFinite(leftMs) ? leftMs : PATIENCE_MS);
+    this.remote = call.getPeer();
+  }
+
+  get language(): string {
+    return this.header('x-mq-language') || 'OTHER';
+  }
+
+  get version(): string {
+    return this.header('x-mq-client-version');
+  }
+
+  get cancelled(): boolean {
+    return this.call.cancelled;
+  }
+
+  /** Empty when it was not sent. */
+  header(name: string): string {
+    return String(this.call.metadata.get(name)[0] ?? '').trim();
+  }
+}

@@ -61,6 +61,7 @@ const table: Readonly<Record<keyof typeof RequestCode, Needs>> = {
   RECALL_MESSAGE: [topic('topic', 'Pub')],
   END_TRANSACTION: [ifNamed(topic('topic', 'Pub'))],
   // An answer goes to the one client that waits for it under a number that only the receiver of its question knows.
+  // Brokers keep a copy of it in their reply topic only.
   SEND_REPLY_MESSAGE: 'signed',
   SEND_REPLY_MESSAGE_V2: 'signed',
 

@@ -23,7 +23,15 @@ const keys = part(brokerConfig, 'replies', ['brokerClusterName', 'storeReplyMess
  */
 export const replies = capability(keys, (core, settings) => {
   const { host, clients, topics, requests, role, acks, submission } = core;
-  topics.reserve({ topicName: `${settings.brokerClusterName}_REPLY_TOPIC`, queues: 1 });
+  const replyTopic = `${settings.brokerClusterName}_REPLY_TOPIC`;
+  topics.reserve({ topicName: replyTopic, queues: 1 });
+
+  /** A reply needs no right, so its copy goes only where everybody may write. */
+  const isKept = ({ topic, queueId }: Reply): boolean => {
+    const { authorizationEnabled, aclEnable } = core.config;
+    if (topic !== replyTopic && (authorizationEnabled || aclEnable || topics.isClosed(topic))) return false;
+    return queueId >= 0 && queueId < (topics.get(topic)?.writeQueueNums ?? 0);
+  };
 
   const waiting = (clientId: string): ClientConnection | undefined => {
     for (const [, members] of clients.producerGroups())
@@ -78,7 +86,7 @@ export const replies = capability(keys, (core, settings) => {
     const problem = await push(request, peer, reply);
     const header = { msgId: '0', queueId: String(reply.queueId), queueOffset: '0' };
     if (problem !== undefined) return { code: ResponseCode.SYSTEM_ERROR, remark: problem, header };
-    if (settings.storeReplyMessageEnable) {
+    if (settings.storeReplyMessageEnable && isKept(reply)) {
       const { topic, queueId, flag, sysFlag, bornTimestamp, properties } = reply;
       const message = {
         topic,

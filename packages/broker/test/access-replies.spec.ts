@@ -1,0 +1,42 @@
+import { RequestCode, writeJson } from '@batonmq/remoting';
+import { pair, SCHEDULE_TOPIC } from '@batonmq/message';
+import { replies } from '../src';
+import { GuardedBroker } from './guarded-broker';
+
+const REPLY_TOPIC = 'DefaultCluster_REPLY_TOPIC';
+
+describe.each([true, false])('the copy of a reply, with authorizationEnabled=%s', (checked) => {
+  const work = new GuardedBroker({ authorizationEnabled: String(checked) }, [replies]);
+  const reply = async (topic: string, body: string, queueId = 0): Promise<void> => {
+    const header = { a: 'p', b: topic, c: 'TBW102', d: '4', e: String(queueId), f: '0', g: '0', h: '0' };
+    const i = pair('REPLY_TO_CLIENT', 'himself');
+    const answer = await work.as('shop').ask(RequestCode.SEND_REPLY_MESSAGE_V2, { ...header, i }, Buffer.from(body));
+    expect(answer.code).toBe(0);
+  };
+  const countIn = async (topic: string, queueId: string): Promise<unknown> =>
+    (await work.as('admin').ask(RequestCode.GET_MAX_OFFSET, { topic, queueId })).extFields['offset'];
+
+  beforeAll(async () => {
+    await work.start();
+    await work.allow('shop', ['Topic:orders']);
+    work.client.handle(RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, () => ({ code: 0 }));
+    const heartbeat = writeJson({ clientID: 'himself', producerDataSet: [{ groupName: 'p' }] });
+    await work.as('shop').ask(RequestCode.HEART_BEAT, {}, heartbeat);
+  });
+  afterAll(() => work.end());
+
+  it('gets into another topic only where everybody may write', async () => {
+    await work.as('admin').send('bills', 'first');
+    await reply('bills', 'a reply');
+    await work.as('admin').send('bills', 'last');
+    expect(await work.bodiesBeforeLast('bills')).toEqual(checked ? ['first'] : ['first', 'a reply']);
+  });
+
+  it('is kept in the reply topic, and nowhere that no send reaches', async () => {
+    await reply(SCHEDULE_TOPIC, 'closed');
+    await reply(REPLY_TOPIC, 'no such queue', 7);
+    await reply(REPLY_TOPIC, 'last');
+    expect(await work.bodiesBeforeLast(REPLY_TOPIC)).toEqual([]);
+    expect([await countIn(SCHEDULE_TOPIC, '0'), await countIn(REPLY_TOPIC, '7')]).toEqual(['0', '0']);
+  });
+});

@@ -14,7 +14,7 @@ import { actionNames } from './action';
 import { addressOf } from './addresses';
 import { Audit } from './audit';
 import type { Account, Accounts } from './directory';
-import { needsByCode } from './needs';
+import { needsByCode, publish } from './needs';
 import { unmetNeed, type Unmet } from './unmet-need';
 import { readUserInfo } from './user';
 
@@ -35,11 +35,21 @@ export interface TrustedAddresses {
   trusts(username: string | undefined, remote: string): boolean;
 }
 
+/** For a topic that no request names, and that only a handler finds out. */
+export interface Publishers {
+  /** Whose request it is; undefined when that is not proven, as in one that a white list of codes has let in. */
+  userOf(request: RemotingCommand, remote: string): string | undefined;
+  /** Whether a send of this user, from this address, would pass now. */
+  mayPublish(username: string | undefined, remote: string, topic: string): boolean;
+}
+
+const SENDS = [RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2];
+
 /**
  * Stands before every handler: lets a request pass (undefined) or gives the answer that refuses it. The signature is
  * checked each time. What is not in the table of needs, or cannot be read, is refused to everybody but a Super.
  */
-export class AccessGuard {
+export class AccessGuard implements Publishers {
   private readonly signer: RequestSigner;
   private readonly audit: Audit;
 
@@ -75,6 +85,23 @@ export class AccessGuard {
   isSuper(request: RemotingCommand): boolean {
     const account = this.signerOf(request);
     return typeof account !== 'string' && account.user.userType === 'Super';
+  }
+
+  userOf(request: RemotingCommand, remote: string): string | undefined {
+    const username = request.extFields[ACCESS_KEY];
+    return this.trusted?.trusts(username, remote) || typeof this.signerOf(request) !== 'string' ? username : undefined;
+  }
+
+  mayPublish(username: string | undefined, remote: string, topic: string): boolean {
+    const { authorizationEnabled, authorizationWhitelist, authenticationWhitelist, clusterName } = this.options;
+    const free = SENDS.filter((code) => !authorizationEnabled || authorizationWhitelist.has(code));
+    if (free.some((code) => authenticationWhitelist.has(code)) || this.trusted?.trusts(username, remote)) return true;
+    const account = username === undefined ? undefined : this.accounts.account(username);
+    if (account === undefined || account.user.userStatus === 'disable') return false;
+    if (free.length > 0 || account.user.userType === 'Super') return true;
+    const request = { extFields: { topic }, body: undefined };
+    const question = { request, rights: account.rights, source: () => addressOf(remote), clusterName };
+    return unmetNeed(question, publish) === undefined;
   }
 
   /** The user who signed the request, or why it counts as nobody's. */

@@ -5,7 +5,10 @@ import type { Need } from './needs';
  * What a request calls the things that this need is about.
  * @throws RemotingError BODY_MALFORMED
  */
-export function namesOf(request: RemotingCommand, { named, inBody, split }: Need): string[] {
+export function namesOf(
+  request: Pick<RemotingCommand, 'extFields' | 'body'>,
+  { named, inBody, split }: Need,
+): string[] {
   if (inBody !== undefined) return namesIn(request.body && readJson(request.body), inBody);
   const value = named === undefined ? undefined : request.extFields[named];
   if (value === undefined) return [];

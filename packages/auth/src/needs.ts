@@ -44,6 +44,8 @@ const allGroups: Need = { on: 'Group', oneOf: bits(['Get', 'List']) };
 const read: readonly Need[] = [{ on: 'Cluster', oneOf: bits(['Get']) }];
 const change: readonly Need[] = [{ on: 'Cluster', oneOf: bits(['Update']) }];
 
+/** What a send to the topic in the field `topic` needs. */
+export const publish: readonly Need[] = [topic('topic', 'Pub')];
 const consume: readonly Need[] = [topic('topic', 'Sub'), group('consumerGroup', 'Sub')];
 const settle: readonly Need[] = [{ ...topic('topic', 'Sub'), retryOf: 'consumerGroup' }, group('consumerGroup', 'Sub')];
 const locks = [group('body.consumerGroup', 'Sub'), ifNamed(topic('body.mqSet[].topic', 'Sub'))];
@@ -55,10 +57,11 @@ const offsetOfTopic = [topic('topic', 'Sub', 'Get')];
  * @source DefaultAuthorizationContextBuilder and the RocketMQAction, RocketMQResource annotations of the headers
  */
 const table: Readonly<Record<keyof typeof RequestCode, Needs>> = {
-  SEND_MESSAGE: [topic('topic', 'Pub')],
+  SEND_MESSAGE: publish,
   SEND_MESSAGE_V2: [topic('b', 'Pub')],
   SEND_BATCH_MESSAGE: [topic('b', 'Pub')],
   RECALL_MESSAGE: [topic('topic', 'Pub')],
+  // Clients of RocketMQ 4 name no topic: the master asks for the right when it has read the half message.
   END_TRANSACTION: [ifNamed(topic('topic', 'Pub'))],
   // An answer goes to the one client that waits for it under a number that only the receiver of its question knows.
   // Brokers keep a copy of it in their reply topic only.

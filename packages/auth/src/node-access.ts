@@ -4,7 +4,7 @@ import { NO_POLICIES } from './acl';
 import { AclFiles } from './acl-files';
 import { accountOf, accountsOf, type Accounts } from './directory';
 import { AuthError } from './errors';
-import { AccessGuard } from './guard';
+import { AccessGuard, type Publishers } from './guard';
 import { readAuthSettings, type AuthKeys, type AuthSettings } from './settings';
 
 export interface NodeAccessOptions {
@@ -27,6 +27,7 @@ export class NodeAccess {
   /** For RemotingClientOptions; undefined when no credentials are configured. */
   readonly sign: ((request: OutgoingRequest) => OutgoingRequest) | undefined;
   readonly isSuper: AccessGuard['isSuper'];
+  readonly publishers: Publishers;
   private readonly files: AclFiles | undefined;
 
   /** undefined when access control is off. @throws AuthError BAD_SETTING */
@@ -57,6 +58,7 @@ export class NodeAccess {
       this.files,
     );
     this.guard = guard.check;
+    this.publishers = guard;
     this.isSuper = (request) => guard.isSuper(request);
     this.sign = inner && signWith(host.checksums, inner);
     if (settings.isOn && inner === undefined) {

@@ -17,7 +17,7 @@ export interface Unmet {
 
 /** One request of somebody with these rights. */
 export interface Question {
-  readonly request: RemotingCommand;
+  readonly request: Pick<RemotingCommand, 'extFields' | 'body'>;
   readonly rights: Rights;
   readonly source: () => AddressParts | undefined;
   /** The cluster that needs on `Cluster` are about; undefined: only rights for all clusters do. */

@@ -47,6 +47,7 @@ export const accessControl = capability(keys, (core, settings) => {
     requests.guard(access.guard);
     group.trustOnly(isNamed);
   }
+  if (access.settings.authorizationEnabled) core.publishers = access.publishers;
   core.remoting.signWith(access.sign);
 
   const changes = new UserChanges(core, userRequests(users, access.isSuper), () => confirmChange(core));

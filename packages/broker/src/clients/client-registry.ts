@@ -5,6 +5,8 @@ import type { ConsumerData, HeartbeatData, Subscription } from './heartbeat';
 export interface ClientConnection {
   readonly clientId: string;
   readonly peer: Peer;
+  /** Whose heartbeat it was, where rights are checked. */
+  readonly username: string | undefined;
   readonly language: string;
   readonly version: number;
   lastSeenMs: number;
@@ -41,10 +43,12 @@ export class ClientRegistry {
     language: string,
     version: number,
     accepts: (consumer: ConsumerData) => boolean,
+    username?: string,
   ): void {
     const seen = (): ClientConnection => ({
       clientId: data.clientId,
       peer,
+      username,
       language,
       version,
       lastSeenMs: this.clock.monotonicMs(),

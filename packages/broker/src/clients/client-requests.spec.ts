@@ -23,6 +23,7 @@ describe('a heartbeat of a consumer', () => {
     const topics: string[] = [];
     const router = new RequestRouter();
     routeClientRequests(router, {
+      publishers: undefined,
       clients,
       role,
       groups: { find: () => (known ? { retryQueueNums: 1 } : undefined) } as unknown as SubscriptionGroups,

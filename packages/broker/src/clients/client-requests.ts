@@ -14,7 +14,10 @@ import { ensureTopic } from '../topics/create-topic';
 import type { ClientConnection } from './client-registry';
 import { readHeartbeat, type ConsumerData } from './heartbeat';
 
-export type ClientRequestParts = Pick<BrokerCore, 'clients' | 'groups' | 'topics' | 'locks' | 'role' | 'filters'>;
+export type ClientRequestParts = Pick<
+  BrokerCore,
+  'clients' | 'groups' | 'topics' | 'locks' | 'role' | 'filters' | 'publishers'
+>;
 
 /** Heartbeats, who is there, and queue locks (broker.md 8, 9). @source ClientManageProcessor, ConsumerManageProcessor */
 export function routeClientRequests(router: RequestRouter, parts: ClientRequestParts): void {
@@ -22,7 +25,9 @@ export function routeClientRequests(router: RequestRouter, parts: ClientRequestP
 
   router.handle(RequestCode.HEART_BEAT, (request, peer) => {
     const data = readHeartbeat(request.body ?? Buffer.from('{}'));
-    clients.heartbeat(data, peer, request.language, request.version, (consumer) => acceptConsumer(parts, consumer));
+    const accepts = (consumer: ConsumerData): boolean => acceptConsumer(parts, consumer);
+    const username = parts.publishers?.userOf(request, peer.remote);
+    clients.heartbeat(data, peer, request.language, request.version, accepts, username);
     // "Changed" each time: a client that hears of no change goes on with heartbeats without subscriptions, which would wipe them here.
     return { code: ResponseCode.SUCCESS, header: { IS_SUPPORT_HEART_BEAT_V2: 'true', IS_SUB_CHANGE: 'true' } };
   });

@@ -2,7 +2,7 @@ import type { MessageInput } from '@batonmq/broker-store';
 import { parseAddress } from '@batonmq/host';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 
-/** Header field of our own on a request that a broker passes on: the address of the client. For information, as all born data. */
+/** Header field of our own on a request that a broker passes on: the address of the client. Anybody can set it: it gives no right. */
 export const BORN_AT = 'batonBornAt';
 
 /** The address of a client as messages have it: text that is none becomes `0.0.0.0:0`. */

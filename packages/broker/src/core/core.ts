@@ -1,3 +1,4 @@
+import type { Publishers } from '@batonmq/auth';
 import type { ReplicaGroup, ReplicationService } from '@batonmq/broker-ha';
 import { MessageStore } from '@batonmq/broker-store';
 import {
@@ -78,6 +79,8 @@ export class BrokerCore implements Lifecycle {
   // ---- hooks ----
   /** `answer({ [code]: handler })`, and guards before all handlers. */
   readonly requests = new RequestRouter();
+  /** Who may write to a topic; undefined: everybody. */
+  publishers: Publishers | undefined;
   /** Ways round for messages that are not to be delivered yet. */
   readonly placement = new Placement();
   /** What slaves fetch from their master. */

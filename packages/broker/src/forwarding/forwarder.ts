@@ -1,6 +1,8 @@
 import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
 import {
+  ACCESS_KEY,
   AGAIN,
+  RequestCode,
   ResponseCode,
   SIGNATURE,
   type OutgoingRequest,
@@ -9,6 +11,7 @@ import {
   type Response,
 } from '@batonmq/remoting';
 import { BORN_AT } from '../core/born-host';
+import { SENT_BY } from '../core/sent-by';
 import { keyOfSend } from './already-stored';
 import { REPEATABLE } from './passed-on';
 
@@ -146,6 +149,7 @@ export class Forwarder {
           ...extFields,
           [HOP]: String(master.epoch),
           [BORN_AT]: client || undefined,
+          [SENT_BY]: code === RequestCode.END_TRANSACTION ? extFields[ACCESS_KEY] : undefined,
           [AGAIN]: again ? 'true' : undefined,
         };
     const request = body === undefined ? { code, header } : { code, header, body };

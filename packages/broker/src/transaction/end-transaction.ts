@@ -3,12 +3,14 @@ import {
   ResponseCode,
   brokerHeaders,
   type HeaderOf,
+  type Peer,
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
 import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
 import { copiesInTheLog } from '../core/copies-in-the-log';
 import type { BrokerCore } from '../core/core';
+import { sendersMayPublish } from '../core/sent-by';
 import { refusalOf } from '../core/store-answer';
 import { halfOf, toReal, type Half } from './half-message';
 import type { TransactionCounts } from './transaction-figures';
@@ -26,12 +28,12 @@ const ROLLBACK = 12;
  */
 export class EndTransaction {
   constructor(
-    private readonly parts: Pick<BrokerCore, 'host' | 'config' | 'store' | 'role' | 'acks' | 'placement'>,
+    private readonly parts: Pick<BrokerCore, 'host' | 'publishers' | 'store' | 'role' | 'acks' | 'placement'>,
     private readonly transactions: TransactionService,
     private readonly counts: TransactionCounts,
   ) {}
 
-  readonly handle = async (request: RemotingCommand): Promise<Response | undefined> => {
+  readonly handle = async (request: RemotingCommand, peer: Peer): Promise<Response | undefined> => {
     const end = brokerHeaders.EndTransactionRequest.decode(request.extFields);
     if (end.commitOrRollback !== COMMIT && end.commitOrRollback !== ROLLBACK) return undefined;
     const { transactions } = this;
@@ -50,7 +52,7 @@ export class EndTransaction {
         '[TRANSACTIONS]broker busy: the log is still being read, and too many ends of transactions wait for it',
       );
     const message = this.messageOf(end);
-    const half = this.checked(message, end);
+    const half = this.checked(message, end, request, peer);
     if (office.ledger.hasEnded(half.offset)) return { code: ResponseCode.SUCCESS };
     return this.end(office, half, message, end.commitOrRollback === COMMIT);
   };
@@ -62,7 +64,7 @@ export class EndTransaction {
     return decodeMessage(record);
   }
 
-  private checked(message: StoredMessage, end: End): Half {
+  private checked(message: StoredMessage, end: End, request: RemotingCommand, peer: Peer): Half {
     const half = halfOf(message);
     const fits =
       half !== undefined && half.producerGroup === end.producerGroup && half.offset === end.tranStateTableOffset;
@@ -71,7 +73,7 @@ export class EndTransaction {
         ResponseCode.SYSTEM_ERROR,
         `the message at offset ${end.commitLogOffset} is not half message ${end.tranStateTableOffset} of ${end.producerGroup}`,
       );
-    this.checkRight(message, end);
+    this.checkRight(message, end, request, peer);
     const { immunityMs, storeTimestamp } = half;
     const late = immunityMs !== undefined && this.parts.host.clock.wallMs() - storeTimestamp > immunityMs;
     if (late && !end.fromTransactionCheck)
@@ -80,20 +82,23 @@ export class EndTransaction {
   }
 
   /**
-   * An offset may be that of anybody's message. Its sender may write to the topic that he names; clients of RocketMQ 4 name none, but
-   * the id that the message got from its producer.
+   * An offset may be that of anybody's message. Its sender may write to the topic that he names. Clients of RocketMQ 4 name none, but
+   * the id that the message got from its producer; that can be guessed, so their right is asked for here.
    */
-  private checkRight({ properties }: StoredMessage, { topic, msgId, transactionId }: End): void {
-    const { authorizationEnabled, aclEnable } = this.parts.config;
-    if (!(authorizationEnabled || aclEnable)) return;
+  private checkRight({ properties }: StoredMessage, end: End, request: RemotingCommand, peer: Peer): void {
+    const { publishers } = this.parts;
+    if (publishers === undefined) return;
+    const { topic, msgId, transactionId } = end;
     const id = propertyOf(properties, 'UNIQ_KEY');
+    const realTopic = propertyOf(properties, 'REAL_TOPIC') ?? '';
+    const knowsId = id !== undefined && id === (transactionId || msgId);
     const isOwn = topic
-      ? topic === propertyOf(properties, 'REAL_TOPIC')
-      : id !== undefined && id === (transactionId || msgId);
+      ? topic === realTopic
+      : knowsId && sendersMayPublish(publishers, request, peer.remote, realTopic);
     if (!isOwn)
       throw new RequestRefused(
         ResponseCode.NO_PERMISSION,
-        `the half message at this offset is not one of ${topic ?? ''}`,
+        `the half message at this offset is not one of ${topic || 'this id, in a topic that the sender may write to'}`,
       );
   }
 

@@ -11,7 +11,6 @@ import {
   readdressed,
   type StoredMessage,
 } from '@batonmq/message';
-import type { ClientRegistry } from '../clients/client-registry';
 import type { BrokerCore } from '../core/core';
 import { ensureTopic } from '../topics/create-topic';
 import { toGivenUp } from './half-message';
@@ -44,7 +43,7 @@ export class TransactionCheck {
   private bytesLeft = 0;
 
   constructor(
-    private readonly parts: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'clients' | 'acks'>,
+    private readonly parts: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'clients' | 'acks' | 'publishers'>,
     private readonly transactions: TransactionService,
     private readonly options: TransactionCheckOptions,
   ) {}
@@ -88,13 +87,13 @@ export class TransactionCheck {
     return this.parts.host.clock.wallMs() - storeTimestamp >= (immunityMs ?? this.options.transactionTimeOut);
   }
 
-  /** @returns 1 when the log was read for it */
+  /** @returns 1 when it took time: the log was read for it, or the rights of a group's members */
   private examine(half: OpenHalf): number {
     const { store, host, clients } = this.parts;
     const tooOld = host.clock.wallMs() - half.storeTimestamp > this.options.fileReservedTime * 3_600_000;
     const givenUp = tooOld || half.checks >= this.options.transactionCheckMax;
-    const producer = givenUp ? undefined : this.producerOf(clients, half.producerGroup);
-    if (!givenUp && producer === undefined) return 0;
+    const producer = givenUp ? undefined : this.producerOf(half);
+    if (!givenUp && producer === undefined) return clients.producerGroup(half.producerGroup) === undefined ? 0 : 1;
     const record = store.messageAt(half.physicalOffset);
     if (record === undefined) {
       if (half.physicalOffset >= store.log.minOffset()) return 1;
@@ -122,9 +121,13 @@ export class TransactionCheck {
     host.log.warn({ transactionId, producerGroup: half.producerGroup }, 'a transaction that nobody ended is given up');
   }
 
-  private producerOf(clients: ClientRegistry, group: string): Peer | undefined {
-    const alive = [...(clients.producerGroup(group)?.values() ?? [])].filter(({ peer }) => !peer.closed);
-    return alive[this.turns++ % Math.max(1, alive.length)]?.peer;
+  /** The question carries the message, and anybody may join a producer group: only who could have sent it is asked. */
+  private producerOf({ producerGroup, realTopic }: OpenHalf): Peer | undefined {
+    const { clients, publishers } = this.parts;
+    const fit = [...(clients.producerGroup(producerGroup)?.values() ?? [])].filter(
+      ({ peer, username }) => !peer.closed && (publishers?.mayPublish(username, peer.remote, realTopic) ?? true),
+    );
+    return fit[this.turns++ % Math.max(1, fit.length)]?.peer;
   }
 
   /** CHECK_TRANSACTION_STATE (39); the producer answers with END_TRANSACTION. */

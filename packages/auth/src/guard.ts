@@ -14,8 +14,9 @@ import { actionNames } from './action';
 import { addressOf } from './addresses';
 import { Audit } from './audit';
 import type { Account, Accounts } from './directory';
+import { lightNamesOf } from './light-names';
 import { needsByCode, publish } from './needs';
-import { unmetNeed, type Unmet } from './unmet-need';
+import { unmetNeed, unmetToPublish, type Unmet } from './unmet-need';
 import { readUserInfo } from './user';
 
 export interface GuardOptions {
@@ -26,6 +27,8 @@ export interface GuardOptions {
   readonly authorizationWhitelist: ReadonlySet<number>;
   /** The cluster of a broker. undefined, as in a name server: all clusters. */
   readonly clusterName?: string | undefined;
+  /** Messages also go to the light queues that they name, which needs the right to write there. */
+  readonly enableLmq?: boolean | undefined;
   /** Every grant is written to the log. */
   readonly auditGrants?: boolean;
 }
@@ -144,11 +147,14 @@ export class AccessGuard implements Publishers {
       if (this.touchesSuper(request)) return 'only a Super makes, changes or deletes a Super';
       if (!needsRights) return undefined;
       const needs = needsByCode.get(request.code);
-      if (needs === 'signed') return undefined;
       if (needs === undefined || needs === 'super') return 'no user but a Super sends this request';
       const source = (): ReturnType<typeof addressOf> => addressOf(peer.remote);
-      const { clusterName } = this.options;
-      return unmetNeed({ request, rights: account.rights, source, clusterName }, needs);
+      const { clusterName, enableLmq } = this.options;
+      const question = { request, rights: account.rights, source, clusterName };
+      const unmet = needs === 'signed' ? undefined : unmetNeed(question, needs);
+      if (unmet !== undefined || !enableLmq) return unmet;
+      const lightNames = lightNamesOf(request);
+      return lightNames && unmetToPublish(question, lightNames);
     } catch (error) {
       return `what it needs cannot be read: ${(error as Error).message}`;
     }

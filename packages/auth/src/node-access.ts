@@ -12,6 +12,8 @@ export interface NodeAccessOptions {
   readonly clusterName?: string | undefined;
   /** `plain_acl.yml` is in `conf` below it. */
   readonly rocketmqHome?: string | undefined;
+  /** Of a broker: it has light queues. */
+  readonly enableLmq?: boolean;
   /** Users that somebody else keeps: a broker's table, or what a name server learns from brokers. */
   readonly users?: Accounts;
 }
@@ -54,7 +56,7 @@ export class NodeAccess {
     const guard = new AccessGuard(
       host,
       accountsOf(...sources),
-      { ...settings, clusterName: options.clusterName },
+      { ...settings, clusterName: options.clusterName, enableLmq: options.enableLmq },
       this.files,
     );
     this.guard = guard.check;

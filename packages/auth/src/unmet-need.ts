@@ -1,5 +1,6 @@
 import type { RemotingCommand } from '@batonmq/remoting';
 import { RETRY_PREFIX } from '@batonmq/message';
+import { Action } from './action';
 import type { AddressParts } from './addresses';
 import { namesOf } from './names';
 import type { Need } from './needs';
@@ -28,6 +29,17 @@ export interface Question {
 export function unmetNeed(question: Question, needs: readonly Need[]): Unmet | undefined {
   for (const need of needs) {
     const unmet = unmetBy(question, need);
+    if (unmet !== undefined) return unmet;
+  }
+  return undefined;
+}
+
+const PUBLISH: Need = { on: 'Topic', oneOf: Action.Pub };
+
+/** The first of these topics to which the rights do not let him write. */
+export function unmetToPublish(question: Question, topics: readonly string[]): Unmet | undefined {
+  for (const topic of topics) {
+    const unmet = unmetOnNamed(question, PUBLISH, topic);
     if (unmet !== undefined) return unmet;
   }
   return undefined;

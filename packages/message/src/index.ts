@@ -25,7 +25,7 @@ export { readInt32, readInt64, writeInt64 } from './record/int64';
 
 export { MAX_PLAIN_BYTES, plainBody, withoutCompression } from './plain-body';
 export { ClientBatchReader, encodeBatch } from './batch';
-export { appendProperties, numberOf, pair, propertyOf, withoutProperty } from './properties/text';
+export { appendProperties, isPropertyValue, numberOf, pair, propertyOf, withoutProperty } from './properties/text';
 export { decodeProperties, encodeProperties } from './properties/codec';
 export { PropertyPlaces } from './properties/places';
 export { PROPERTY } from './properties/names';

@@ -1,5 +1,8 @@
 import {
   appendProperties,
+  DLQ_PREFIX,
+  GIVEN_UP_TOPIC,
+  HALF_TOPIC,
   LIGHT_PREFIX,
   pair,
   PROPERTY,
@@ -55,10 +58,10 @@ export class LightQueues {
     return { properties: appendProperties(named, pair(LIGHT_OFFSETS, offsets)), queues };
   }
 
+  /** Unlike in RocketMQ, dead letters and half messages do not: a consumer can make them without any right to a light queue. */
   private takesPart(topic: string): boolean {
-    return (
-      this.enableLmq && !topic.startsWith(RETRY_PREFIX) && !topic.startsWith(SYSTEM_PREFIX) && topic !== SCHEDULE_TOPIC
-    );
+    if (!this.enableLmq || topic === SCHEDULE_TOPIC || topic === HALF_TOPIC || topic === GIVEN_UP_TOPIC) return false;
+    return !topic.startsWith(RETRY_PREFIX) && !topic.startsWith(DLQ_PREFIX) && !topic.startsWith(SYSTEM_PREFIX);
   }
 
   private namesIn(text: string | undefined): string[] {

@@ -21,6 +21,7 @@ const keys = part(brokerConfig, 'access control', [
   'migrateAuthFromV1Enabled',
   'rocketmqHome',
   'brokerClusterName',
+  'enableLmq',
 ]);
 
 const FILE = 'authUsers.json';

@@ -1,6 +1,6 @@
 import { type MessageInput } from '@batonmq/broker-store';
-import type { ExtFields, Response } from '@batonmq/remoting';
-import { SYS_FLAG } from '@batonmq/message';
+import { ResponseCode, type ExtFields, type Response } from '@batonmq/remoting';
+import { isPropertyValue, SYS_FLAG } from '@batonmq/message';
 
 /** A way round for messages that are not to be delivered yet: delayed, timed, half of a transaction. */
 export interface Detour {
@@ -46,6 +46,9 @@ export class Placement {
   /** @returns the message as it is to be stored, itself when it goes straight, or why it is refused */
   place(message: MessageInput): MessageInput | Response {
     if (!this.asked.test(message.properties)) return message;
+    // Detours note the topic in a property, and nobody has checked the name of a light queue.
+    if (!isPropertyValue(message.topic))
+      return { code: ResponseCode.MESSAGE_ILLEGAL, remark: 'the name of the topic has the character 0x02 in it' };
     for (const detour of this.detours) {
       const placed = detour.place(message);
       if (placed !== message) return placed;

@@ -7,7 +7,7 @@ import {
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
-import { numberOf, pair, propertyOf, RETRY_PREFIX } from '@batonmq/message';
+import { isPropertyValue, numberOf, pair, propertyOf, RETRY_PREFIX } from '@batonmq/message';
 import { bornHostOf } from '../core/born-host';
 import type { BrokerCore } from '../core/core';
 import { deleteKey } from '../core/timed-properties';
@@ -66,6 +66,11 @@ export class Recall {
   readonly handle = async (request: RemotingCommand, peer: Peer): Promise<Response> => {
     const { producerGroup, topic, recallHandle } = brokerHeaders.RecallMessageRequest.decode(request.extFields);
     const handle = this.checked(topic, recallHandle);
+    if (!isPropertyValue(handle.uniqueKey) || !isPropertyValue(producerGroup ?? ''))
+      throw new RequestRefused(
+        ResponseCode.ILLEGAL_OPERATION,
+        'recall failed, handle or group has the character 0x02 in it',
+      );
     const nowMs = this.parts.host.clock.wallMs();
     const answer = await this.parts.submission.send({
       topic,

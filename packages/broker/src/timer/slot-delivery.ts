@@ -1,5 +1,5 @@
 import type { SlotReader, TimerEntry } from '@batonmq/broker-store';
-import { propertyOf, type StoredMessage } from '@batonmq/message';
+import { pair, propertyOf, type StoredMessage } from '@batonmq/message';
 import { deleteKey } from '../core/timed-properties';
 
 /** Nodes read in one step. */
@@ -19,6 +19,7 @@ export interface SlotPorts {
 /** The work on one slot, in steps: read its list, then its delete markers, then deliver. Repeats nothing it has done. */
 export class SlotDelivery {
   private phase: 'list' | 'markers' | 'messages' = 'list';
+  /** Each with the topic of its marker: who may write to one topic takes nothing back in another. */
   private readonly deleteKeys = new Set<string>();
   private entries: readonly TimerEntry[] = [];
   private next = 0;
@@ -46,9 +47,9 @@ export class SlotDelivery {
         return this.step(maxMessages);
       case 'markers':
         for (const marker of this.reader.markers) {
-          const message = this.ports.message(marker, this.slotMs);
-          const key = message === undefined ? undefined : propertyOf(message.properties, 'TIMER_DEL_UNIQKEY');
-          if (key !== undefined) this.deleteKeys.add(key);
+          const properties = this.ports.message(marker, this.slotMs)?.properties ?? '';
+          const key = propertyOf(properties, 'TIMER_DEL_UNIQKEY');
+          if (key !== undefined) this.deleteKeys.add(pair(propertyOf(properties, 'REAL_TOPIC') ?? '', key));
         }
         this.phase = 'messages';
         return this.step(maxMessages);
@@ -78,6 +79,6 @@ export class SlotDelivery {
     if (this.deleteKeys.size === 0) return false;
     const topic = propertyOf(properties, 'REAL_TOPIC');
     const key = propertyOf(properties, 'UNIQ_KEY');
-    return topic !== undefined && key !== undefined && this.deleteKeys.has(deleteKey(topic, key));
+    return topic !== undefined && key !== undefined && this.deleteKeys.has(pair(topic, deleteKey(topic, key)));
   }
 }

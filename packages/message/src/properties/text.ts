@@ -31,6 +31,11 @@ export function pair(name: string, value: string): string {
   return name + NAME_END + value + PAIR_END;
 }
 
+/** Whether a text can be the value of a pair: with a separator in it, the rest would be further properties. */
+export function isPropertyValue(text: string): boolean {
+  return !text.includes(PAIR_END);
+}
+
 /** The text without any pair of this name; the same text when there is none. */
 export function withoutProperty(properties: string, name: string): string {
   let text = properties;

@@ -7,6 +7,7 @@ export { BrokerRole } from './core/role';
 export { PairCounts } from './traffic/pair-counts';
 export { ensureTopic } from './topics/create-topic';
 export { foldTables } from './metadata/fold-tables';
+export { standInAccess } from './access/stand-in-access';
 export { BrokerError, type BrokerErrorCode } from './errors';
 
 // What `@batonmq/capabilities` has in its list.

@@ -1,6 +1,13 @@
 import type { MasterWatch } from '@batonmq/broker';
 import { splitAddresses, textOf, type Cancel, type Host } from '@batonmq/host';
-import { RequestCode, ResponseCode, namesrvHeaders, readJson, type RemotingClient } from '@batonmq/remoting';
+import {
+  RequestCode,
+  ResponseCode,
+  namesrvHeaders,
+  readJson,
+  type OutgoingRequest,
+  type RemotingClient,
+} from '@batonmq/remoting';
 
 const FRESH_MS = 50;
 const TIMEOUT_MS = 1000;
@@ -11,11 +18,15 @@ export interface NameServerWatchOptions {
   readonly brokerName: string;
   /** The address that is kept. */
   readonly ownAddress: string;
+  /** As the cluster. Not for all that the client sends: that also has the requests of others. */
+  readonly sign?: ((request: OutgoingRequest) => OutgoingRequest) | undefined;
 }
 
 /** The master of a replica group as the name servers know it; asked only while somebody wants to know. */
 export class NameServerWatch implements MasterWatch {
   private readonly listeners = new Set<() => void>();
+  /** Those of `namesrvAddr` whose last answer was a refusal. */
+  private readonly refusing = new Set<string>();
   private master: string | undefined;
   private askedMs = -Infinity;
   /** Whether the broker at the kept address is away: it is no master then, whatever name servers say. */
@@ -51,12 +62,23 @@ export class NameServerWatch implements MasterWatch {
     for (const tell of [...this.listeners]) tell();
   }
 
+  private refusedBy(nameServer: string, remark: string | undefined): void {
+    if (this.refusing.has(nameServer)) return;
+    this.refusing.add(nameServer);
+    this.host.log.warn(
+      { nameServer, remark },
+      'a name server refuses to tell the master: check innerClientAuthenticationCredentials',
+    );
+  }
+
   private async masterAt(nameServer: string): Promise<string | undefined> {
-    const { brokerClusterName: clusterName, brokerName } = this.options;
+    const { brokerClusterName: clusterName, brokerName, sign } = this.options;
     const header = namesrvHeaders.GetBrokerMemberGroupRequest.encode({ clusterName, brokerName });
     try {
       const request = { code: RequestCode.GET_BROKER_MEMBER_GROUP, header };
-      const { code, body } = await this.client.invoke(nameServer, request, TIMEOUT_MS);
+      const { code, body, remark } = await this.client.invoke(nameServer, sign?.(request) ?? request, TIMEOUT_MS);
+      if (code === ResponseCode.NO_PERMISSION) this.refusedBy(nameServer, remark);
+      else this.refusing.delete(nameServer);
       if (code !== ResponseCode.SUCCESS || body === undefined) return undefined;
       const { brokerMemberGroup } = (readJson(body) ?? {}) as {
         brokerMemberGroup?: { brokerAddrs?: Record<string, string> };

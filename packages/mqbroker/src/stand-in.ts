@@ -1,4 +1,4 @@
-import { Forwarder, HOP, NOT_MASTER, PASSED_ON } from '@batonmq/broker';
+import { Forwarder, HOP, NOT_MASTER, PASSED_ON, standInAccess } from '@batonmq/broker';
 import { brokerAddresses, type BrokerConfig, type RemotingServerConfig } from '@batonmq/config';
 import type { Host, Lifecycle } from '@batonmq/host';
 import {
@@ -31,6 +31,7 @@ const AWAY: Response = {
 
 /** Answers at a broker's address while its process is away: passes requests on to the present master of the group. */
 export class StandIn implements Lifecycle {
+  private readonly access: ReturnType<typeof standInAccess>;
   private readonly client: RemotingClient;
   private readonly forwarder: Forwarder;
   private readonly servers: readonly RemotingServer[];
@@ -44,7 +45,8 @@ export class StandIn implements Lifecycle {
   ) {
     const { address, listenPort, fastPort } = brokerAddresses(config);
     this.client = new RemotingClient(host);
-    this.watch = new NameServerWatch(host, this.client, { ...config, ownAddress: address });
+    this.access = standInAccess(host, config);
+    this.watch = new NameServerWatch(host, this.client, { ...config, ownAddress: address, sign: this.access.sign });
     this.forwarder = new Forwarder(host, this.client, this.watch, { ...config, keepsSignatures: true });
     const router = new RequestRouter();
     router.handleRest((request, peer) => this.answer(request, peer));
@@ -54,12 +56,14 @@ export class StandIn implements Lifecycle {
   }
 
   async start(): Promise<void> {
+    await this.access.start();
     for (const server of this.servers) await server.start();
   }
 
   async stop(): Promise<void> {
     for (const server of this.servers) await server.stop();
     await this.client.stop();
+    await this.access.stop();
   }
 
   /** Whether the broker itself takes new connections: those that came here are sent to it, one by one. */
@@ -93,6 +97,14 @@ export class StandIn implements Lifecycle {
     });
   }
 
+  /** The master sees this machine's address, which it may trust: the client's is known here alone. */
+  private async refusalOf(request: RemotingCommand, peer: Peer): Promise<Response | undefined> {
+    const { guard, settings } = this.access;
+    // Only the log knows which right this needs. The master will ask the producer what became of the transaction.
+    const hidesTopic = request.code === RequestCode.END_TRANSACTION && !request.extFields['topic'];
+    return (await guard(request, peer)) ?? (hidesTopic && settings.authorizationEnabled ? AWAY : undefined);
+  }
+
   private async meanwhile(request: RemotingCommand, peer: Peer): Promise<Response> {
     // Clients tell again who they are, every 30 s, and at once when they connect to the broker.
     if (HEARD.includes(request.code)) return { code: ResponseCode.SUCCESS };
@@ -101,7 +113,8 @@ export class StandIn implements Lifecycle {
       return { ...AWAY, header: { [NOT_MASTER]: 'true' } };
     }
     if (PASSED_ON.has(request.code) || request.code === RequestCode.PULL_MESSAGE) {
-      const answer = await this.forwarder.pass(request, peer.remote);
+      const refusal = this.access.settings.isOn ? await this.refusalOf(request, peer) : undefined;
+      const answer = refusal ?? (await this.forwarder.pass(request, peer.remote));
       if (answer !== undefined) return answer;
     }
     return AWAY;

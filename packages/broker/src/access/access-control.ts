@@ -6,6 +6,7 @@ import { bodyOf } from '../core/shared-table';
 import { JsonFile } from '../metadata/json-file';
 import { confirmChange } from '../metadata/confirm-change';
 import { UserChanges } from './user-changes';
+import { usersPath } from './users-file';
 
 const keys = part(brokerConfig, 'access control', [
   'authenticationEnabled',
@@ -24,8 +25,6 @@ const keys = part(brokerConfig, 'access control', [
   'enableLmq',
 ]);
 
-const FILE = 'authUsers.json';
-
 /**
  * Users, policies and the guard before every request (broker.md 17). The table of users is the group's: the master changes it,
  * its replicas copy it, and a change is confirmed when those that are in sync have it.
@@ -33,7 +32,7 @@ const FILE = 'authUsers.json';
 export const accessControl = capability(keys, (core, settings) => {
   const { host, requests, copier, feed, registration, group } = core;
   const path = settings.authConfigPath;
-  const file = path === undefined ? core.file(FILE) : new JsonFile(host, `${path}/${FILE}`);
+  const file = new JsonFile(host, usersPath(core.config));
   const users: Directory = new Directory(() => {
     file.write(users.toJson());
     feed.changed();

@@ -39,7 +39,7 @@ export interface MasterWatch {
 export interface ForwarderOptions {
   /** ms that a request may take in all, waiting for a master included. */
   readonly forwardTimeout: number;
-  /** Signed requests are passed on as they are: who asks has no credentials of its own, and a signature covers all fields. */
+  /** Signed requests are passed on as they are: who asks does not sign for clients, and a signature covers all fields. */
   readonly keepsSignatures?: boolean;
   /** The answer to a request that a former master may have heard, when this node is master by now; undefined: it is to be served. */
   readonly answerKnown?: (request: RemotingCommand) => Promise<Response> | undefined;

@@ -35,6 +35,10 @@ interopSuite('systemd units', ['systemd'], () => {
       expect(code).toBe(0);
     }));
 
+  it.each(readdirSync(UNITS))('let no other user read what is written: %s', (unit) => {
+    expect(readFileSync(join(UNITS, unit), 'utf8')).toMatch(/^UMask=0027$/m);
+  });
+
   it('start a program that writes below its home alone', () =>
     withTemporaryDirectory('systemd', async (directory) => {
       const unit = readFileSync(

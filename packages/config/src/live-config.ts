@@ -114,8 +114,9 @@ export class LiveConfig<T extends object> {
     const directory = file.slice(0, file.lastIndexOf('/'));
     if (directory !== '') files.makeDirs(directory);
     const old = files.readAll(file);
-    if (old !== undefined) files.replace(`${file}.bak`, old);
-    files.replace(file, replaceProperties(old?.toString('utf8') ?? '', changes));
+    // There may be credentials in it.
+    if (old !== undefined) files.replace(`${file}.bak`, old, { secret: true });
+    files.replace(file, replaceProperties(old?.toString('utf8') ?? '', changes), { secret: old === undefined });
   }
 
   private remarkOf(afterRestart: readonly string[], unknown: readonly string[]): string | undefined {

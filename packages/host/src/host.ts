@@ -140,9 +140,9 @@ export interface Files {
   readAll(path: string): Buffer | undefined;
   /**
    * Replaces a file so that after a crash either the old or the new content is there, whole: temporary file, sync,
-   * rename, sync of the directory.
+   * rename, sync of the directory. Group and others may read it only if they could before; with `secret` it is for its owner alone.
    */
-  replace(path: string, content: Buffer | string): void;
+  replace(path: string, content: Buffer | string, options?: { readonly secret?: boolean }): void;
   /**
    * Takes the exclusive lock of a file (made when missing) as other processes see it: POSIX record lock, the kind that
    * Java's FileChannel.tryLock takes. It goes with the process.

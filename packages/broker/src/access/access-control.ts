@@ -32,7 +32,7 @@ const keys = part(brokerConfig, 'access control', [
 export const accessControl = capability(keys, (core, settings) => {
   const { host, requests, copier, feed, registration, group } = core;
   const path = settings.authConfigPath;
-  const file = new JsonFile(host, usersPath(core.config));
+  const file = new JsonFile(host, usersPath(core.config), { secret: true });
   const users: Directory = new Directory(() => {
     file.write(users.toJson());
     feed.changed();

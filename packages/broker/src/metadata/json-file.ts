@@ -15,6 +15,8 @@ export class JsonFile {
   constructor(
     private readonly host: { readonly files: Files; readonly log: Logger },
     private readonly path: string,
+    /** For `write`; `secret`: nobody but the owner reads the file and its `.bak`. */
+    private readonly writeOptions?: { readonly secret: boolean },
   ) {}
 
   /**
@@ -45,8 +47,8 @@ export class JsonFile {
   write(value: unknown): void {
     const { files } = this.host;
     const previous = this.damaged ? undefined : files.readAll(this.path);
-    if (previous !== undefined && previous.length > 0) files.replace(`${this.path}.bak`, previous);
-    files.replace(this.path, writeJson(value));
+    if (previous !== undefined && previous.length > 0) files.replace(`${this.path}.bak`, previous, this.writeOptions);
+    files.replace(this.path, writeJson(value), this.writeOptions);
     this.damaged = false;
   }
 

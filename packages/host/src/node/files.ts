@@ -217,10 +217,13 @@ export class NodeFiles implements Files {
     }
   }
 
-  replace(path: string, content: Buffer | string): void {
+  replace(path: string, content: Buffer | string, options?: { readonly secret?: boolean }): void {
     const temporary = `${path}.new`;
     const bytes = typeof content === 'string' ? Buffer.from(content, 'utf8') : content;
-    const fd = attempt('open', temporary, () => fs.openSync(temporary, 'w', 0o644));
+    const mode = options?.secret ? 0o600 : modeInPlaceOf(path);
+    // One that a crash has left would keep its permissions.
+    this.remove(temporary);
+    const fd = attempt('open', temporary, () => fs.openSync(temporary, 'w', mode));
     try {
       attempt('write', temporary, () => fs.writeFileSync(fd, bytes));
       attempt('sync', temporary, () => fs.fdatasyncSync(fd));
@@ -240,6 +243,11 @@ export class NodeFiles implements Files {
     const { blocks, bfree, bavail, bsize } = attempt('ask for disk use of', path, () => fs.statfsSync(path));
     return { totalBytes: blocks * bsize, usedBytes: (blocks - bfree) * bsize, availableBytes: bavail * bsize };
   }
+}
+
+function modeInPlaceOf(path: string): number {
+  const old = attempt('stat', path, () => fs.statSync(path, { throwIfNoEntry: false }));
+  return old === undefined ? 0o644 : (old.mode & 0o044) | 0o600;
 }
 
 /** Half of Node's threads for files: the log is to be synced meanwhile. */

@@ -1,0 +1,32 @@
+import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { RequestCode } from '@batonmq/remoting';
+import { GuardedBroker } from './guarded-broker';
+
+describe('files with secrets', () => {
+  const directory = mkdtempSync(`${tmpdir()}/broker-secrets-`);
+  const work = new GuardedBroker({ authConfigPath: directory, brokerConfigPath: `${directory}/broker.conf` });
+  const modesOf = (name: string): string[] =>
+    [name, `${name}.bak`].map((one) => (statSync(`${directory}/${one}`).mode & 0o777).toString(8));
+
+  beforeAll(() => {
+    writeFileSync(`${directory}/authUsers.json`, '{}', { mode: 0o644 });
+    return work.start();
+  });
+  afterAll(async () => {
+    await work.end();
+    rmSync(directory, { recursive: true });
+  });
+
+  it('the users are for the owner alone', async () => {
+    await work.allow('shop', ['Topic:orders']);
+    expect(modesOf('authUsers.json')).toEqual(['600', '600']);
+  });
+
+  it('the configuration gets no more readers by a change, whatever a crash has left', async () => {
+    writeFileSync(`${directory}/broker.conf`, '# ours\n', { mode: 0o600 });
+    for (const left of ['new', 'bak']) writeFileSync(`${directory}/broker.conf.${left}`, '', { mode: 0o644 });
+    const { code } = await work.as('admin').ask(RequestCode.UPDATE_BROKER_CONFIG, {}, Buffer.from('traceOn=false'));
+    expect([code, ...modesOf('broker.conf')]).toEqual([0, '600', '600']);
+  });
+});

@@ -5,6 +5,16 @@ import { PlainAcl } from './plain-acl';
 
 const PERIOD_MS = 1000;
 
+function pathsIn(files: Files, directory: string): string[] {
+  const names = files.list(`${directory}/acl`).filter((name) => /\.ya?ml$/.test(name));
+  return [...names.map((name) => `${directory}/acl/${name}`), `${directory}/plain_acl.yml`];
+}
+
+/** What the files of version 1.0 in RocketMQ's `conf` directory say now. @throws AuthError BAD_ACL_FILE */
+export function readAclFiles(files: Files, directory: string): PlainAcl {
+  return PlainAcl.read(pathsIn(files, directory).map((path) => files.readAll(path)?.toString('utf8') ?? ''));
+}
+
 /**
  * The files of version 1.0, `conf/plain_acl.yml` and those in `conf/acl`, read again when one of them has changed. One that
  * cannot be read at the start is an error; later what was read before stays.
@@ -48,9 +58,7 @@ export class AclFiles implements Accounts, TrustedAddresses {
   /** @returns whether there was something new */
   private read(): boolean {
     const { files } = this.host;
-    const folder = `${this.directory}/acl`;
-    const names = files.list(folder).filter((name) => /\.ya?ml$/.test(name));
-    const paths = [...names.map((name) => `${folder}/${name}`), `${this.directory}/plain_acl.yml`];
+    const paths = pathsIn(files, this.directory);
     const stamp = paths.map((path) => {
       const stat = files.stat(path);
       return stat === undefined ? '' : `${path} ${stat.bytes} ${stat.modifiedMs}`;
@@ -58,7 +66,7 @@ export class AclFiles implements Accounts, TrustedAddresses {
     if (stamp.join('\n') === this.seen) return false;
     // Before it is read: one that is broken is complained about once, not every second.
     this.seen = stamp.join('\n');
-    this.acl = PlainAcl.read(paths.map((path) => files.readAll(path)?.toString('utf8') ?? ''));
+    this.acl = readAclFiles(files, this.directory);
     return true;
   }
 }

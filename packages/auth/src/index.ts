@@ -1,7 +1,7 @@
 export { AccessGuard, type GuardOptions, type Publishers, type TrustedAddresses } from './guard';
 export { NodeAccess, type NodeAccessOptions } from './node-access';
 export { BrokerUsers } from './broker-users';
-export { AclFiles } from './acl-files';
+export { AclFiles, readAclFiles } from './acl-files';
 export { Directory, accountOf, accountsOf, type Account, type Accounts } from './directory';
 export { userRequests } from './user-requests';
 export { PlainAcl } from './plain-acl';

@@ -1,4 +1,4 @@
-import { Directory, NodeAccess, PlainAcl, trustedAddresses, userRequests } from '@batonmq/auth';
+import { Directory, NodeAccess, readAclFiles, trustedAddresses, userRequests, type PlainAcl } from '@batonmq/auth';
 import { brokerConfig, part } from '@batonmq/config';
 import { RequestCode, ResponseCode, writeJson, type RequestHandler, type Response } from '@batonmq/remoting';
 import { capability } from '../capability';
@@ -70,8 +70,13 @@ export const accessControl = capability(keys, (core, settings) => {
       if (kept !== undefined) users.load(kept);
       await access.start();
       if (!settings.migrateAuthFromV1Enabled) return;
-      const accounts = host.files.readAll(`${settings.rocketmqHome}/conf/plain_acl.yml`);
-      migrated = PlainAcl.read([accounts?.toString('utf8') ?? '']);
+      const { rocketmqHome } = settings;
+      migrated = rocketmqHome === undefined ? undefined : readAclFiles(host.files, `${rocketmqHome}/conf`);
+      if (migrated !== undefined && migrated.size > 0) return;
+      host.log.warn(
+        { rocketmqHome },
+        'no accounts in conf/plain_acl.yml or conf/acl: check rocketmqHome, or remove migrateAuthFromV1Enabled',
+      );
     },
     lead: () => {
       const { firstUser } = access.settings;

@@ -1,0 +1,68 @@
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { RequestCode } from '@batonmq/remoting';
+import { GuardedBroker } from './guarded-broker';
+
+const account = (name: string, topic: string): string =>
+  `accounts:\n  - { accessKey: ${name}, secretKey: ${name}-secret, topicPerms: [${topic}=PUB] }\n`;
+
+describe('a broker with the files of version 1.0', () => {
+  let rocketmqHome: string;
+  let work: GuardedBroker;
+  const write = (name: string, text: string): void => {
+    writeFileSync(`${rocketmqHome}/next`, text);
+    renameSync(`${rocketmqHome}/next`, `${rocketmqHome}/conf/${name}`);
+  };
+  const may = async (user: string | undefined, topic: string): Promise<boolean> =>
+    (await work.as(user).send(topic, 'x')).code === 0;
+
+  beforeEach(() => {
+    rocketmqHome = mkdtempSync(`${tmpdir()}/broker-home-`);
+    mkdirSync(`${rocketmqHome}/conf/acl`, { recursive: true });
+  });
+  afterEach(async () => {
+    jest.restoreAllMocks();
+    await work.end();
+    rmSync(rocketmqHome, { recursive: true });
+  });
+
+  it('follows them while it runs, unless one is broken', async () => {
+    write('plain_acl.yml', account('the-shop', 'orders'));
+    const off = { authenticationEnabled: 'false', authorizationEnabled: 'false' };
+    work = new GuardedBroker({ ...off, aclEnable: 'true', rocketmqHome });
+    const errors = jest.spyOn(work.host.log, 'error');
+    await work.start();
+    expect([await may('the-shop', 'orders'), await may('the-shop', 'bills')]).toEqual([true, false]);
+    write('plain_acl.yml', account('the-shop', 'bills'));
+    await work.until('the new right', () => may('the-shop', 'bills'));
+    expect(await may('the-shop', 'orders')).toBe(false);
+    write('plain_acl.yml', 'accounts: [');
+    await work.until('a complaint', async () => errors.mock.calls.some(([, text]) => text.includes('plain_acl.yml')));
+    expect([await may('the-shop', 'bills'), await may(undefined, 'bills')]).toEqual([true, false]);
+    write('plain_acl.yml', 'globalWhiteRemoteAddresses: [127.0.0.1]');
+    await work.until('the white list', () => may(undefined, 'bills'));
+  });
+
+  it('makes users of the accounts in all of them, again and again until they are gone there', async () => {
+    write('plain_acl.yml', `${account('the-shop', 'orders')}globalWhiteRemoteAddresses: [127.0.0.1]`);
+    write('acl/more.yml', account('the-bank', 'bills'));
+    work = new GuardedBroker({ migrateAuthFromV1Enabled: 'true', rocketmqHome });
+    await work.start();
+    const both = async (): Promise<boolean[]> => [await may('the-shop', 'orders'), await may('the-bank', 'bills')];
+    expect(await both()).toEqual([true, true]);
+    expect([await may('the-shop', 'bills'), await may(undefined, 'bills')]).toEqual([false, false]);
+    for (const username of ['the-shop', 'the-bank'])
+      await work.as('admin').ask(RequestCode.AUTH_DELETE_USER, { username });
+    write('acl/more.yml', '');
+    await work.restart();
+    await work.until('a new connection', () => may('admin', 'orders').catch(() => false));
+    expect(await both()).toEqual([true, false]);
+  });
+
+  it('says so when it finds nobody to make a user of', async () => {
+    work = new GuardedBroker({ migrateAuthFromV1Enabled: 'true', rocketmqHome });
+    const warnings = jest.spyOn(work.host.log, 'warn');
+    await work.start();
+    expect(warnings).toHaveBeenCalledWith({ rocketmqHome }, expect.stringContaining('migrateAuthFromV1Enabled'));
+  });
+});

@@ -70,6 +70,7 @@ describe('TLS from configuration keys', () => {
     ['tls.enable', 'useTLS=false\ntls.enable=true'],
     ['tls.config.file', 'tls.config.file=/nowhere'],
     ['tls.server.need.client.auth', 'tls.server.need.client.auth=require'],
+    ['tls.server.need.client.auth', 'tls.server.need.client.auth=require\ntls.server.trustCertPath=/ca'],
     ['tls.server.authClient', 'tls.server.need.client.auth=optional\ntls.server.authClient=true'],
     ['tls.server.need.client.auth', `${PAIR}tls.test.mode.enable=true\ntls.server.need.client.auth=require`],
     ['tls.client.authServer', 'tls.test.mode.enable=true\ntls.client.authServer=true'],

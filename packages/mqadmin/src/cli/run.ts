@@ -2,6 +2,7 @@ import { Command, CommanderError, Option } from 'commander';
 import { Admin } from '@batonmq/client/admin';
 import { codeOf, textOf } from '@batonmq/host';
 import type { View } from '../output/view';
+import { accessOf, type Access, type AccessFlags } from './access';
 import { confirm } from './confirmation';
 import { ExitCode, exitCodeOf } from './exit-code';
 import type { Flags } from './flags';
@@ -13,14 +14,12 @@ export interface Streams {
   error(text: string): void;
 }
 
-interface CommonOptions {
+interface CommonOptions extends AccessFlags {
   readonly namesrvAddr?: string;
   readonly json?: boolean;
   readonly watch?: string | true;
   readonly yes?: boolean;
   readonly dryRun?: boolean;
-  readonly accessKey?: string;
-  readonly secretKey?: string;
 }
 
 const CLEAR = '\u001b[H\u001b[2J\u001b[3J';
@@ -72,9 +71,10 @@ async function repeat(
   const interval = options['interval'];
   const seconds = typeof interval === 'number' ? interval : Number(common.watch ?? 0) || 0;
   const everyMs = 1000 * (common.watch === true ? DEFAULT_WATCH_S : seconds);
-  const admin = openAdmin(options, common);
+  const access = await accessOf(common);
+  const admin = openAdmin(options, common, access);
   try {
-    const context = contextOf(admin, common, streams);
+    const context = contextOf(admin, access, common, streams);
     for (;;) {
       const view = await command.run(context, options);
       if (everyMs > 0 && common.json !== true && process.stdout.isTTY) streams.out(CLEAR);
@@ -101,28 +101,22 @@ const plain = (_key: string, value: unknown): unknown => {
     : value;
 };
 
-function openAdmin(options: Record<string, unknown>, common: CommonOptions): Admin {
+function openAdmin(options: Record<string, unknown>, common: CommonOptions, access: Access): Admin {
   const controllers = options['controllerAddress'];
   return new Admin({
     nameServers: nameServersOf(common),
     ...(typeof controllers === 'string' ? { controllers } : {}),
-    ...accessOf(common),
+    ...access,
   });
-}
-
-function accessOf(common: CommonOptions): Context['access'] {
-  const accessKey = common.accessKey ?? process.env['MQADMIN_ACCESS_KEY'];
-  const secretKey = common.secretKey ?? process.env['MQADMIN_SECRET_KEY'];
-  return accessKey && secretKey ? { credentials: { accessKey, secretKey } } : {};
 }
 
 const nameServersOf = ({ namesrvAddr }: CommonOptions): string =>
   namesrvAddr ?? process.env['NAMESRV_ADDR'] ?? '127.0.0.1:9876';
 
-const contextOf = (admin: Admin, common: CommonOptions, streams: Streams): Context => ({
+const contextOf = (admin: Admin, access: Access, common: CommonOptions, streams: Streams): Context => ({
   admin,
   nameServers: nameServersOf(common),
-  access: accessOf(common),
+  access,
   sure: (...what) => confirm(what, { dryRun: common.dryRun === true, yes: common.yes === true }),
   say: (line) => streams.error(`${line}\n`),
 });
@@ -150,7 +144,9 @@ function parserOf(name: string, about: string, command: Subcommand, streams: Str
     .option('--json', 'the result as JSON')
     .option('--watch [seconds]', `again every so often (default: ${DEFAULT_WATCH_S})`)
     .option('--accessKey <key>', 'with access control (default: MQADMIN_ACCESS_KEY)')
-    .option('--secretKey <key>', 'with access control (default: MQADMIN_SECRET_KEY)');
+    .option('--secretKey <key>', 'with access control (default: MQADMIN_SECRET_KEY)')
+    .option('--tls', 'speak TLS, as /etc/rocketmq/tls.properties says; without that file any certificate is believed')
+    .option('--tlsConfig <file>', 'speak TLS, as the keys tls.client.* of this file say (default: MQADMIN_TLS_CONFIG)');
   if (command.destroys === true) {
     program.option('--dry-run', 'only say what would be done').option('-y, --yes', 'do not ask');
   }

@@ -1,5 +1,6 @@
-import type { Admin, ClientOptions } from '@batonmq/client/admin';
+import type { Admin } from '@batonmq/client/admin';
 import type { View } from '../output/view';
+import type { Access } from './access';
 import type { Flags, ValuesOf } from './flags';
 
 /** What a subcommand works with. */
@@ -8,7 +9,7 @@ export interface Context {
   /** `host:port;host:port` */
   readonly nameServers: string;
   /** What further clients need beside the name servers. */
-  readonly access: Pick<ClientOptions, 'credentials'>;
+  readonly access: Access;
   /**
    * To be awaited before something is destroyed. Asks when a person is at the terminal; with --dry-run the command ends here.
    * @param what would happen: `delete the topic orders from 10.0.0.1:10911`

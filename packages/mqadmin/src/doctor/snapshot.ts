@@ -1,4 +1,4 @@
-import { Admin, type AdminOptions } from '@batonmq/client/admin';
+import { Admin } from '@batonmq/client/admin';
 import type {
   BrokerPlace,
   ClusterInfo,
@@ -11,6 +11,7 @@ import type {
 } from '@batonmq/client/admin';
 import { splitAddresses } from '@batonmq/host';
 import { DLQ_PREFIX } from '@batonmq/message';
+import type { Access } from '../cli/access';
 
 export type Values = ReadonlyMap<string, string>;
 
@@ -58,8 +59,6 @@ export interface Snapshot {
   /** Messages in the dead letters, by group. */
   readonly deadLetters: ReadonlyMap<string, number>;
 }
-
-export type Access = Pick<AdminOptions, 'credentials'>;
 
 /** Groups beyond this number are not looked at. */
 const MAX_GROUPS = 1000;

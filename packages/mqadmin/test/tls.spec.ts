@@ -1,0 +1,57 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { nodeHost, nodeNetwork, selfSigned, silentLog, type HostTlsServer } from '@batonmq/host';
+import { RemotingServer, RequestCode, ResponseCode } from '@batonmq/remoting';
+import { mqadmin } from './command-line';
+
+describe('mqadmin at a name server that takes TLS only', () => {
+  const directory = mkdtempSync(`${tmpdir()}/mqadmin-tls-`);
+  const [node, operator] = [selfSigned(), selfSigned()];
+  let rules: HostTlsServer = { mode: 'enforcing', certificate: node };
+  const network = nodeNetwork(silentLog, { tls: { server: () => rules, client: () => undefined } });
+  const namesrv = new RemotingServer({ ...nodeHost(silentLog), network }, { host: '127.0.0.1', port: 0 });
+  const topics = (...flags: string[]) => mqadmin('topicList', '-n', `127.0.0.1:${namesrv.port}`, ...flags);
+  const file = (name: string, ...lines: string[]): string => {
+    writeFileSync(`${directory}/${name}`, lines.join('\n'));
+    return `${directory}/${name}`;
+  };
+  const trusting = (authority: string): string =>
+    file(
+      'tls.properties',
+      `tls.client.certPath=${file('crt', operator.cert)}`,
+      `tls.client.keyPath=${file('key', operator.key)}`,
+      `tls.client.trustCertPath=${file('authority', authority)}`,
+      'tls.client.authServer=true',
+      'tls.server.keyPath=/not/for/operators',
+    );
+
+  beforeAll(async () => {
+    const body = Buffer.from('{"topicList":["orders"]}');
+    namesrv.handle(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, () => ({ code: ResponseCode.SUCCESS, body }));
+    await namesrv.start();
+  });
+
+  afterAll(async () => {
+    await namesrv.stop();
+    rmSync(directory, { recursive: true });
+  });
+
+  it('is answered with --tls, and not without', async () => {
+    expect((await topics()).out).toBe('');
+    expect((await topics('--tls')).out).toContain('orders');
+  });
+
+  it('shows the certificate of its file, and checks that of the server', async () => {
+    rules = { mode: 'enforcing', certificate: { ...node, ca: operator.cert, requireClientCertificate: true } };
+    expect((await topics('--tls')).out).toBe('');
+    expect((await topics('--tlsConfig', trusting(node.cert))).out).toContain('orders');
+    expect(await topics('--tlsConfig', trusting(operator.cert))).toMatchObject({
+      out: '',
+      error: expect.stringContaining('certificate'),
+    });
+  });
+
+  it('says which file is missing', async () => {
+    expect((await topics('--tlsConfig', '/nowhere')).error).toContain('there is no file /nowhere');
+  });
+});

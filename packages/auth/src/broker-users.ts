@@ -12,7 +12,7 @@ const MAX_BROKERS = 8;
 type Ask = (address: string, request: OutgoingRequest, timeoutMs: number) => Promise<RemotingCommand>;
 
 /**
- * The users that brokers keep, for a node that keeps none: a name server. It asks registered masters (3005, 3010) every ten
+ * The users that brokers keep, for a node that keeps none: a name server, a proxy. It asks registered masters (3005, 3010) every ten
  * seconds, and for a user whom it does not know, five times a second at most. It needs credentials of a Super.
  */
 export class BrokerUsers implements Accounts {
@@ -25,7 +25,9 @@ export class BrokerUsers implements Accounts {
   constructor(
     private readonly host: Pick<Host, 'clock' | 'timers' | 'log'>,
     private readonly ask: Ask,
-    private readonly masters: () => readonly string[],
+    private readonly masters: () => readonly string[] | Promise<readonly string[]>,
+    /** Java's brokers that keep no policies fail when they are asked for them. */
+    private readonly withPolicies = true,
   ) {}
 
   account(username: string): Account | undefined {
@@ -60,7 +62,7 @@ export class BrokerUsers implements Accounts {
 
   /** Of brokers that do not answer, or are gone while there is no other, what they said last still counts. */
   private async read(): Promise<void> {
-    const addresses = this.masters().slice(0, MAX_BROKERS);
+    const addresses = (await this.masters()).slice(0, MAX_BROKERS);
     if (addresses.length === 0) return;
     for (const address of [...this.tables.keys()]) if (!addresses.includes(address)) this.tables.delete(address);
     await Promise.all(addresses.map((address) => this.readOne(address)));
@@ -70,7 +72,7 @@ export class BrokerUsers implements Accounts {
     try {
       const [users, acls] = await Promise.all([
         this.list(address, RequestCode.AUTH_LIST_USER),
-        this.list(address, RequestCode.AUTH_LIST_ACL),
+        this.withPolicies ? this.list(address, RequestCode.AUTH_LIST_ACL) : [],
       ]);
       const policies = new Map(acls.map((acl) => [acl['subject'], acl['policies']]));
       const table = new Directory();

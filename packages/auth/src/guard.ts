@@ -69,7 +69,7 @@ export class AccessGuard implements Publishers {
   readonly check = (request: RemotingCommand, peer: Sender): Response | undefined | Promise<Response | undefined> => {
     const { options } = this;
     const { code } = request;
-    const needsRights = options.authorizationEnabled && !options.authorizationWhitelist.has(code);
+    const needsRights = this.needsRights(code);
     if (!needsRights && options.authenticationWhitelist.has(code)) return undefined;
     if (this.trusted?.trusts(request.extFields[ACCESS_KEY], peer.remote)) return undefined;
     const account = this.signerOf(request);
@@ -83,6 +83,19 @@ export class AccessGuard implements Publishers {
         : this.judge(request, peer, again, needsRights);
     });
   };
+
+  /** As `check`, for a user who has shown in another way who he is. */
+  checkAs(account: Account, request: RemotingCommand, peer: Sender): Response | undefined {
+    if (this.trusted?.trusts(account.user.username, peer.remote)) return undefined;
+    return this.judge(request, peer, account, this.needsRights(request.code));
+  }
+
+  /** Whether `checkAs` would let it pass. Nothing is written to the log. */
+  allows(account: Account, request: RemotingCommand, peer: Sender): boolean {
+    const { username, userType } = account.user;
+    if (userType === 'Super' || this.trusted?.trusts(username, peer.remote)) return true;
+    return this.missing(request, account, peer, this.needsRights(request.code)) === undefined;
+  }
 
   /** Whether a Super signed this request; also where nothing is checked. */
   isSuper(request: RemotingCommand): boolean {
@@ -116,6 +129,10 @@ export class AccessGuard implements Publishers {
     if (account.user.userStatus === 'disable') return 'the user is disabled';
     const expected = this.signer.expected(account.secret, request);
     return isSame(expected, request.extFields[SIGNATURE] ?? '') ? account : 'wrong signature';
+  }
+
+  private needsRights(code: number): boolean {
+    return this.options.authorizationEnabled && !this.options.authorizationWhitelist.has(code);
   }
 
   private judge(request: RemotingCommand, peer: Sender, account: Account, needsRights: boolean): Response | undefined {
@@ -187,7 +204,7 @@ type Sender = Pick<Peer, 'remote'>;
 const refusal = (remark: string): Response => ({ code: ResponseCode.NO_PERMISSION, remark });
 
 /** In a time that does not tell how much of it is right. */
-function isSame(expected: string, found: string): boolean {
+export function isSame(expected: string, found: string): boolean {
   let difference = expected.length ^ found.length;
   for (let at = 0; at < expected.length; at++) difference |= expected.charCodeAt(at) ^ found.charCodeAt(at);
   return difference === 0;

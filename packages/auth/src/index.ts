@@ -1,4 +1,4 @@
-export { AccessGuard, type GuardOptions, type Publishers, type TrustedAddresses } from './guard';
+export { AccessGuard, isSame, type GuardOptions, type Publishers, type TrustedAddresses } from './guard';
 export { NodeAccess, type NodeAccessOptions } from './node-access';
 export { BrokerUsers } from './broker-users';
 export { AclFiles, readAclFiles } from './acl-files';

@@ -30,6 +30,9 @@ export class NodeAccess {
   readonly sign: ((request: OutgoingRequest) => OutgoingRequest) | undefined;
   readonly isSuper: AccessGuard['isSuper'];
   readonly publishers: Publishers;
+  /** For a node whose clients sign in another way: all users, and what judges one of them. */
+  readonly accounts: Accounts;
+  readonly known: Pick<AccessGuard, 'checkAs' | 'allows'>;
   private readonly files: AclFiles | undefined;
 
   /** undefined when access control is off. @throws AuthError BAD_SETTING */
@@ -53,12 +56,10 @@ export class NodeAccess {
     const configured: Accounts = { account: (name) => (name === inner?.accessKey ? cluster : undefined) };
     const last: Accounts = { account: (name) => (name === firstUser?.username ? first : undefined) };
     const sources = [configured, this.files, options.users ?? last].filter((source) => source !== undefined);
-    const guard = new AccessGuard(
-      host,
-      accountsOf(...sources),
-      { ...settings, clusterName: options.clusterName, enableLmq: options.enableLmq },
-      this.files,
-    );
+    this.accounts = accountsOf(...sources);
+    const { clusterName, enableLmq } = options;
+    const guard = new AccessGuard(host, this.accounts, { ...settings, clusterName, enableLmq }, this.files);
+    this.known = guard;
     this.guard = guard.check;
     this.publishers = guard;
     this.isSuper = (request) => guard.isSuper(request);

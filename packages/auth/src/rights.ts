@@ -110,6 +110,8 @@ interface Answer {
  * @source AclAuthorizationHandler
  */
 export class Rights {
+  /** Some rule holds from certain addresses only. */
+  readonly dependOnAddress: boolean;
   private readonly custom: Rules;
   private readonly byDefault: Rules;
   /** The last answers: most users do the same thing again and again. None that would be another one from other addresses. */
@@ -121,6 +123,7 @@ export class Rights {
   };
 
   constructor(policies: Policies) {
+    this.dependOnAddress = [...policies.Custom, ...policies.Default].some(({ from }) => from.length > 0);
     this.custom = new Rules(policies.Custom);
     this.byDefault = new Rules(policies.Default);
   }

@@ -1,4 +1,4 @@
-import { anyMachine } from '@batonmq/config';
+import { anyMachine, readConfig } from '@batonmq/config';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { prometheusText } from '@batonmq/metrics';
 import { program } from './program';
@@ -19,6 +19,19 @@ describe('mqproxy', () => {
     let text = '';
     for await (const piece of prometheusText(nodeHost(silentLog), figures, { labels: labels ?? {} })) text += piece;
     expect(text).toContain('rocketmq_proxy_up{node_type="proxy",cluster="shop",node_id="p1",proxy_mode="cluster"} 1\n');
+  });
+
+  it.each([
+    [{ innerClientAuthenticationCredentials: '{"accessKey":"a","secretKey":"b"}' }, /every client would act as/],
+    [{ authorizationEnabled: 'true' }, /set authenticationEnabled=true/],
+    [{ aclEnable: 'true' }, /needs a user of its own/],
+  ])('does not start half closed, with %j', async (keys, expected) => {
+    const [proxy] = compose({ namesrvAddr: 'a:1', grpcServerPort: '0', remotingListenPort: '0', ...keys }).parts;
+    await expect(proxy?.start().finally(() => proxy.stop())).rejects.toThrow(expected);
+  });
+
+  it.each(['authenticationEnable', 'authorisationEnabled', 'aclEnabled'])('does not take %s for nothing', (key) => {
+    expect(readConfig(program.schemas, new Map([[key, 'true']]), 'test').misspelt?.message).toMatch(/open to every/);
   });
 
   it('says what to do without a name server', () => {

@@ -1,7 +1,9 @@
 import type { Host, Lifecycle } from '@batonmq/host';
 import { RemotingClient, RequestCode, signWith, type NearServer } from '@batonmq/remoting';
-import { ClientIdentity } from './access/client-identity';
+import type { ClientIdentity } from './access/client-identity';
+import { GuardedCalls } from './access/guarded-calls';
 import { ownCredentials } from './access/own-credentials';
+import { ProxyAccess } from './access/proxy-access';
 import type { Call } from './call';
 import { heartbeat, notifyClientTermination } from './clients/heartbeat';
 import { Sessions } from './clients/sessions';
@@ -44,13 +46,14 @@ const CACHE = { staleMs: 20_000, expiredMs: 300_000, maxEntries: 20_000 };
 
 /** All that clients can ask for, whatever carries their calls. It keeps nothing that a restart would lose. */
 export class Messaging implements Lifecycle {
-  readonly telemetry: Telemetry;
+  readonly telemetry: Pick<Telemetry, 'take'>;
   /** Without it nobody needs to sign. */
   readonly identity: ClientIdentity | undefined;
   readonly answers: Readonly<Record<string, Answer>>;
   readonly streamed: Readonly<Record<string, StreamedAnswer>>;
   /** For clients and tools that speak the remoting protocol. */
   readonly remoting: RemotingPortParts;
+  private readonly access: ProxyAccess | undefined;
   private readonly client: RemotingClient;
   private readonly brokers: Brokers;
   private readonly sessions: Sessions;
@@ -67,7 +70,8 @@ export class Messaging implements Lifecycle {
     const own = ownCredentials(config);
     const nameServers = new NameServers(this.client, config.namesrvAddr ?? '', own && signWith(host.checksums, own));
     const brokers = (this.brokers = new Brokers(host, this.client, nameServers, own));
-    this.identity = config.authenticationEnabled ? new ClientIdentity(host, brokers, CACHE) : undefined;
+    const access = (this.access = own && new ProxyAccess(host, config, brokers));
+    this.identity = access?.identity;
     const routes = new Routes(host, nameServers, CACHE);
     const catalogue = new Catalogue(host, brokers, routes, CACHE);
     const sessions = (this.sessions = new Sessions(host, config.channelExpiredTimeout));
@@ -81,15 +85,15 @@ export class Messaging implements Lifecycle {
     const shared = { host, config, client: this.client, brokers, routes, catalogue, sessions, ...consuming };
     const transactions = (this.transactions = new TransactionProducers(shared));
     const parts = { ...shared, transactions };
-    const orphans = new Orphans(parts);
+    const orphans = new Orphans({ ...parts, access });
     this.client.handle(
       RequestCode.CHECK_TRANSACTION_STATE,
       (question, { remote }) => void orphans.take(question, remote),
     );
     const offsets = new Offsets(brokers);
     const questions = new Questions(host);
-    const operators = new OperatorRequests({ host, brokers, sessions, questions });
-    this.remoting = { brokers, nameServers, sessions, operators };
+    const operators = new OperatorRequests({ host, brokers, sessions, questions, access });
+    this.remoting = { brokers, nameServers, sessions, operators, guard: access?.guard };
     this.receiving = new ReceiveMessage(parts);
     this.telemetry = new Telemetry(host, sessions, catalogue, transactions, questions, config);
     this.answers = {
@@ -108,6 +112,11 @@ export class Messaging implements Lifecycle {
       QueryOffset: offsets.query,
     };
     this.streamed = { ReceiveMessage: this.receiving.answer, PullMessage: new PullMessage(parts).answer };
+    if (access === undefined) return;
+    const guarded = new GuardedCalls(access, sessions);
+    this.telemetry = guarded.beforeTelemetry(this.telemetry);
+    this.answers = guarded.before(this.answers);
+    this.streamed = guarded.before(this.streamed);
   }
 
   get clientCount(): number {
@@ -115,6 +124,7 @@ export class Messaging implements Lifecycle {
   }
 
   async start(): Promise<void> {
+    if (this.access !== undefined) await this.access.start();
     this.brokers.start();
     this.sessions.start();
     this.renewals.start();
@@ -131,6 +141,7 @@ export class Messaging implements Lifecycle {
     this.hurry();
     await this.renewals.stop();
     this.transactions.stop();
+    await this.access?.stop();
     this.brokers.stop();
     await this.client.stop();
   }

@@ -1,6 +1,23 @@
-import { flag, int, long, optionalText, schema, text, type ValuesOf } from '@batonmq/config';
+import {
+  accessConfig,
+  flag,
+  int,
+  long,
+  optionalText,
+  schema,
+  text,
+  type KeySpec,
+  type ValuesOf,
+} from '@batonmq/config';
 
 const DELAY_LEVELS = '1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h';
+
+const { initAuthenticationUser, ...accessKeys } = accessConfig.keys;
+const authorizationEnabled: KeySpec<boolean | undefined> = {
+  ...accessKeys.authorizationEnabled,
+  fallback: undefined,
+  doc: 'users need a policy for what they do; absent: as authenticationEnabled',
+};
 
 /** Keys of `rmq-proxy.json`, with RocketMQ's names and defaults. @source ProxyConfig */
 export const proxyConfig = schema('proxy', {
@@ -76,9 +93,9 @@ export const proxyConfig = schema('proxy', {
   }),
   channelExpiredTimeout: long(120_000, { doc: 'a silent client is forgotten after it', min: 1000, unit: 'ms' }),
 
-  authenticationEnabled: flag(false, {
-    doc: 'clients must sign; what they may do is then checked by the brokers, to which the proxy speaks in their name',
-  }),
+  ...accessKeys,
+  authorizationEnabled,
+  rocketmqHome: optionalText({ doc: 'conf/plain_acl.yml is below it' }, ({ rocketmqHome }) => rocketmqHome),
   innerClientAuthenticationCredentials: optionalText({
     doc: 'the proxy\'s own user, {"accessKey":"","secretKey":""}: it must be a Super',
     secret: true,
@@ -119,6 +136,7 @@ export const unusedProxyConfig = schema('proxy, without effect', {
   ),
   ...unused('messages are acknowledged one by one', 'enableBatchAck'),
   ...unused('requests are signed as soon as the proxy has credentials', 'enableAclRpcHookForClusterMode'),
+  initAuthenticationUser: { ...initAuthenticationUser, accepted: 'no effect', reason: 'brokers keep the users' },
 });
 
 export type ProxySettings = ValuesOf<typeof proxyConfig>;

@@ -1,9 +1,11 @@
 import { createHmac } from 'node:crypto';
+import { defaultsOf } from '@batonmq/config';
 import { RemotingClient, RequestCode, ResponseCode } from '@batonmq/remoting';
-import { ClientIdentity } from '../src/access/client-identity';
 import { ownCredentials } from '../src/access/own-credentials';
+import { ProxyAccess } from '../src/access/proxy-access';
 import { Brokers } from '../src/cluster/brokers';
 import { NameServers } from '../src/cluster/name-servers';
+import { proxyConfig } from '../src/settings';
 import { FakeCluster } from './world';
 
 const NOW = '20260131T235959Z';
@@ -21,15 +23,14 @@ describe('who a client is', () => {
   const cluster = new FakeCluster(5, {
     one: ({ code, extFields }) => {
       const isSigned = extFields['AccessKey'] === 'proxy' && extFields['Signature'] !== undefined;
-      if (code !== RequestCode.AUTH_GET_USER || !isSigned) return { code: ResponseCode.NO_PERMISSION };
-      const user = USERS[extFields['username'] ?? ''];
-      return { code: ResponseCode.SUCCESS, ...(user && { body: Buffer.from(JSON.stringify(user)) }) };
+      if (code !== RequestCode.AUTH_LIST_USER || !isSigned) return { code: ResponseCode.NO_PERMISSION };
+      return { code: ResponseCode.SUCCESS, body: Buffer.from(JSON.stringify(Object.values(USERS))) };
     },
   });
   const client = new RemotingClient(cluster.proxyHost);
   const own = { accessKey: 'proxy', secretKey: 'own secret' };
   const brokers = new Brokers(cluster.proxyHost, client, new NameServers(client, 'namesrv:9876'), own);
-  const identity = new ClientIdentity(cluster.proxyHost, brokers, { staleMs: 1, expiredMs: 1, maxEntries: 9 });
+  const { identity } = new ProxyAccess(cluster.proxyHost, defaultsOf(proxyConfig), brokers);
 
   const check = async (authorization: string): Promise<string> => {
     let outcome = '';
@@ -46,6 +47,7 @@ describe('who a client is', () => {
     ["a Go client's way to write it", signed('teller//Rocketmq', 'secret'), 'teller/secret'],
     ['who has another secret', signed('teller', 'guess'), 'UNAUTHORIZED'],
     ['who signed another time', signed('teller', 'secret', '20260101T000000Z'), 'UNAUTHORIZED'],
+    ['who has the beginning of the signature', signed('teller', 'secret').slice(0, -2), 'UNAUTHORIZED'],
     ['whom nobody knows', signed('nobody', 'secret'), 'UNAUTHORIZED'],
     ['who may not any more', signed('leaver', 'secret'), 'UNAUTHORIZED'],
     ["Python's empty signature", signed('', ''), 'UNAUTHORIZED'],
@@ -59,7 +61,7 @@ describe("the proxy's own user", () => {
   const text = '{"accessKey":"proxy","secretKey":"s"}';
   it.each([
     [false, undefined, undefined],
-    [false, text, { accessKey: 'proxy', secretKey: 's' }],
+    [true, text, { accessKey: 'proxy', secretKey: 's' }],
   ])(
     'with authenticationEnabled=%s and %s is %j',
     (authenticationEnabled, innerClientAuthenticationCredentials, expected) => {
@@ -69,7 +71,7 @@ describe("the proxy's own user", () => {
 
   it.each([
     [undefined, /needs a user of its own/],
-    ['{"accessKey":"p', /cannot be read \(\{"accessKey":"\.\.\."/],
+    ['{"accessKey":"p', /is not JSON like \{"accessKey":"\.\.\."/],
   ])('from %s stops the start', (innerClientAuthenticationCredentials, expected) => {
     const keys = { authenticationEnabled: true, innerClientAuthenticationCredentials };
     expect(() => ownCredentials(keys)).toThrow(expected);

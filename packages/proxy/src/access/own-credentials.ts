@@ -1,25 +1,30 @@
+import { AuthError, readAuthSettings, type AuthKeys } from '@batonmq/auth';
 import type { Credentials } from '@batonmq/remoting';
-import { Refusal } from '../errors';
 import type { ProxySettings } from '../settings';
 
-type AccessKeys = Pick<ProxySettings, 'authenticationEnabled' | 'innerClientAuthenticationCredentials'>;
+type AccessKeys = Pick<ProxySettings, 'authenticationEnabled'> & Partial<ProxySettings>;
 
-/** The user as whom the proxy itself speaks to name servers and brokers. @throws Refusal UNAUTHORIZED when the settings make none of him */
+/** A proxy does not know whether its brokers ask for policies: unless it is told otherwise it takes them to. */
+export const authKeysOf = (config: AccessKeys): AuthKeys => ({
+  ...config,
+  authorizationEnabled: config.authorizationEnabled ?? config.authenticationEnabled,
+});
+
+/**
+ * The user as whom the proxy itself speaks to name servers and brokers. It has one exactly when it checks its clients.
+ * @throws AuthError BAD_SETTING
+ */
 export function ownCredentials(config: AccessKeys): Credentials | undefined {
-  const text = config.innerClientAuthenticationCredentials;
-  if (text === undefined) {
-    if (!config.authenticationEnabled) return undefined;
-    throw new Refusal('UNAUTHORIZED', 'with authenticationEnabled the proxy needs a user of its own', {
+  const { isOn, inner } = readAuthSettings(authKeysOf(config));
+  if (isOn && inner === undefined) {
+    throw new AuthError('BAD_SETTING', 'with access control the proxy needs a user of its own', {
       hint: 'innerClientAuthenticationCredentials={"accessKey":"...","secretKey":"..."}, a Super of the brokers',
     });
   }
-  try {
-    const { accessKey, secretKey } = JSON.parse(text) as Partial<Credentials>;
-    if (accessKey && secretKey) return { accessKey, secretKey };
-  } catch {
-    // Its text is a secret, and so is what the parser says about it.
+  if (!isOn && inner !== undefined) {
+    throw new AuthError('BAD_SETTING', `the proxy checks nobody, so every client would act as ${inner.accessKey}`, {
+      hint: 'set authenticationEnabled=true, or take innerClientAuthenticationCredentials away',
+    });
   }
-  throw new Refusal('UNAUTHORIZED', 'innerClientAuthenticationCredentials cannot be read', {
-    hint: '{"accessKey":"...","secretKey":"..."}',
-  });
+  return inner;
 }

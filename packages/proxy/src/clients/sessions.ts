@@ -17,6 +17,8 @@ export interface Session {
   readonly settings: Settings;
   /** `ip:port` of its telemetry stream. */
   readonly remote: string;
+  /** Who signed that stream; undefined without access control. */
+  readonly user: string | undefined;
   /** Of consumers. */
   readonly group: string | undefined;
   /** That it produces to, or is subscribed to. */
@@ -54,9 +56,20 @@ export class Sessions {
     this.leaveListeners.push(listener);
   }
 
-  /** @throws Refusal TOO_MANY_REQUESTS when there is no room for one more */
-  enter(call: Call, session: Omit<Session, 'clientId' | 'remote' | 'seenMs'>): void {
+  /** A client id is no secret. @throws Refusal FORBIDDEN when it is that of another user's client */
+  checkOwner({ clientId, credentials }: Call): void {
+    const session = this.known.get(clientId);
+    if (session === undefined || session.user === credentials?.accessKey) return;
+    throw new Refusal('FORBIDDEN', `the client id ${clientId} is in use by another user`, {
+      hint: 'start a new client for a new user',
+    });
+  }
+
+  /** @throws Refusal FORBIDDEN; TOO_MANY_REQUESTS when there is no room for one more */
+  enter(call: Call, session: Omit<Session, 'clientId' | 'remote' | 'user' | 'seenMs'>): void {
+    this.checkOwner(call);
     const { clientId, remote } = call;
+    const user = call.credentials?.accessKey;
     if (!this.known.has(clientId) && this.known.size >= MAX_SESSIONS) {
       throw new Refusal('TOO_MANY_REQUESTS', `${MAX_SESSIONS} clients are connected already`, {
         hint: 'add another proxy',
@@ -64,7 +77,7 @@ export class Sessions {
     }
     const before = this.known.get(clientId);
     if (before !== undefined) this.forgetProducer(before);
-    const entered = { ...session, clientId, remote, seenMs: this.host.clock.monotonicMs() };
+    const entered = { ...session, clientId, remote, user, seenMs: this.host.clock.monotonicMs() };
     this.known.set(clientId, entered);
     if (session.group === undefined) for (const topic of session.topics) this.produces(entered, topic);
   }

@@ -8,10 +8,11 @@ import {
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
+import type { ProxyAccess } from '../access/proxy-access';
 import type { Session, Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import { receivedMessage } from '../consume/received-message';
-import { Refusal } from '../errors';
+import { Refusal, refusedBy } from '../errors';
 import { ClientType, Code, FilterType, type TelemetryCommand } from '../proto/messaging.gen';
 import { offsetInMessageId } from '../transaction/transaction-id';
 import type { Questions } from './questions';
@@ -23,6 +24,7 @@ interface OperatorParts {
   readonly brokers: Pick<Brokers, 'invoke' | 'names'>;
   readonly sessions: Pick<Sessions, 'of' | 'consumersOf'>;
   readonly questions: Pick<Questions, 'ask'>;
+  readonly access: Pick<ProxyAccess, 'signerFor'> | undefined;
 }
 
 /** RocketMQ's requests for consumers (broker.md 10), answered for 5.x clients, of which brokers know nothing. */
@@ -72,9 +74,9 @@ export class OperatorRequests {
   }
 
   /** `mqadmin queryMsgById -g -d`: the client's listener gets the message once more. */
-  private async consume(session: Session, { extFields }: RemotingCommand): Promise<Response> {
+  private async consume(session: Session, request: RemotingCommand): Promise<Response> {
     const { host, questions } = this.parts;
-    const message = await this.find(extFields['msgId'] ?? '', extFields['brokerName']);
+    const message = await this.find(request);
     const startMs = host.clock.monotonicMs();
     const shown = receivedMessage(host, message, { name: message.topic }, undefined, 1);
     const answer = await questions.ask(session, (nonce) => ({ verifyMessageCommand: { nonce, message: shown } }));
@@ -84,13 +86,15 @@ export class OperatorRequests {
     });
   }
 
-  private async find(msgId: string, brokerName: string | undefined): Promise<ReceivedMessage> {
-    const { brokers, host } = this.parts;
+  private async find(request: RemotingCommand): Promise<ReceivedMessage> {
+    const { brokers, host, access } = this.parts;
+    const { msgId = '', brokerName } = request.extFields;
     const offset = offsetInMessageId(msgId);
     const header = brokerHeaders.ViewMessageRequest.encode({ offset: Number.isSafeInteger(offset) ? offset : -1 });
     for (const name of brokerName === undefined ? await brokers.names() : [brokerName]) {
-      const deadlineMs = host.clock.monotonicMs() + CALL_MS;
-      const answer = await brokers.invoke(name, { code: RequestCode.VIEW_MESSAGE_BY_ID, header }, { deadlineMs });
+      const asker = { deadlineMs: host.clock.monotonicMs() + CALL_MS, credentials: access?.signerFor(request) };
+      const answer = await brokers.invoke(name, { code: RequestCode.VIEW_MESSAGE_BY_ID, header }, asker);
+      if (answer.code === ResponseCode.NO_PERMISSION) throw refusedBy(answer, `message ${msgId}`);
       const [message] = answer.code === ResponseCode.SUCCESS ? decodeMessages(answer.body ?? Buffer.alloc(0)) : [];
       if (message !== undefined) return message;
     }

@@ -5,6 +5,7 @@ import {
   ResponseCode,
   readJson,
   writeJson,
+  type Guard,
   type Peer,
   type RemotingCommand,
   type Response,
@@ -35,6 +36,8 @@ export interface RemotingPortParts {
   readonly nameServers: NameServers;
   readonly sessions: Pick<Sessions, 'consumersOf'>;
   readonly operators: OperatorRequests;
+  /** Undefined without access control. */
+  readonly guard: Guard | undefined;
 }
 
 interface RouteJson {
@@ -60,6 +63,7 @@ export class RemotingPort implements Lifecycle {
     this.server = new RemotingServer(host, isShared ? { ...options, interceptor: grpcGuests(serveGrpc) } : options);
     this.server.handle(RequestCode.GET_ROUTEINFO_BY_TOPIC, (request) => this.route(request));
     this.server.handleRest((request, peer) => this.answer(request, peer));
+    if (parts.guard !== undefined) this.server.router.guard(parts.guard);
     this.server.onPeerClosed(({ id }) => {
       this.relays.get(id)?.stop();
       this.relays.delete(id);

@@ -1,6 +1,7 @@
 import type { Host } from '@batonmq/host';
 import { header, int64, optional, text, type RemotingCommand } from '@batonmq/remoting';
 import { decodeMessages } from '@batonmq/message';
+import type { ProxyAccess } from '../access/proxy-access';
 import type { Session, Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import { receivedMessage } from '../consume/received-message';
@@ -18,6 +19,7 @@ interface OrphanParts {
   readonly host: Pick<Host, 'log' | 'checksums' | 'compression'>;
   readonly brokers: Pick<Brokers, 'nameOf'>;
   readonly sessions: Pick<Sessions, 'producersOf'>;
+  readonly access: Pick<ProxyAccess, 'mayPublish'> | undefined;
 }
 
 /** Hands a broker's question for the outcome of a transaction to a client that can answer it, which then ends the transaction. */
@@ -28,7 +30,7 @@ export class Orphans {
 
   /** Without a client that can be asked nothing happens: the broker asks again. @param broker address of who asks */
   take({ extFields, body }: RemotingCommand, broker: string): void {
-    const { host, brokers, sessions } = this.parts;
+    const { host, brokers, sessions, access } = this.parts;
     const asked = CheckRequest.decode(extFields);
     const [message] = decodeMessages(body ?? Buffer.alloc(0));
     const brokerName = asked.bname ?? brokers.nameOf(broker);
@@ -47,8 +49,9 @@ export class Orphans {
     const producers = sessions.producersOf(message.properties.get('PGROUP') ?? message.topic);
     const first = this.turn++;
     for (let tried = 0; tried < producers.length; tried += 1) {
-      const { line } = producers[(first + tried) % producers.length] as Session;
-      if (line?.send(command) === true) return;
+      const session = producers[(first + tried) % producers.length] as Session;
+      if (access?.mayPublish(session, message.topic) === false) continue;
+      if (session.line?.send(command) === true) return;
     }
   }
 }

@@ -86,22 +86,22 @@ export class SimulatedClient {
   }
 }
 
-function wired(method: string, request: object): object {
+export function wired(method: string, request: object): object {
   const { requestSerialize, requestDeserialize } = messagingService[method] as (typeof messagingService)[string];
   return requestDeserialize(requestSerialize(request)) as object;
 }
 
 /** A proxy before a cluster, both in virtual time. */
-export function proxyBefore(cluster: SimulatedCluster, name = 'proxy') {
+export function proxyBefore(cluster: SimulatedCluster, name = 'proxy', keys: Partial<ProxySettings> = {}) {
   const host = cluster.client(name);
-  const config = { ...(defaultsOf(proxyConfig) as ProxySettings), namesrvAddr: cluster.namesrvAddress };
+  const config = { ...(defaultsOf(proxyConfig) as ProxySettings), namesrvAddr: cluster.namesrvAddress, ...keys };
   const messaging = new Messaging(host, config, () => 8081);
   void messaging.start();
   const port = new RemotingPort(host, config, messaging.remoting, (guest) => guest.destroy());
   void port.start();
   /** For clients that speak the remoting protocol. */
   const nameServer = `${host.machine.address}:${config.remotingListenPort}`;
-  return { messaging, nameServer, client: (clientId: string) => new SimulatedClient(messaging, host, clientId) };
+  return { host, messaging, nameServer, client: (clientId: string) => new SimulatedClient(messaging, host, clientId) };
 }
 
 const HUNG_MS = 10_000;

@@ -1,0 +1,53 @@
+import type { Credentials } from '@batonmq/remoting';
+import type { Call } from '../call';
+import type { Sessions } from '../clients/sessions';
+import type { Telemetry } from '../clients/telemetry';
+import { Refusal } from '../errors';
+import { requestsByCall } from './call-needs';
+import type { ProxyAccess } from './proxy-access';
+
+type Serve = (request: never, call: Call, write: never) => unknown;
+
+/** Puts access control before what serves the calls of 5.x clients. */
+export class GuardedCalls {
+  constructor(
+    private readonly access: Pick<ProxyAccess, 'judge'>,
+    private readonly sessions: Pick<Sessions, 'checkOwner'>,
+  ) {}
+
+  /** @param all by the names of their calls */
+  before<T extends Readonly<Record<string, Serve>>>(all: T): T {
+    const guarded = Object.entries(all).map(([name, serve]): [string, Serve] => [
+      name,
+      async (request, call, write) => serve(request, signedBy(call, await this.judge(name, request, call)), write),
+    ]);
+    return Object.fromEntries(guarded) as T;
+  }
+
+  beforeTelemetry(telemetry: Pick<Telemetry, 'take'>): Pick<Telemetry, 'take'> {
+    return {
+      take: async (command, call, line) => {
+        await this.judge('Telemetry', command, call);
+        return telemetry.take(command, call, line);
+      },
+    };
+  }
+
+  private judge(name: string, request: object, call: Call): Promise<Credentials | undefined> {
+    const requestsOf = requestsByCall[name];
+    if (requestsOf === undefined) throw new Refusal('FORBIDDEN', `no right allows ${name}`);
+    this.sessions.checkOwner(call);
+    return this.access.judge(call, requestsOf(request as never));
+  }
+}
+
+function signedBy(call: Call, credentials: Credentials | undefined): Call {
+  if (credentials === call.credentials) return call;
+  const { clientId, language, version, remote, deadlineMs } = call;
+  return {
+    ...{ clientId, language, version, remote, deadlineMs, credentials },
+    get cancelled() {
+      return call.cancelled;
+    },
+  };
+}

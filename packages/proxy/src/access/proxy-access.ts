@@ -1,0 +1,98 @@
+import { BrokerUsers, NodeAccess, readAuthSettings, type Account } from '@batonmq/auth';
+import type { Host, Lifecycle } from '@batonmq/host';
+import { ACCESS_KEY, type Credentials, type Guard, type RemotingCommand } from '@batonmq/remoting';
+import type { Call } from '../call';
+import type { Session } from '../clients/sessions';
+import type { Brokers } from '../cluster/brokers';
+import { Refusal } from '../errors';
+import type { ProxySettings } from '../settings';
+import { sendTo } from './call-needs';
+import { ClientIdentity } from './client-identity';
+import { authKeysOf } from './own-credentials';
+
+/**
+ * Access control of a proxy: the engine of all nodes, over the users that brokers keep. Only here is a client's address known, and
+ * some of what it asks for never comes to a broker (docs/decisions/0014).
+ */
+export class ProxyAccess implements Lifecycle {
+  readonly identity: ClientIdentity;
+  private readonly users: BrokerUsers;
+  private readonly node: NodeAccess;
+
+  /** @throws AuthError BAD_SETTING */
+  constructor(host: Host, config: ProxySettings, brokers: Pick<Brokers, 'invoke' | 'names'>) {
+    const keys = authKeysOf(config);
+    // By the names of groups, not the addresses of masters: what is known stays through a failover.
+    const users = (this.users = new BrokerUsers(
+      host,
+      (name, request, timeoutMs) => brokers.invoke(name, request, { deadlineMs: host.clock.monotonicMs() + timeoutMs }),
+      () => brokers.names().catch(() => []),
+      readAuthSettings(keys).authorizationEnabled,
+    ));
+    const { rocketmqHome, rocketMQClusterName: clusterName } = config;
+    this.node = new NodeAccess(host, keys, { rocketmqHome, clusterName, users });
+    this.identity = new ClientIdentity(host, this.node.accounts);
+  }
+
+  async start(): Promise<void> {
+    await this.node.start();
+    await this.users.start();
+  }
+
+  async stop(): Promise<void> {
+    await this.users.stop();
+    await this.node.stop();
+  }
+
+  /** Before all handlers of the remoting port. Brokers tell a proxy of no new right, so it asks them before it refuses. */
+  readonly guard: Guard = (request, peer) => {
+    const { guard, known } = this.node;
+    const account = this.accountOf(request.extFields[ACCESS_KEY]);
+    if (account === undefined || known.allows(account, request, peer)) return guard(request, peer);
+    return this.users.refresh().then(() => guard(request, peer));
+  };
+
+  /**
+   * Judges a call by the requests that would do the same.
+   * @returns who signs what brokers are asked for it
+   * @throws Refusal UNAUTHORIZED, FORBIDDEN
+   */
+  async judge(call: Call, requests: readonly RemotingCommand[]): Promise<Credentials | undefined> {
+    const { known, settings } = this.node;
+    let account = this.callerOf(call);
+    if (!requests.every((request) => known.allows(account, request, call))) {
+      await this.users.refresh();
+      account = this.callerOf(call);
+    }
+    for (const request of requests) {
+      const refusal = known.checkAs(account, request, call);
+      if (refusal !== undefined) throw new Refusal('FORBIDDEN', refusal.remark ?? '');
+    }
+    // Brokers would hold his rules against the address of the proxy. All others they judge once more.
+    return settings.authorizationEnabled && account.rights.dependOnAddress ? settings.inner : call.credentials;
+  }
+
+  /** As things are now: a stream may be older than its user's policies. */
+  mayPublish(session: Session, topic: string): boolean {
+    const account = this.accountOf(session.user);
+    return account !== undefined && this.node.known.allows(account, sendTo(topic), session);
+  }
+
+  /** In whose name brokers are asked for a request that has passed the guard; undefined: the guard has judged all of it. */
+  signerFor({ extFields }: RemotingCommand): Credentials | undefined {
+    if (this.node.settings.authorizationEnabled) return undefined;
+    const accessKey = extFields[ACCESS_KEY] ?? '';
+    return { accessKey, secretKey: this.accountOf(accessKey)?.user.password ?? '' };
+  }
+
+  private callerOf({ credentials }: Call): Account {
+    const account = this.accountOf(credentials?.accessKey);
+    if (account === undefined) throw new Refusal('UNAUTHORIZED', 'the call is not signed by a known user');
+    return account;
+  }
+
+  private accountOf(username: string | undefined): Account | undefined {
+    const account = username === undefined ? undefined : this.node.accounts.account(username);
+    return account?.user.userStatus === 'enable' ? account : undefined;
+  }
+}

@@ -1,0 +1,135 @@
+import { RequestCode, ResponseCode } from '@batonmq/remoting';
+import { ClosedProxy } from './closed-proxy';
+import { GROUP, TOPIC } from './proxied-run';
+
+const { SUCCESS, NO_PERMISSION } = ResponseCode;
+const HALF = 4;
+const rule =
+  (decision: string) =>
+  (resource: string, ...sourceIps: string[]) => ({ resource, actions: ['Pub', 'Sub', 'Get'], decision, sourceIps });
+const [allow, deny] = [rule('Allow'), rule('Deny')];
+const publishing = { publishing: { topics: [TOPIC] } };
+const subscription = { subscription: { group: GROUP, subscriptions: [{ topic: TOPIC }] } };
+const header = {
+  ...{ topic: TOPIC.name, queueId: '0', consumerGroup: GROUP.name, clientId: 'worker' },
+  msgId: '0'.repeat(32),
+};
+
+let at: ClosedProxy;
+let worker: ReturnType<ClosedProxy['client']>;
+const shown = () => worker.told.filter((command) => command.verifyMessageCommand);
+
+async function start(keys = {}): Promise<void> {
+  at = await new ClosedProxy().start(keys);
+  await at.user('shop', allow('Topic:Orders'), allow('Group:billing'));
+  await at.user('poor');
+  worker = at.client('shop', 'worker');
+  expect([await worker.send(), await worker.tell(subscription)]).toEqual(['OK', 'OK']);
+}
+
+describe('a proxy with access control', () => {
+  beforeAll(() => start());
+
+  it.each([105, 203, 307])('answers request %d on port 8080 only to who has the right', async (code) => {
+    expect(await at.ask(undefined, { code, header })).toBe(NO_PERMISSION);
+    expect(await at.ask('poor', { code, header })).toBe(NO_PERMISSION);
+    expect(await at.ask('shop', { code, header })).toBe(SUCCESS);
+  });
+
+  it('fetches a message by its place in the log only for who may read all', async () => {
+    const request = { code: RequestCode.CONSUME_MESSAGE_DIRECTLY, header };
+    const answers = [await at.ask(undefined, request), await at.ask('shop', request)];
+    expect({ answers, shown: shown().length }).toEqual({ answers: [NO_PERMISSION, NO_PERMISSION], shown: 0 });
+    await at.ask('cluster', request);
+    expect(shown()).toHaveLength(1);
+  });
+
+  it('knows a new right at once, on both ports', async () => {
+    await at.user('late');
+    expect(await at.client('late').ask('QueryRoute', { topic: TOPIC })).toBe('FORBIDDEN');
+    await at.user('late', allow('Topic:Orders'));
+    expect(await at.client('late').send()).toBe('OK');
+    await at.user('late', allow('Group:billing'));
+    expect(await at.ask('late', { code: RequestCode.GET_CONSUMER_CONNECTION_LIST, header })).toBe(SUCCESS);
+  });
+
+  it('leaves brokers their say: a right that was taken away ends sends at once', async () => {
+    await at.user('leaver', allow('Topic:Orders'));
+    expect(await at.client('leaver').send()).toBe('OK');
+    await at.user('leaver', deny('Topic:Orders'));
+    expect(await at.client('leaver').send()).not.toBe('OK');
+  });
+
+  describe('and rules for addresses', () => {
+    const request = { code: RequestCode.GET_MAX_OFFSET, header };
+
+    it('is no way around one that denies', async () => {
+      const { address } = at.office.machine;
+      await at.user('banned', allow('Topic:*'), deny('Topic:Orders', address));
+      expect(await at.client('banned', 'b', address).send()).toBe('FORBIDDEN');
+      expect(await at.ask('banned', request)).toBe(NO_PERMISSION);
+      expect(await at.client('banned').send()).toBe('OK');
+    });
+
+    it('does not lend its own address', async () => {
+      await at.user('inside', allow('Topic:Orders', at.proxy.host.machine.address));
+      expect(await at.ask('inside', request)).toBe(NO_PERMISSION);
+      expect(await at.client('inside').send()).toBe('FORBIDDEN');
+    });
+
+    it('serves a 5.x client that is allowed from its own address only', async () => {
+      await at.user('bound', allow('Topic:Orders', '192.0.2.7'));
+      expect(await at.client('bound', 'c', '192.0.2.7').send()).toBe('OK');
+      expect(await at.client('bound', 'c', '192.0.2.8').send()).toBe('FORBIDDEN');
+    });
+
+    it('serves on port 8080 when a rule names the client and the proxy', async () => {
+      await at.user('both', allow('Topic:Orders', at.office.machine.address, at.proxy.host.machine.address));
+      expect(await at.ask('both', request)).toBe(SUCCESS);
+    });
+  });
+
+  it('takes no settings that name what their user has no right to', async () => {
+    expect(await at.client('poor').tell(publishing)).toBe('FORBIDDEN');
+    expect(await at.client('poor').tell({ subscription: { group: GROUP } })).toBe('FORBIDDEN');
+  });
+
+  it('shows half messages only to who may publish them, and only as long as he may', async () => {
+    await at.user('former', allow('Topic:Orders'));
+    const [owner, thief, former] = [at.client('shop'), at.client('poor', 'thief'), at.client('former')];
+    await former.tell(publishing);
+    await at.user('former', deny('Topic:Orders'));
+    await owner.tell(publishing);
+    await thief.tell({ publishing: { topics: [] } });
+    await thief.send(HALF);
+    await at.cluster.world.run(10_000);
+    await owner.send(HALF);
+    const halves = ({ told }: typeof owner) => told.filter((one) => one.recoverOrphanedTransactionCommand).length;
+    await at.cluster.until('the owner is asked', 60_000, () => halves(owner) >= 3);
+    expect([halves(thief), halves(former)]).toEqual([0, 0]);
+  });
+
+  it("lets nobody replace or end the session of another user's client", async () => {
+    const other = at.client('poor', 'worker');
+    expect(await other.tell({ publishing: { topics: [] } })).toBe('FORBIDDEN');
+    expect(await other.ask('Heartbeat')).toBe('FORBIDDEN');
+    expect(await other.ask('NotifyClientTermination')).toBe('FORBIDDEN');
+    expect([await worker.tell(subscription), await worker.ask('NotifyClientTermination')]).toEqual(['OK', 'OK']);
+  });
+
+  it('knows its users through a failover', async () => {
+    at.cluster.kill(at.cluster.master?.name ?? '');
+    expect(await worker.send()).toBe('OK');
+  });
+});
+
+describe('a proxy that is told to leave policies to the brokers', () => {
+  beforeAll(() => start({ authorizationEnabled: false }));
+
+  it('asks them in the name of its clients, never in its own', async () => {
+    await at.user('bound', allow('Topic:Other', '192.0.2.1'));
+    expect(await at.client('bound').send()).toBe(40300);
+    await at.ask('poor', { code: RequestCode.CONSUME_MESSAGE_DIRECTLY, header });
+    expect(shown()).toHaveLength(0);
+  });
+});

@@ -24,6 +24,11 @@ export class NodeProxy implements Lifecycle {
     return this.proxy?.port ?? this.config.grpcServerPort;
   }
 
+  /** Why it can serve nobody; undefined when it can. */
+  async notReady(): Promise<string | undefined> {
+    return this.proxy === undefined ? 'starting' : this.proxy.notReady();
+  }
+
   /** Undefined unless it was asked for. */
   get remotingPort(): number | undefined {
     return this.proxy?.remotingPort;

@@ -34,6 +34,20 @@ describe('mqproxy', () => {
     expect(readConfig(program.schemas, new Map([[key, 'true']]), 'test').misspelt?.message).toMatch(/open to every/);
   });
 
+  it('is safe to stop at any time', async () => {
+    const { questions = {} } = compose({ namesrvAddr: 'a:1' }).watched ?? {};
+    expect(Object.keys(questions)).toEqual(['/isSafeToStop']);
+    expect(await questions['/isSafeToStop']?.()).toBeUndefined();
+  });
+
+  it('is not ready while nobody tells it of a broker', async () => {
+    const { parts, watched } = compose({ namesrvAddr: '127.0.0.1:1', grpcServerPort: '0', remotingListenPort: '0' });
+    await parts[0]?.start();
+    const reason = await watched?.notReady();
+    await parts[0]?.stop();
+    expect(reason).toMatch(/no name server answers/);
+  });
+
   it('says what to do without a name server', () => {
     expect(() => compose({})).toThrow(/no name server is given \(-n host:port/);
   });

@@ -54,7 +54,9 @@ export function composeProxy(
         node_id: config.proxyName ?? host.machine.hostName,
         proxy_mode: 'cluster',
       },
-      notReady: () => undefined,
+      notReady: () => proxy.notReady(),
+      // It keeps nothing (docs/decisions/0014).
+      questions: { '/isSafeToStop': () => undefined },
     },
     ready: () => [
       `rocketmq-proxy startup successfully: 5.x clients connect to port ${proxy.port}, name server is ${config.namesrvAddr}`,

@@ -11,6 +11,7 @@ import { Telemetry } from './clients/telemetry';
 import { Brokers } from './cluster/brokers';
 import { Catalogue } from './cluster/catalogue';
 import { NameServers } from './cluster/name-servers';
+import { notReady } from './cluster/readiness';
 import { Routes } from './cluster/routes';
 import { AckMessage } from './consume/ack-message';
 import { ChangeInvisibleDuration } from './consume/change-invisible-duration';
@@ -117,6 +118,11 @@ export class Messaging implements Lifecycle {
     this.telemetry = guarded.beforeTelemetry(this.telemetry);
     this.answers = guarded.before(this.answers);
     this.streamed = guarded.before(this.streamed);
+  }
+
+  /** Why it can serve nobody; undefined when it can. */
+  notReady(): Promise<string | undefined> {
+    return notReady(this.brokers);
   }
 
   get clientCount(): number {

@@ -60,6 +60,11 @@ export class Proxy implements Lifecycle {
     return this.forRemoting?.port;
   }
 
+  /** Why it can serve nobody; undefined when it can. */
+  notReady(): Promise<string | undefined> {
+    return this.messaging.notReady();
+  }
+
   /** 5.x clients that are connected. */
   get clientCount(): number {
     return this.messaging.clientCount;

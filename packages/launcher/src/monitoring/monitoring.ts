@@ -10,7 +10,7 @@ export interface Watched {
   /** On every series, as RocketMQ has them: `node_type`, `cluster`, `node_id`. */
   readonly labels: Labels;
   /** Why it does not serve its role at present; undefined when it does. */
-  readonly notReady: () => string | undefined;
+  readonly notReady: Question;
   /** More that supervisors ask on `operatorPort`, by path, such as `/isSafeToStop`. */
   readonly questions?: Readonly<Record<string, Question>>;
 }

@@ -1,0 +1,20 @@
+import { defaultsOf } from '@batonmq/config';
+import { Messaging, proxyConfig } from '../src';
+import { FakeCluster } from './world';
+
+it('a proxy is ready while it knows a master, also when no client has asked for one', async () => {
+  const cluster = new FakeCluster(1, {});
+  const config = { ...defaultsOf(proxyConfig), namesrvAddr: 'namesrv:9876' };
+  const messaging = new Messaging(cluster.proxyHost, config, () => 8081);
+  const probe = async (): Promise<string | undefined> => {
+    const answer = messaging.notReady();
+    await cluster.world.run(5000);
+    return answer;
+  };
+  expect(await probe()).toMatch(/no broker/);
+  cluster.master = 'one';
+  expect(await probe()).toBeUndefined();
+  cluster.master = undefined;
+  await probe();
+  expect(await probe()).toMatch(/no broker/);
+});

@@ -1,24 +1,22 @@
-import { loadConfigFile } from '@batonmq/config';
+import { loadConfigFile, readConfig } from '@batonmq/config';
 import { BatonError, type Host, type Lifecycle } from '@batonmq/host';
 import type { Composition, Properties } from '@batonmq/launcher';
+import type { Figure } from '@batonmq/metrics';
 import type { NearServer } from '@batonmq/remoting';
+import { localProxyKeys, type BrokerKeys } from './local-proxy-keys';
 
 /** A gRPC proxy in the broker's process, for 5.x clients. It is loaded when it starts: brokers without one do not pay for it. */
 export class LocalProxy implements Lifecycle {
   private running: Composition | undefined;
 
-  /**
-   * @param near the broker
-   * @param configPath `rmq-proxy.json`; without one its defaults hold
-   */
+  /** @param near the broker */
   constructor(
     private readonly host: Host,
     private readonly near: NearServer,
-    private readonly nameServers: string | undefined,
-    private readonly configPath: string | undefined,
+    private readonly broker: BrokerKeys,
     private readonly machine: Properties['machine'],
   ) {
-    if (nameServers !== undefined) return;
+    if (broker.namesrvAddr !== undefined) return;
     throw new BatonError('BAD_CONFIG', 'a proxy finds its brokers through name servers, and none is given', {
       hint: '-n host:port',
     });
@@ -29,11 +27,19 @@ export class LocalProxy implements Lifecycle {
     return this.running?.ready() ?? [];
   }
 
+  /** Undefined until it has started. */
+  readonly figure = (name: string): Figure | undefined =>
+    [...(this.running?.watched?.figures ?? [])].find((figure) => figure.name === name);
+
   async start(): Promise<void> {
-    const { composeProxy } = await import('@batonmq/mqproxy');
-    const map = new Map(this.configPath === undefined ? [] : loadConfigFile(this.host.files, this.configPath));
-    if (this.nameServers !== undefined) map.set('namesrvAddr', this.nameServers);
-    const source = this.configPath ?? 'the command line';
+    const { composeProxy, program } = await import('@batonmq/mqproxy');
+    const { proxyConfigPath: path } = this.broker;
+    const file = new Map(path === undefined ? [] : loadConfigFile(this.host.files, path));
+    const source = path ?? 'the command line';
+    const { warnings, hints, misspelt } = readConfig(program.schemas, file, source, this.machine);
+    if (misspelt !== undefined) throw misspelt;
+    for (const line of [...warnings, ...hints]) process.stderr.write(`mqbroker: ${line}\n`);
+    const map = localProxyKeys(file, this.broker);
     this.running = composeProxy(this.host, { map, source, machine: this.machine }, { near: this.near });
     for (const part of this.running.parts) await part.start();
   }

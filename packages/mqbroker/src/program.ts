@@ -13,8 +13,8 @@ import {
 } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import { isSafeToStop, type Composition, type Program, type Properties } from '@batonmq/launcher';
-import type { Figure } from '@batonmq/metrics';
 import { LocalProxy } from './local-proxy';
+import { withProxyFigures } from './local-proxy-figures';
 import { StandIn } from './stand-in';
 
 /** What RocketMQ has as flags only. */
@@ -76,11 +76,6 @@ const DEFAULT_PORT = '10911';
  * tidied; so it does not, which costs some speed (docs/5x-clients.md has figures).
  */
 const SMALL_HEAP = ['--max-semi-space-size=8', '--heap-growing-percent=50'];
-/** Of a proxy in this process, which has no metrics port of its own (metrics.md 7). */
-const PROXY_UP: Figure = {
-  ...{ name: 'rocketmq_proxy_up', kind: 'gauge', help: 'always 1' },
-  read: () => [{ labels: { proxy_mode: 'local' }, value: 1 }],
-};
 
 function read({ map, source, file, machine }: Properties) {
   const properties = new Map(map.has('listenPort') ? map : [...map, ['listenPort', DEFAULT_PORT]]);
@@ -95,13 +90,12 @@ function compose(host: Host, properties: Properties): Composition {
   const { address } = brokerAddresses(config);
   const nameServers = config.namesrvAddr === undefined ? '' : ` and name server is ${config.namesrvAddr}`;
   const broker = new Broker(host, config, capabilities);
-  const { namesrvAddr, proxyConfigPath, enableProxy } = config;
-  const proxies = enableProxy ? [new LocalProxy(host, broker.near, namesrvAddr, proxyConfigPath, machine)] : [];
-  if (config.enableProxy) broker.core.figures.add(PROXY_UP);
+  const proxy = config.enableProxy ? new LocalProxy(host, broker.near, config, machine) : undefined;
+  const { figures } = broker.core;
   return {
-    parts: [broker, ...proxies],
+    parts: proxy === undefined ? [broker] : [broker, proxy],
     watched: {
-      figures: broker.core.figures,
+      figures: proxy === undefined ? figures : withProxyFigures(figures, proxy.figure),
       labels: { node_type: 'broker', cluster: config.brokerClusterName, node_id: config.brokerName },
       notReady: () => (broker.role.current === 'none' ? 'neither master nor slave yet' : undefined),
       questions: {
@@ -115,7 +109,7 @@ function compose(host: Host, properties: Properties): Composition {
     },
     ready: () => [
       `The broker[${config.brokerName}, ${address}] boot success. serializeType=JSON${nameServers}`,
-      ...proxies.flatMap((proxy) => proxy.ready()),
+      ...(proxy?.ready() ?? []),
     ],
   };
 }

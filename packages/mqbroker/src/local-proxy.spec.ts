@@ -1,0 +1,50 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { anyMachine } from '@batonmq/config';
+import { nodeHost, silentLog } from '@batonmq/host';
+import { program as mqproxy } from '@batonmq/mqproxy';
+import { program } from './program';
+
+const directory = mkdtempSync(join(tmpdir(), 'local-proxy-'));
+const proxyConfigPath = join(directory, 'rmq-proxy.json');
+const CLOSED = {
+  authenticationEnabled: 'true',
+  innerClientAuthenticationCredentials: '{"accessKey":"a","secretKey":"b"}',
+};
+
+function compose(which: typeof program, keys: Record<string, string> = {}) {
+  const all = { namesrvAddr: '127.0.0.1:1', enableProxy: 'true', proxyConfigPath, ...keys };
+  return which.compose(nodeHost(silentLog), { map: new Map(Object.entries(all)), source: 'test', machine: anyMachine });
+}
+
+async function startAndStop(file: object, brokerKeys = {}): Promise<void> {
+  writeFileSync(proxyConfigPath, JSON.stringify({ grpcServerPort: 0, ...file }));
+  const [, proxy] = compose(program, brokerKeys).parts;
+  await proxy?.start().finally(() => proxy.stop());
+}
+
+afterAll(() => rmSync(directory, { recursive: true }));
+afterEach(() => jest.restoreAllMocks());
+
+describe("a proxy in its broker's process", () => {
+  it('does not start with a misspelt key that was to close it', () =>
+    expect(startAndStop({ authenticationEnable: true })).rejects.toThrow(/did you mean authenticationEnabled/));
+
+  it('is not more open than its broker', () =>
+    expect(startAndStop({ authenticationEnabled: false }, CLOSED)).rejects.toThrow(/on for the broker and off in/));
+
+  it('starts beside a broker that signs and checks nobody', () =>
+    expect(startAndStop({}, { ...CLOSED, authenticationEnabled: 'false' })).resolves.toBeUndefined());
+
+  it('tells of keys that it ignores', async () => {
+    const written = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+    await startAndStop({ maxMesageSize: 1, enableBatchAck: true });
+    expect(written.mock.calls.join('')).toMatch(/did you mean maxMessageSize.*enableBatchAck .* has no effect/s);
+  });
+
+  it('has all figures of a proxy', () => {
+    const namesOf = (which: typeof program) => [...(compose(which).watched?.figures ?? [])].map(({ name }) => name);
+    expect(namesOf(program)).toEqual(expect.arrayContaining(namesOf(mqproxy)));
+  });
+});

@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import { examplePolicies, exampleRequest } from '@batonmq/auth';
 import { LocalCluster } from 'batonmq';
 import { nodeHost, silentLog } from '@batonmq/host';
+import { messagingService } from '@batonmq/proxy';
 import { RemotingClient, RequestCode, ResponseCode, signWith, type Credentials } from '@batonmq/remoting';
+import { grpcCall } from '../harness/grpc-calls';
 import { E2E_ROOT, removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
 
 /**
@@ -35,7 +37,7 @@ beforeAll(async () => {
   };
   cluster = new LocalCluster({
     ...{ directory, nameServers: 1, brokers: 1, credentials: inner },
-    ...{ namesrvProperties: keys, brokerProperties: keys },
+    ...{ namesrvProperties: keys, brokerProperties: keys, proxy: true, proxyProperties: keys },
   });
   await cluster.start();
 }, LIMIT_MS);
@@ -61,16 +63,51 @@ async function createUser(address: string, { accessKey, secretKey }: Credentials
   if (policies !== undefined) await send(RequestCode.AUTH_CREATE_ACL, { subject: `User:${accessKey}` }, policies);
 }
 
+/** Each call is made by users with ever more rights, until one is served. */
+async function callRows(broker: string, endpoint: string): Promise<string[]> {
+  const users = new Map([['any user', poor]]);
+  for (const rights of [['Topic: Pub'], ['Topic: Sub'], ['Group: Sub'], ['Topic: Sub', 'Group: Sub']]) {
+    const entries = rights
+      .map((right) => right.split(': '))
+      .map(([type, action]) => ({ resource: `${type}:called`, actions: [action], decision: 'Allow' }));
+    const user = { accessKey: `caller${users.size}`, secretKey: 'caller-secret' };
+    await createUser(broker, user, { policies: [{ entries }] });
+    users.set(rights.join(' and '), user);
+  }
+  const [topic, group] = [{ name: 'called' }, { name: 'called' }];
+  const naming = { topic, group, messageQueue: { topic }, messages: [{ topic }] };
+  const calls: (readonly [string, object])[] = [
+    ['Telemetry of a producer', { settings: { publishing: { topics: [topic] } } }],
+    ['Telemetry of a consumer', { settings: { subscription: { group, subscriptions: [{ topic }] } } }],
+    ...Object.keys(messagingService).flatMap((name) => (name === 'Telemetry' ? [] : [[name, naming] as const])),
+  ];
+  const rows: string[] = [];
+  for (const [name, request] of calls) {
+    const call = (who?: Credentials) => grpcCall(endpoint, name.replace(/ .*/, ''), request, who);
+    if (/implement/i.test(String(await call(inner)))) continue;
+    expect([name, await call(), await call({ ...poor, secretKey: 'guessed' })]).toEqual([name, 40100, 40100]);
+    const enough: string[] = [];
+    for (const [rights, user] of users) {
+      if (enough.some((less) => less === 'any user' || rights.includes(less))) continue;
+      if (!/^40[13]00$|no permission/.test(String(await call(user)))) enough.push(rights);
+    }
+    rows.push(`| ${name} | ${enough.join(' or ')} |`);
+  }
+  return rows;
+}
+
 it(
   'every service serves every request to those who may send it, and to nobody else',
   async () => {
     const { address: broker } = await cluster.masterNode();
     const [ip = '', port] = broker.split(':');
+    const endpoint = cluster.grpcEndpoint ?? '';
     const services: readonly (readonly [string, string])[] = [
       ['broker', broker],
       ['its fast port', `${ip}:${Number(port) - 2}`],
       ['name server', cluster.namesrvAddress],
       ['controller', cluster.controllerAddress],
+      ['proxy, port 8080', endpoint.replace(/\d+$/, (grpcPort) => String(Number(grpcPort) + 1))],
     ];
     await createUser(broker, poor);
     /** One user for each set of rights that some request needs. */
@@ -83,6 +120,7 @@ it(
       rich.set(key, user);
       await createUser(broker, user, policies);
     }
+    const calls = await callRows(broker, endpoint);
     const wrong: string[] = [];
     const cells = new Map<number, string[]>();
     const order = [...codes].sort(([, one], [, other]) => LAST.indexOf(one) - LAST.indexOf(other));
@@ -120,6 +158,14 @@ port does not have the request. [What each right is](access-control.md#what-each
 | code | request | ${services.map(([service]) => service).join(' | ')} |
 |${' --- |'.repeat(2 + services.length)}
 ${rows.join('\n')}
+<!-- prettier-ignore-end -->
+
+## Calls of 5.x clients
+
+<!-- prettier-ignore-start -->
+| call | the least with which a proxy serves it |
+| --- | --- |
+${calls.join('\n')}
 <!-- prettier-ignore-end -->
 `;
     if (process.env['REWRITE'] === '1') writeFileSync(PAGE, page);

@@ -67,7 +67,7 @@ describe('5.x clients at a cluster that is not for everybody', () => {
       logger: quiet,
       sessionCredentials: { accessKey: 'teller', accessSecret: 'pw' },
     };
-    const producer = new Producer({ ...teller, topics: ['orders', 'secrets'] });
+    const producer = new Producer({ ...teller, topics: ['orders'] });
     const subscriptions = new Map([['orders', '*']]);
     const consumer = new SimpleConsumer({ ...teller, consumerGroup: 'tellers', subscriptions, awaitDuration: 5000 });
     await producer.startup();
@@ -81,6 +81,9 @@ describe('5.x clients at a cluster that is not for everybody', () => {
     if (message !== undefined) await consumer.ack(message);
     const forbidden = producer.send({ topic: 'secrets', body: Buffer.from('x') });
     await expect(forbidden).rejects.toThrow(/40300.*teller has no permission.*secrets/);
+    const intruder = new SimpleConsumer({ ...teller, consumerGroup: 'bankers', subscriptions });
+    await expect(intruder.startup()).rejects.toThrow(/teller has no permission.*Group:bankers/);
+    await intruder.shutdown().catch(() => {}); // it never ran
     await consumer.shutdown();
     await producer.shutdown();
   }, 90_000);

@@ -2,7 +2,7 @@ import type { Credentials } from '@batonmq/remoting';
 import type { Call } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { Telemetry } from '../clients/telemetry';
-import { Refusal } from '../errors';
+import { Refusal, statusOf } from '../errors';
 import { requestsByCall } from './call-needs';
 import type { ProxyAccess } from './proxy-access';
 
@@ -27,7 +27,14 @@ export class GuardedCalls {
   beforeTelemetry(telemetry: Pick<Telemetry, 'take'>): Pick<Telemetry, 'take'> {
     return {
       take: async (command, call, line) => {
-        await this.judge('Telemetry', command, call);
+        try {
+          await this.judge('Telemetry', command, call);
+        } catch (error) {
+          // By a status clients fail to start; a stream that only breaks they open again for ever (proxy.md 5.1).
+          line.send({ status: statusOf(error) });
+          line.end();
+          throw error;
+        }
         return telemetry.take(command, call, line);
       },
     };

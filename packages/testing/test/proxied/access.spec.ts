@@ -133,3 +133,17 @@ describe('a proxy that is told to leave policies to the brokers', () => {
     expect(shown()).toHaveLength(0);
   });
 });
+
+describe('a proxy with plain_acl.yml', () => {
+  it("holds its white list against the client's address", async () => {
+    const whiteList = (address: string) => `globalWhiteRemoteAddresses:\n  - ${address}\n`;
+    const request = { code: RequestCode.GET_ROUTEINFO_BY_TOPIC, header };
+    at = new ClosedProxy();
+    await at.start({ authenticationEnabled: false, aclEnable: true }, whiteList(at.office.machine.address));
+    expect(await at.ask(undefined, request)).toBe(SUCCESS);
+    const { files, machine } = at.proxy.host;
+    files.replace('/home/conf/plain_acl.yml', whiteList(machine.address));
+    await at.cluster.world.run(2000);
+    expect(await at.ask(undefined, request)).toBe(NO_PERMISSION);
+  });
+});

@@ -25,13 +25,16 @@ export class ClosedProxy {
   private readonly remoting = new RemotingClient(this.office);
   proxy!: ReturnType<typeof proxyBefore>;
 
-  async start(keys: Partial<ProxySettings> = {}): Promise<this> {
+  async start(keys: Partial<ProxySettings> = {}, plainAcl = ''): Promise<this> {
     await this.cluster.start();
     const queues = { readQueueNums: '1', writeQueueNums: '1', perm: '6', attributes: '+message.type=MIXED' };
     await this.operate(RequestCode.UPDATE_AND_CREATE_TOPIC, { topic: TOPIC.name, defaultTopic: 'TBW102', ...queues });
     await this.cluster.world.run(1000);
     const closed = { authenticationEnabled: true, innerClientAuthenticationCredentials, ...keys };
-    this.proxy = proxyBefore(this.cluster, 'proxy', closed);
+    const host = this.cluster.client('proxy');
+    host.files.makeDirs('/home/conf');
+    host.files.replace('/home/conf/plain_acl.yml', plainAcl);
+    this.proxy = proxyBefore(this.cluster, 'proxy', { ...closed, rocketmqHome: '/home' }, host);
     return this;
   }
 

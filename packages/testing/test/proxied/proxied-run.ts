@@ -92,8 +92,12 @@ export function wired(method: string, request: object): object {
 }
 
 /** A proxy before a cluster, both in virtual time. */
-export function proxyBefore(cluster: SimulatedCluster, name = 'proxy', keys: Partial<ProxySettings> = {}) {
-  const host = cluster.client(name);
+export function proxyBefore(
+  cluster: SimulatedCluster,
+  name = 'proxy',
+  keys: Partial<ProxySettings> = {},
+  host = cluster.client(name),
+) {
   const config = { ...(defaultsOf(proxyConfig) as ProxySettings), namesrvAddr: cluster.namesrvAddress, ...keys };
   const messaging = new Messaging(host, config, () => 8081);
   void messaging.start();

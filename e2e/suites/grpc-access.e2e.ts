@@ -4,6 +4,7 @@ import { nodeHost, silentLog } from '@batonmq/host';
 import { RemotingClient, RequestCode, ResponseCode, signWith } from '@batonmq/remoting';
 import { AdminQueries } from '../harness/admin-queries';
 import { eventually } from '../harness/deadline';
+import { grpcCall } from '../harness/grpc-calls';
 import { removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
 
 const admin = { accessKey: 'admin', secretKey: 'secret' };
@@ -81,9 +82,9 @@ describe('5.x clients at a cluster that is not for everybody', () => {
     if (message !== undefined) await consumer.ack(message);
     const forbidden = producer.send({ topic: 'secrets', body: Buffer.from('x') });
     await expect(forbidden).rejects.toThrow(/40300.*teller has no permission.*secrets/);
-    const intruder = new SimpleConsumer({ ...teller, consumerGroup: 'bankers', subscriptions });
-    await expect(intruder.startup()).rejects.toThrow(/teller has no permission.*Group:bankers/);
-    await intruder.shutdown().catch(() => {}); // it never ran
+    // By hand: the Node.js client keeps a timer for ever when its start has failed.
+    const settings = { subscription: { group: { name: 'bankers' } } };
+    expect(await grpcCall(endpoints, 'Telemetry', { settings }, { accessKey: 'teller', secretKey: 'pw' })).toBe(40300);
     await consumer.shutdown();
     await producer.shutdown();
   }, 90_000);

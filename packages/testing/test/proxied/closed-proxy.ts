@@ -63,8 +63,8 @@ export class ClosedProxy {
       return code === OK ? 'OK' : code;
     };
     const outcome = (serve: Parameters<typeof calling>[0]) => this.done(calling(serve).catch(codeOf));
-    const told: Command[] = [];
-    const line = { send: (command: object) => told.push(command as Command) > 0, end() {} };
+    const told: { verifyMessageCommand?: object; recoverOrphanedTransactionCommand?: object }[] = [];
+    const line = { send: (command: object) => told.push(command) > 0, end() {} };
     const ask = (method: string, request: object = {}) =>
       outcome((call) => messaging.answers[method]?.(wired(method, request), call));
     return {

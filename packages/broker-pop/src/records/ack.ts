@@ -23,5 +23,5 @@ export function decodeAck(body: Buffer): Ack | undefined {
   if (id === undefined) return undefined;
   const list = json['aol'] ?? json['ackOffsetList'];
   const acked: unknown[] = Array.isArray(list) ? list : [json['ao'] ?? json['ackOffset']];
-  return { ...id, offsets: acked.filter((offset): offset is number => whole(offset) !== undefined) };
+  return Object.assign(id, { offsets: acked.filter((offset): offset is number => whole(offset) !== undefined) });
 }

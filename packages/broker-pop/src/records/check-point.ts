@@ -59,12 +59,11 @@ export function decodeCheckPoint(body: Buffer): CheckPoint | undefined {
   const distances = listed.length > 0 ? listed.slice(0, count) : Array.from({ length: count }, (_, at) => at);
   const bits = whole(json['bm']) ?? 0;
   const open = distances.filter((distance, at): distance is number => distance !== undefined && !hasBit(bits, at));
-  return {
-    ...id,
+  return Object.assign(id, {
     invisibleTime: whole(json['it']) ?? 0,
     offsets: open.map((distance) => id.startOffset + distance),
     rePutTimes: whole(Number(json['rp'] ?? 0)) ?? 127,
-  };
+  });
 }
 
 /** @returns undefined when a member is missing that every record has */

@@ -43,9 +43,17 @@ function message(
   dueMs: number,
   nowMs: number,
 ): MessageInput {
+  // Written out, not spread (decision 21).
   return {
-    ...{ topic, queueId, body, flag: 0, sysFlag: 0, reconsumeTimes: 0, preparedTransactionOffset: 0 },
-    ...{ bornTimestamp: nowMs, bornHost: NOWHERE },
+    topic,
+    queueId,
+    flag: 0,
+    sysFlag: 0,
+    bornTimestamp: nowMs,
+    bornHost: NOWHERE,
+    reconsumeTimes: 0,
+    preparedTransactionOffset: 0,
+    body,
     properties: `TAGS\u0001${tag}\u0002TIMER_DELIVER_MS\u0001${dueMs}\u0002UNIQ_KEY\u0001${key}\u0002`,
   };
 }

@@ -134,7 +134,8 @@ export class AckRequests {
     handle: Omit<PopHandle, 'retry' | 'queueId' | 'queueOffset'>,
     offsets: readonly number[],
   ): number {
-    const ack = { topic, group, queueId, ...pointOf(handle), offsets };
+    const { startOffset, popTime, brokerName } = handle;
+    const ack = { topic, group, queueId, startOffset, popTime, brokerName, offsets };
     const end = this.parts.points.ack(ack, handle.reviveQueueId, handle.popTime + handle.invisibleTime);
     if (typeof end === 'string') throw new RequestRefused(ResponseCode.SYSTEM_BUSY, end);
     return end;

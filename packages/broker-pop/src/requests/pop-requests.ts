@@ -123,7 +123,13 @@ export class PopRequests {
   private callOf(header: Header, filter: MessageFilter | undefined): PopCall {
     const { topic, consumerGroup: group, queueId, maxMsgNums, invisibleTime, initMode, order, attemptId } = header;
     return {
-      ...{ topic, group, queueId, invisibleTime, order, attemptId, filter },
+      topic,
+      group,
+      queueId,
+      invisibleTime,
+      order,
+      attemptId,
+      filter,
       maxCount: maxMsgNums,
       popTime: this.parts.clock.wallMs(),
       begin: initMode === 0 ? 'first' : 'last',

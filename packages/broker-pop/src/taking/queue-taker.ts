@@ -98,8 +98,17 @@ export class QueueTaker {
       const batch = ordered.give(topic, group, queueId, call.attemptId, popTime, invisibleTime, offsets);
       popped.info.addCounts(mark, queueId, batch.counts, batch.leastCount);
     } else {
-      const id = { topic, group, queueId, startOffset: start, popTime, brokerName };
-      const point: CheckPoint = { ...id, invisibleTime, offsets, rePutTimes: 0 };
+      const point: CheckPoint = {
+        topic,
+        group,
+        queueId,
+        startOffset: start,
+        popTime,
+        brokerName,
+        invisibleTime,
+        offsets,
+        rePutTimes: 0,
+      };
       const refusal = points.keep(point, call.reviveQueueId, result.nextBeginOffset);
       if (refusal !== undefined) {
         popped.refusal = refusal;

@@ -8,7 +8,6 @@ import {
   TIMER_TOPIC,
   withoutProperty,
 } from '@batonmq/message';
-import { contentOf } from '../core/content-of';
 
 /** TIMER_ENQUEUE_MS of a message that was never in the wheel, since its time had passed already: Java's Long.MAX_VALUE. */
 export const NEVER_IN_WHEEL = '9223372036854775807';
@@ -41,16 +40,26 @@ export function copyOf(message: StoredMessage, roll: boolean, enqueueMs: string,
   set('TIMER_ENQUEUE_MS', enqueueMs);
   if (roll) set('TIMER_ROLL_TIMES', String((numberOf(properties, 'TIMER_ROLL_TIMES') ?? 0) + 1));
   set('TIMER_DEQUEUE_MS', String(nowMs));
-  const target = roll ? { topic: message.topic, queueId: message.queueId } : realTarget(message.properties);
-  return { ...contentOf(message), ...target, properties, sysFlag: message.sysFlag, preparedTransactionOffset: 0 };
+  return inputOf(message, roll, properties);
 }
 
 /** The same without what the timer adds: for a message that has no room for it. */
-export function bareCopyOf(message: StoredMessage, roll: boolean): MessageInput {
-  const target = roll ? { topic: message.topic, queueId: message.queueId } : realTarget(message.properties);
-  return { ...contentOf(message), ...target, sysFlag: message.sysFlag, preparedTransactionOffset: 0 };
-}
+export const bareCopyOf = (message: StoredMessage, roll: boolean): MessageInput =>
+  inputOf(message, roll, message.properties);
 
-function realTarget(properties: string): { topic: string; queueId: number } {
-  return { topic: propertyOf(properties, 'REAL_TOPIC') ?? '', queueId: numberOf(properties, 'REAL_QID') ?? 0 };
+/** Written out, not spread (decision 21): each ack of a popped message comes by here. */
+function inputOf(message: StoredMessage, roll: boolean, properties: string): MessageInput {
+  const { flag, sysFlag, bornTimestamp, bornHost, reconsumeTimes, body } = message;
+  return {
+    topic: roll ? message.topic : (propertyOf(message.properties, 'REAL_TOPIC') ?? ''),
+    queueId: roll ? message.queueId : (numberOf(message.properties, 'REAL_QID') ?? 0),
+    flag,
+    sysFlag,
+    bornTimestamp,
+    bornHost,
+    reconsumeTimes,
+    preparedTransactionOffset: 0,
+    body,
+    properties,
+  };
 }

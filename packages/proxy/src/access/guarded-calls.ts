@@ -48,13 +48,29 @@ export class GuardedCalls {
   }
 }
 
-function signedBy(call: Call, credentials: Credentials | undefined): Call {
-  if (credentials === call.credentials) return call;
-  const { clientId, language, version, remote, deadlineMs } = call;
-  return {
-    ...{ clientId, language, version, remote, deadlineMs, credentials },
-    get cancelled() {
-      return call.cancelled;
-    },
-  };
+const signedBy = (call: Call, credentials: Credentials | undefined): Call =>
+  credentials === call.credentials ? call : new SignedByAnother(call, credentials);
+
+/** No object literal, since it has a getter (decision 21). */
+class SignedByAnother implements Call {
+  readonly clientId: string;
+  readonly language: string;
+  readonly version: string;
+  readonly remote: string;
+  readonly deadlineMs: number;
+
+  constructor(
+    private readonly call: Call,
+    readonly credentials: Credentials | undefined,
+  ) {
+    this.clientId = call.clientId;
+    this.language = call.language;
+    this.version = call.version;
+    this.remote = call.remote;
+    this.deadlineMs = call.deadlineMs;
+  }
+
+  get cancelled(): boolean {
+    return this.call.cancelled;
+  }
 }

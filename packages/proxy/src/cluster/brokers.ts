@@ -110,7 +110,9 @@ export class Brokers {
     let problem: unknown;
     let refusal: RemotingCommand | undefined;
     for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS)) {
-      const address = await this.masterOf(brokerName).catch((error: unknown) => void (problem = error));
+      const address =
+        this.masters.get(brokerName) ??
+        (await this.masterOf(brokerName).catch((error: unknown) => void (problem = error)));
       const leftMs = deadlineMs - this.host.clock.monotonicMs();
       if (leftMs <= 0) break;
       if (typeof address === 'string') {

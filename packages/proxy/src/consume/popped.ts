@@ -16,7 +16,7 @@ export function poppedMessages(answer: RemotingCommand, brokerName: string): Pop
   const messages = decodeMessages(answer.body ?? Buffer.alloc(0));
   return withHandles(messages, header, brokerName).map(({ message, handle, reconsumeTimes }) => ({
     message,
-    handle: { ...readHandle(handle), commitLogOffset: message.physicalOffset },
+    handle: readHandle(handle, message.physicalOffset),
     reconsumeTimes,
   }));
 }

@@ -13,15 +13,33 @@ export interface ReceiptHandle extends PopHandle {
 
 export const writeHandle = (handle: ReceiptHandle): string => `${formatPopHandle(handle)} ${handle.commitLogOffset}`;
 
-/** @throws Refusal INVALID_RECEIPT_HANDLE, after which clients give the message up instead of trying for ever */
-export function readHandle(text: string): ReceiptHandle {
+/**
+ * @param commitLogOffset for the handle of a broker, which has none
+ * @throws Refusal INVALID_RECEIPT_HANDLE, after which clients give the message up instead of trying for ever
+ */
+export function readHandle(text: string, commitLogOffset = ninthOf(text)): ReceiptHandle {
   const handle = parsePopHandle(text);
   const { queueOffset } = handle ?? {};
   if (handle === undefined || queueOffset === undefined) {
     throw new Refusal('INVALID_RECEIPT_HANDLE', `this is no receipt handle: ${JSON.stringify(text.slice(0, 200))}`);
   }
-  const ninth = text.split(' ')[8];
-  return { ...handle, queueOffset, commitLogOffset: /^\d{1,15}$/.test(ninth ?? '') ? Number(ninth) : -1 };
+  const { startOffset, popTime, invisibleTime, reviveQueueId, retry, brokerName, queueId } = handle;
+  return {
+    startOffset,
+    popTime,
+    invisibleTime,
+    reviveQueueId,
+    retry,
+    brokerName,
+    queueId,
+    queueOffset,
+    commitLogOffset,
+  };
+}
+
+function ninthOf(text: string): number {
+  const ninth = text.split(' ', 9)[8] ?? '';
+  return /^\d{1,15}$/.test(ninth) ? Number(ninth) : -1;
 }
 
 /** Wall time at which the message is given to somebody else. */

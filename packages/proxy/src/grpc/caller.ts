@@ -10,10 +10,8 @@ export type GrpcCall = Pick<ServerUnaryCall<object, object>, 'metadata' | 'getPe
 const PATIENCE_MS = 30_000;
 
 /**
- * Who makes a gRPC call, by its headers; what few calls need is read when it is asked for.
- *
- * A class, since V8 puts the getters of an object literal among its old objects: from there they keep the whole call, with its streams and
- * buffers, until the next full garbage collection.
+ * Who makes a gRPC call, by its headers; what few calls need is read when it is asked for. No object literal, since it has getters
+ * (decision 21).
  */
 export class Caller implements Call {
   readonly clientId: string;

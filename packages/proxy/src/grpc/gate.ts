@@ -28,7 +28,7 @@ export class Gate {
     }
     this.running += 1;
     try {
-      return await serve(await this.enter(call));
+      return await serve(this.identity === undefined ? new Caller(call, this.host.clock) : await this.enter(call));
     } finally {
       this.running -= 1;
     }

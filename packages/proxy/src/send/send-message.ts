@@ -30,9 +30,9 @@ const STORED = new Set<number>([
 interface Entry {
   readonly status: WrittenStatus;
   readonly messageId?: string;
-  readonly transactionId?: string;
+  readonly transactionId?: string | undefined;
   readonly offset?: number;
-  readonly recallHandle?: string;
+  readonly recallHandle?: string | undefined;
 }
 
 interface SendParts {
@@ -146,13 +146,10 @@ function entryOf(message: OutgoingMessage, answer: RemotingCommand, brokerName: 
     queueOffset,
     transactionId: id = message.id,
   } = brokerHeaders.SendMessageResponse.decode(answer.extFields);
-  const recallHandle = answer.extFields['recallHandle'];
-  const half = { brokerName, id, queueOffset, commitLogOffset: offsetInMessageId(msgId) };
-  return {
-    status: OK,
-    messageId: message.id,
-    offset: queueOffset,
-    ...(message.type === MessageType.TRANSACTION ? { transactionId: writeTransactionId(half) } : {}),
-    ...(recallHandle === undefined ? {} : { recallHandle }),
-  };
+  const transactionId =
+    message.type === MessageType.TRANSACTION
+      ? writeTransactionId({ brokerName, id, queueOffset, commitLogOffset: offsetInMessageId(msgId) })
+      : undefined;
+  const { recallHandle } = answer.extFields;
+  return { status: OK, messageId: message.id, offset: queueOffset, transactionId, recallHandle };
 }

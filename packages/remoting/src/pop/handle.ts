@@ -30,19 +30,19 @@ export function formatPopHandle(handle: PopHandle): string {
   return queueOffset === undefined ? text : `${text} ${queueOffset}`;
 }
 
+const HANDLE = /^(\d{1,15}) (\d{1,15}) (\d{1,15}) (\d{1,15}) ([012]) ([^ ]+) (\d{1,15})(?:$| (\d{1,15})(?:$| ))/;
+
 /** What follows the eighth field belongs to others (proxies) and is left alone. @returns undefined for any other text */
 export function parsePopHandle(text: string): PopHandle | undefined {
-  const [start, popTime, invisible, revive, retry, brokerName, queueId, queueOffset] = text.split(' ');
-  if (retry !== '0' && retry !== '1' && retry !== '2') return undefined;
-  if (brokerName === undefined || brokerName === '') return undefined;
-  const numbers = [start, popTime, invisible, revive, queueId, queueOffset ?? '0'];
-  if (!numbers.every((one) => one !== undefined && /^\d{1,15}$/.test(one))) return undefined;
+  const fields = HANDLE.exec(text);
+  if (fields === null) return undefined;
+  const [, start, popTime, invisible, revive, retry, brokerName = '', queueId, queueOffset] = fields;
   return {
     startOffset: Number(start),
     popTime: Number(popTime),
     invisibleTime: Number(invisible),
     reviveQueueId: Number(revive),
-    retry,
+    retry: retry as RetryMark,
     brokerName,
     queueId: Number(queueId),
     queueOffset: queueOffset === undefined ? undefined : Number(queueOffset),

@@ -60,6 +60,12 @@ describe('5.x clients at a cluster that is not for everybody', () => {
     await removeTemporaryDirectory(directory);
   }, 60_000);
 
+  it('need a user at the remoting port, too', async () => {
+    const endpoint = (cluster.grpcEndpoint ?? '').replace(/\d+$/, (port) => String(Number(port) + 1));
+    const route = (user?: typeof admin) => grpcCall(endpoint, 'QueryRoute', { topic: { name: 'orders' } }, user);
+    expect([await route(), await route(admin)]).toEqual([40100, 20000]);
+  });
+
   it('do what their users may, and are told what they may not', async () => {
     const endpoints = cluster.grpcEndpoint ?? '';
     const teller = {

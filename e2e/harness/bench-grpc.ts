@@ -1,3 +1,5 @@
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -12,7 +14,9 @@ import { OurProcess } from './our-process';
 import { withTemporaryDirectory } from './paths';
 import { typedTopics } from './proxied-cluster';
 
-const USAGE = `usage: node e2e/bench-grpc.mjs [--rounds 5] [--count 10000] [--threads 16] [--plain] [--servers batonmq,java]
+const USAGE = `usage: node e2e/bench-grpc.mjs [--rounds 5] [--warm 8] [--count 10000] [--threads 16] [--plain] [--servers batonmq,java,floor]
+  --warm  rounds that are not counted: RocketMQ's proxy gets faster for some 80,000 messages
+  floor   @grpc/grpc-js with an array behind it, in place of proxy and broker
 `;
 const TOPIC = 'bench';
 const ROUND_LIMIT_MS = 120_000;
@@ -35,6 +39,7 @@ export async function benchGrpc(args: readonly string[]): Promise<number> {
     args: [...args],
     options: {
       rounds: { type: 'string', default: '5' },
+      warm: { type: 'string', default: '8' },
       count: { type: 'string', default: '10000' },
       threads: { type: 'string', default: '16' },
       plain: { type: 'boolean', default: false },
@@ -52,7 +57,7 @@ export async function benchGrpc(args: readonly string[]): Promise<number> {
     const clients: LineProgram[] = [];
     try {
       for (const name of values.servers.split(',')) {
-        const side = await SERVERS[name as keyof typeof SERVERS](join(directory, name));
+        const side = await SERVERS[name as keyof typeof SERVERS](join(directory, name), load.tls);
         sides.push(side);
         const program = await javaProgram('grpc-client-5.0.7', directory);
         const client = program('GrpcBench', { endpoint: side.endpoint, topic: TOPIC, group: 'bench', ...load });
@@ -60,8 +65,7 @@ export async function benchGrpc(args: readonly string[]): Promise<number> {
         await client.first('ready', ROUND_LIMIT_MS);
       }
       const heard: Record<string, number>[][] = sides.map(() => []);
-      // The first round only warms up.
-      for (let round = 0; round <= Number(values.rounds); round += 1)
+      for (let round = 1 - Number(values.warm); round <= Number(values.rounds); round += 1)
         for (const [index, client] of clients.entries()) {
           const { event: _event, ...figures } = await client.ask('round', 'result', ROUND_LIMIT_MS);
           if (round > 0) heard[index]?.push(figures as Record<string, number>);
@@ -78,7 +82,14 @@ export async function benchGrpc(args: readonly string[]): Promise<number> {
   return 0;
 }
 
-const SERVERS = { batonmq: ours, java: javas };
+const SERVERS = { batonmq: ours, java: javas, floor };
+
+async function floor(_directory: string, tls: string): Promise<Side> {
+  const port = await freePorts();
+  const child = fork(join(__dirname, '..', 'node', 'grpc-floor.mjs'), [String(port), tls]);
+  await once(child, 'message', { signal: AbortSignal.timeout(ROUND_LIMIT_MS) });
+  return { name: 'floor', endpoint: `127.0.0.1:${port}`, pid: child.pid, stop: async () => void child.kill() };
+}
 
 async function ours(directory: string): Promise<Side> {
   const namesrvPort = await freePorts();

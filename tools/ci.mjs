@@ -72,7 +72,9 @@ async function newerNode(major) {
     const isIt = `node --version | grep '^v${major}'`;
     const demo = 'node packages/batonmq/dist/cli.js demo --failovers 1';
     await step(`demo on Node ${major}`, `${isIt} && ${demo}`, { stepEnv, quiet: true });
-    const projects = ['host', 'remoting', 'config', 'client', 'launcher'].map((name) => `@batonmq/${name}`).join(',');
+    const projects = ['host', 'remoting', 'config', 'client', 'launcher', 'mqproxy']
+      .map((name) => `@batonmq/${name}`)
+      .join(',');
     const units = `node tools/nx.mjs run-many -t specs --projects=${projects} --skip-nx-cache --output-style=static`;
     await step(`quick unit tests on Node ${major}`, `${isIt} && ${units}`, { stepEnv, quiet: true });
   } finally {

@@ -52,6 +52,6 @@ describe('mqadmin at a name server that takes TLS only', () => {
   });
 
   it('says which file is missing', async () => {
-    expect((await topics('--tlsConfig', '/nowhere')).error).toContain('there is no file /nowhere');
+    expect((await topics('--tlsConfig', `${directory}/none`)).error).toContain(`there is no file ${directory}/none`);
   });
 });

@@ -103,6 +103,7 @@ const brokerCapabilities = [
   'access',
   'cold-reads',
   'compaction',
+  'priority',
   'delay',
   'forwarding',
   'operators',

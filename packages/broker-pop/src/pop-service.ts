@@ -15,7 +15,7 @@ import { Gate, type GateParts } from './requests/gate';
 import { NotificationRequests } from './requests/notification-requests';
 import { PopRequests, type PopRequestParts } from './requests/pop-requests';
 import { Reviver, type ReviverParts, type ReviverSettings } from './revive/reviver';
-import { Popping, type PoppingSettings } from './taking/popping';
+import { Popping, type PoppingSettings, type PriorityFactor } from './taking/popping';
 import { QueueTaker, type TakerParts, type TakerSettings } from './taking/queue-taker';
 
 /** What pop needs of the broker around it. */
@@ -28,6 +28,7 @@ export interface PopParts extends Pick<PopRequestParts, 'compile' | 'traffic'> {
   readonly topics: GateParts['topics'];
   readonly groups: GateParts['groups'] & ReviverParts['groups'];
   readonly offsets: GroupOffsets;
+  readonly priorityFactor: PriorityFactor;
   /** Makes a topic when it is missing. */
   readonly makeTopic: (name: string, queues: number) => void;
   /** Stores a message, with the timer's help when it is for later. */
@@ -92,7 +93,13 @@ export class PopService {
     const { handOuts, out, points, ordered, parked, listening } = this;
     const gate = new Gate({ topics, groups, role, store }, this.reviveTopic, settings);
     const taker = new QueueTaker({ store: queues, offsets, handOuts, out, points, ordered, brokerName }, settings);
-    const popping = new Popping(random, (topic) => topics.get(topic)?.readQueueNums, taker, settings);
+    const popping = new Popping(
+      random,
+      (topic) => topics.get(topic)?.readQueueNums,
+      parts.priorityFactor,
+      taker,
+      settings,
+    );
     const freed = (topic: string, group: string, queueId: number): void => this.wake(topic, group, queueId);
     this.acks = new AckRequests({ clock, gate, points, ordered, freed, whenSafe });
     const reviveQueues = (): number => settings().reviveQueueNum;

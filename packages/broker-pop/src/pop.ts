@@ -29,6 +29,8 @@ const keys = part(brokerConfig, 'pop', [
   'retrieveMessageFromPopRetryTopicV1',
   'enableRetryTopicV2',
   'popFromRetryProbability',
+  'popFromRetryProbabilityForPriority',
+  'priorityOrderAsc',
   'popResponseReturnActualRetryTopic',
   'skipWhenCKRePutReachMaxTimes',
   'serverLoadBalancerEnable',
@@ -108,6 +110,10 @@ function partsOf(core: BrokerCore): PopParts {
   return {
     ...{ host, store, queues, role, topics, groups, offsets, traffic },
     compile: (expressionType, expression) => filters.compile(expressionType, expression),
+    priorityFactor: (topic, group) =>
+      topics.get(topic)?.attributes['message.type'] === 'PRIORITY'
+        ? Number(groups.get(group)?.attributes['priority.factor'] ?? 100)
+        : 0,
     makeTopic: (name, queues) => void ensureTopic(topics, name, queues),
     put: (message) => {
       const placed = acks.refusal() ?? placement.place(message);

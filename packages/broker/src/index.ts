@@ -23,6 +23,7 @@ export { recall } from './recall/recall-messages';
 export { repair } from './repair/repair';
 export { replies } from './replies/replies';
 export { staticTopics } from './static-topics/static-topics';
+export { priorities } from './priority/priorities';
 export { traceTopic } from './trace-topic/trace-topic';
 export { timers } from './timer/timers';
 export { transactions } from './transaction/transactions';

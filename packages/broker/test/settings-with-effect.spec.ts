@@ -73,7 +73,7 @@ describe('what a group or a topic is set to', () => {
     expect([answer.code, answer.remark ?? '']).toEqual([code, expect.stringContaining(remark)]);
   });
 
-  it('attributes in lists of topics count in the same way; groups have none', async () => {
+  it('attributes in lists of topics count in the same way, and so do those of groups', async () => {
     const create = (attributes: object) => {
       const topicConfigList = [{ topicName: 'Batches', attributes }];
       return broker.ask(RequestCode.UPDATE_AND_CREATE_TOPIC_LIST, {}, writeJson({ topicConfigList }));

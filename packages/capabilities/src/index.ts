@@ -5,6 +5,7 @@ import {
   delayLevels,
   forwarding,
   operators,
+  priorities,
   recall,
   repair,
   replies,
@@ -35,6 +36,7 @@ export const capabilities: readonly Capability[] = [
   replies,
   compaction,
   pop,
+  priorities,
   sqlFilters,
   traceTopic,
 ];
@@ -47,6 +49,7 @@ export {
   forwarding,
   operators,
   pop,
+  priorities,
   recall,
   repair,
   replies,

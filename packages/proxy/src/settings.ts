@@ -51,7 +51,9 @@ export const proxyConfig = schema('proxy', {
     unit: 'ms',
   }),
   grpcMaxInboundMessageSize: int(130 * 1024 * 1024, { doc: 'largest request', min: 1024, unit: 'B' }),
-  tlsTestModeEnable: flag(true, { doc: 'make a certificate at the start instead of reading one' }),
+  tlsTestModeEnable: flag(true, {
+    doc: 'show the certificate of tls.server.certPath, or without one make one, instead of tlsCertPath',
+  }),
   tlsKeyPath: optionalText({ doc: 'private key, PEM; read unless tlsTestModeEnable' }),
   tlsCertPath: optionalText({ doc: 'certificate, PEM; read unless tlsTestModeEnable' }),
 

@@ -56,6 +56,15 @@ describe('telemetry', () => {
     expect(told).toHaveLength(5);
   });
 
+  it.each([
+    ['a name with a blank', { 'a b': 'c' }],
+    ['a long value', { a: 'c'.repeat(257) }],
+    ['too many', Object.fromEntries(Array.from({ length: 33 }, (_, at) => [`a${at}`, 'c']))],
+  ])('refuses client properties: %s', async (_what, clientProperties) => {
+    const taken = setUp().take({ settings: { ...publisher.settings, clientProperties } });
+    await expect(taken).rejects.toMatchObject({ code: 'INVALID_CLIENT_PROPERTIES' });
+  });
+
   it('knows who can answer for transactions, until he is silent for two minutes', async () => {
     const { world, sessions, transactions, take } = setUp();
     await take(publisher);

@@ -20,6 +20,8 @@ export interface CheckPoint extends PointId {
   readonly offsets: readonly number[];
   /** How often it was stored again since its messages could not come back. */
   readonly rePutTimes: number;
+  /** Its messages were put off, they did not fail (news-5.5.md 7.1). */
+  readonly suspend?: boolean | undefined;
 }
 
 /** A Java int has a bit for each. */
@@ -37,11 +39,12 @@ export function encodeCheckPoint(point: CheckPoint): Buffer {
   const { brokerName, group, topic, offsets, startOffset, rePutTimes } = point;
   const distances = offsets.map((offset) => offset - startOffset).join(',');
   const again = rePutTimes === 0 ? '' : `"rp":"${rePutTimes}",`;
+  const suspend = point.suspend === true ? '"sp":true,' : '';
   return Buffer.from(
     `{"bm":0,"bn":${JSON.stringify(brokerName)},"c":${JSON.stringify(group)},"d":[${distances}],` +
       `"it":${point.invisibleTime},"n":${offsets.length},"pt":${point.popTime},"q":${point.queueId},` +
       `"reviveTime":${reviveTime(point)},"ro":0,` +
-      `${again}"so":${startOffset},"t":${JSON.stringify(topic)}}`,
+      `${again}"so":${startOffset},${suspend}"t":${JSON.stringify(topic)}}`,
   );
 }
 
@@ -63,6 +66,7 @@ export function decodeCheckPoint(body: Buffer): CheckPoint | undefined {
     invisibleTime: whole(json['it']) ?? 0,
     offsets: open.map((distance) => id.startOffset + distance),
     rePutTimes: whole(Number(json['rp'] ?? 0)) ?? 127,
+    suspend: json['sp'] === true || undefined,
   });
 }
 

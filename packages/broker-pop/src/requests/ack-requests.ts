@@ -80,6 +80,7 @@ export class AckRequests {
       offset,
       extraInfo,
       invisibleTime,
+      suspend,
     } = popHeaders.ChangeInvisibleTimeRequest.decode(request.extFields);
     const { gate, clock, ordered, points } = this.parts;
     gate.master();
@@ -94,7 +95,7 @@ export class AckRequests {
     const { brokerName, reviveQueueId } = handle;
     const id = { topic, group, queueId, startOffset: offset, popTime: now, brokerName };
     const longer = { ...handle, startOffset: offset, popTime: now, invisibleTime, queueId, queueOffset: offset };
-    const end = points.putLonger({ ...id, invisibleTime, offsets: [offset], rePutTimes: 0 }, longer);
+    const end = points.putLonger({ ...id, invisibleTime, offsets: [offset], rePutTimes: 0, suspend }, longer);
     if (typeof end === 'string') throw new RequestRefused(ResponseCode.SYSTEM_ERROR, end);
     // Should this fail, the message comes back once more, as it would have.
     const behind = points.ack(

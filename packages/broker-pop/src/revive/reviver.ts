@@ -170,7 +170,7 @@ export class Reviver {
     if (bytes === undefined) return 0;
     const message = decodeMessage(bytes);
     if (message.queueOffset !== offset) return 0;
-    const result = store.put(returningMessage(message, retryTopic, point.popTime));
+    const result = store.put(returningMessage(message, retryTopic, point));
     if (result.status === 'PUT_OK') {
       this.revivedCount++;
       this.parts.counts.returned.add(originalTopic(point.topic, point.group), point.group, 1, message.totalSize);

@@ -6,6 +6,10 @@ import type { QueueTaker } from './queue-taker';
 export interface PoppingSettings {
   /** % of the pops that look for messages that come back before all others. */
   readonly popFromRetryProbability: number;
+  /** The same for those that go by priority. */
+  readonly popFromRetryProbabilityForPriority: number;
+  /** The queue with the highest id is the most important one. */
+  readonly priorityOrderAsc: boolean;
   readonly enableRetryTopicV2: boolean;
   readonly retrieveMessageFromPopRetryTopicV1: boolean;
 }
@@ -13,11 +17,15 @@ export interface PoppingSettings {
 /** How many queues a topic has for readers; undefined for one that does not exist. */
 export type ReadQueues = (topic: string) => number | undefined;
 
+/** % of a group's pops that take the queues of a topic by their importance; the others keep the low ones from starving (news-5.5.md 6). */
+export type PriorityFactor = (topic: string, group: string) => number;
+
 /** Takes messages of a topic, and those of it that come back, from several queues. @source PopMessageProcessor.processRequest */
 export class Popping {
   constructor(
     private readonly random: Random,
     private readonly readQueues: ReadQueues,
+    private readonly priorityFactor: PriorityFactor,
     private readonly taker: Pick<QueueTaker, 'take' | 'position'>,
     private readonly settings: () => PoppingSettings,
   ) {}
@@ -27,9 +35,14 @@ export class Popping {
     const chance = Math.floor(this.random.next() * 100);
     // Ordered messages come back where they are.
     const returning = call.order ? [] : this.retryTopics(call.topic, call.group);
-    const returningFirst = chance < this.settings().popFromRetryProbability;
+    const factor = call.order ? 0 : this.priorityFactor(call.topic, call.group);
+    const byPriority = factor > 0 && this.random.next() * 100 < factor;
+    const { popFromRetryProbability, popFromRetryProbabilityForPriority, priorityOrderAsc } = this.settings();
+    const returningFirst = chance < (byPriority ? popFromRetryProbabilityForPriority : popFromRetryProbability);
     const takeFrom = (topic: string, queueId: number): void => {
-      for (const id of this.queuesOf(topic, queueId, chance)) this.taker.take(call, topic, id, popped);
+      const queues = this.queuesOf(topic, queueId, byPriority ? 0 : chance);
+      if (byPriority && priorityOrderAsc) queues.reverse();
+      for (const id of queues) this.taker.take(call, topic, id, popped);
     };
     if (returningFirst) for (const topic of returning) takeFrom(topic, -1);
     takeFrom(call.topic, call.queueId);

@@ -2,7 +2,7 @@ import { type MessageInput } from '@batonmq/broker-store';
 import { ResponseCode, type ExtFields, type Response } from '@batonmq/remoting';
 import { isPropertyValue, SYS_FLAG } from '@batonmq/message';
 
-/** A way round for messages that are not to be delivered yet: delayed, timed, half of a transaction. */
+/** For messages that do not go straight to the queue that their sender chose: delayed, timed, half of a transaction, with a priority. */
 export interface Detour {
   /** Properties that ask for it; a message without any of them is never looked at. */
   readonly askedBy: readonly string[];

@@ -2,6 +2,7 @@ import { nodeHost, silentLog } from '@batonmq/host';
 import { RequestCode, RequestRouter, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets';
 import { BrokerRole } from '../core/role';
+import { GroupAttributes } from './group-attributes';
 import { routeGroupRequests } from './group-requests';
 import type { SubscriptionGroups } from './subscription-groups';
 
@@ -21,6 +22,7 @@ describe('creating a group', () => {
     const router = new RequestRouter();
     routeGroupRequests(router, {
       groups: {
+        attributes: new GroupAttributes(),
         get: () => undefined,
         put: (group: { groupName: string }) => put.push(group.groupName),
       } as unknown as SubscriptionGroups,

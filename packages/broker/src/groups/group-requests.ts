@@ -26,10 +26,8 @@ export function routeGroupRequests(router: RequestRouter, parts: GroupRequestPar
     const wanted = value as Partial<SubscriptionGroup>;
     const problem = groupNameProblem(wanted.groupName ?? '');
     if (problem !== undefined) throw new RequestRefused(ResponseCode.INVALID_PARAMETER, problem);
-    const [attribute] = Object.keys(wanted.attributes ?? {});
-    if (attribute !== undefined)
-      throw new RequestRefused(ResponseCode.SYSTEM_ERROR, `attributes of groups have no effect here: "${attribute}"`);
-    const { attributes = {} } = groups.get(wanted.groupName as string) ?? {};
+    const present = groups.get(wanted.groupName as string)?.attributes;
+    const attributes = groups.attributes.changed(present, wanted.attributes ?? {});
     groups.put(subscriptionGroup(wanted.groupName as string, { ...wanted, attributes }));
   };
 

@@ -6,6 +6,7 @@ import { rowsOf, unnamed, type SharedTable } from '../core/shared-table';
 import { tableOf } from '../metadata/patch';
 import { TableShare } from '../metadata/table-share';
 import type { TableFile } from '../metadata/tables';
+import { GroupAttributes } from './group-attributes';
 
 /** As it is stored and sent to tools (broker.md 4). */
 export interface SubscriptionGroup {
@@ -63,6 +64,7 @@ export interface SubscriptionGroupOptions {
 /** The consumer groups: config/subscriptionGroup.json. @source SubscriptionGroupManager */
 export class SubscriptionGroups implements SharedTable {
   readonly share: TableShare;
+  readonly attributes = new GroupAttributes();
   private readonly groups = new Map<string, SubscriptionGroup>();
   private version: DataVersion = NO_VERSION;
   private stateVersion = 0;

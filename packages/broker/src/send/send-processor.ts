@@ -159,8 +159,10 @@ export class SendProcessor {
     const { placement, store } = this.parts;
     const placed = placement.refusalOf(message) ?? placement.place(message);
     if ('code' in placed) return this.refused(placed);
-    const notes = placed === message ? undefined : placement.notesOn(placed);
-    return this.answer(request, peer, store.put(placed), target, message.properties, notes);
+    if (placed === message) return this.answer(request, peer, store.put(message), target, message.properties);
+    // Of a message that waits in another topic the sender is told where it will be.
+    const told = placed.topic === target.topic ? { ...target, queueId: placed.queueId } : target;
+    return this.answer(request, peer, store.put(placed), told, message.properties, placement.notesOn(placed));
   }
 
   private putBatch(request: RemotingCommand, peer: Peer, send: Send, target: Target): Response | undefined {
@@ -183,7 +185,9 @@ export class SendProcessor {
     const placed = placement.place(asked);
     if ('code' in placed) return this.refused(placed);
     if (placed !== asked)
-      return this.refused(refuse(ResponseCode.MESSAGE_ILLEGAL, 'a batch cannot be delayed or half of a transaction'));
+      return this.refused(
+        refuse(ResponseCode.MESSAGE_ILLEGAL, 'a batch cannot be delayed or half of a transaction, nor have a priority'),
+      );
     const uniqueKey = propertyOf(send.properties, 'UNIQ_KEY');
     const isInner = uniqueKey !== undefined && hasBatchQueues(topics.get(target.topic));
     if (!isInner) return this.answer(request, peer, store.putBatch(batch), target, send.properties);

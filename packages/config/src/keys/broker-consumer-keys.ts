@@ -94,6 +94,8 @@ export const brokerPopKeys = {
   retrieveMessageFromPopRetryTopicV1: flag(true, { doc: 'reads retry topics of the first naming too' }),
   enableRetryTopicV2: flag(false, { doc: 'names retry topics in the second way' }),
   popFromRetryProbability: int(20, { min: 0, max: 100, unit: '%', doc: 'how often a pop begins with the retry topic' }),
+  popFromRetryProbabilityForPriority: int(0, { min: 0, max: 100, unit: '%', doc: 'the same when it goes by priority' }),
+  priorityOrderAsc: flag(true, { doc: 'the higher priority is popped first; false: the lower' }),
   popResponseReturnActualRetryTopic: flag(false, { doc: 'answers name the real retry topic' }),
   popInflightMessageThreshold: long(10000, { min: 1, unit: 'messages', doc: 'messages of a queue under way at once' }),
   enablePopMessageThreshold: flag(false, { doc: 'enforces that' }),

@@ -7,4 +7,5 @@ export const PROPERTY = {
   innerNum: 'INNER_NUM',
   lightNames: 'INNER_MULTI_DISPATCH',
   lightOffsets: 'INNER_MULTI_QUEUE_OFFSET',
+  priority: '_SYS_MSG_PRIORITY_',
 } as const;

@@ -6,6 +6,7 @@ import { groupName, topicName } from '../names';
 import type { Questions } from '../operators/questions';
 import { MessageType, type Settings, type TelemetryCommand } from '../proto/messaging.gen';
 import type { ProxySettings } from '../settings';
+import { checkClientProperties } from './client-properties';
 import { consumerSettings, producerSettings } from './negotiation';
 import { TOLD_AGAIN_MS, exponential, isNodeClient } from './node-client';
 import type { Line, Sessions } from './sessions';
@@ -31,6 +32,7 @@ export class Telemetry {
   }
 
   private async register(settings: Settings, call: Call, line: Line): Promise<object> {
+    checkClientProperties(settings.clientProperties);
     const { publishing, subscription } = settings;
     if (publishing) {
       const topics = publishing.topics.map(topicName);

@@ -9,6 +9,7 @@ import type { Routes } from './routes';
 
 const TIMEOUT_MS = 2000;
 
+/** Without PRIORITY, which older clients do not know. */
 const ALL_TYPES = [MessageType.NORMAL, MessageType.FIFO, MessageType.DELAY, MessageType.TRANSACTION] as const;
 const TYPES: Readonly<Record<string, readonly number[]>> = {
   NORMAL: [MessageType.NORMAL],

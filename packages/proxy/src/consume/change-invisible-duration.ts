@@ -48,8 +48,11 @@ export class ChangeInvisibleDuration {
     }
     const given = request.receiptHandle;
     const delivery = await outDelivery(this.parts, given, { group, topic }, call);
-    const pauseMs = await this.pauseFor(group, invisibleMs, call.clientId, renewals.attempt(call.clientId, given));
-    const changed = await deliveries.hide(delivery, pauseMs, call);
+    const suspend = request.suspend === true;
+    const pauseMs = suspend
+      ? invisibleMs
+      : await this.pauseFor(group, invisibleMs, call.clientId, renewals.attempt(call.clientId, given));
+    const changed = await deliveries.hide(delivery, pauseMs, call, suspend);
     renewals.forget(call.clientId, given);
     return writeHandle(changed);
   }

@@ -25,10 +25,18 @@ export class Deliveries {
     settled(await this.brokers.invoke(delivery.handle.brokerName, request, asker), delivery);
   }
 
-  /** Others get it `invisibleMs` from now. @returns the handle that is valid from now on */
-  async hide(delivery: Delivery, invisibleMs: number, asker: Asker): Promise<ReceiptHandle> {
+  /**
+   * Others get it `invisibleMs` from now.
+   * @param suspend as the same attempt: it was put off, and has not failed
+   * @returns the handle that is valid from now on
+   */
+  async hide(delivery: Delivery, invisibleMs: number, asker: Asker, suspend?: boolean): Promise<ReceiptHandle> {
     const { handle } = delivery;
-    const header = popHeaders.ChangeInvisibleTimeRequest.encode({ ...fieldsOf(delivery), invisibleTime: invisibleMs });
+    const header = popHeaders.ChangeInvisibleTimeRequest.encode({
+      ...fieldsOf(delivery),
+      invisibleTime: invisibleMs,
+      suspend,
+    });
     const request = { code: RequestCode.CHANGE_MESSAGE_INVISIBLETIME, header };
     const answer = settled(await this.brokers.invoke(handle.brokerName, request, asker), delivery);
     const { popTime, invisibleTime, reviveQid } = popHeaders.ChangeInvisibleTimeResponse.decode(answer.extFields);

@@ -1,5 +1,5 @@
 import type { Checksums, Compression } from '@batonmq/host';
-import { plainBody, type ReceivedMessage } from '@batonmq/message';
+import { PROPERTY, plainBody, type ReceivedMessage } from '@batonmq/message';
 import { DigestType, Encoding } from '../proto/messaging.gen';
 import { RESERVED_NAMES } from '../send/reserved-names';
 import { typeOf } from '../send/outgoing-message';
@@ -28,6 +28,7 @@ export function receivedMessage(
   const { properties } = message;
   const { body, encoding } = bodyOf(message, compression);
   const deliverMs = Number(properties.get('TIMER_DELIVER_MS') ?? NaN);
+  const priority = Number(properties.get(PROPERTY.priority) ?? NaN);
   const originTopic = properties.get('DLQ_ORIGIN_TOPIC');
   const originId = properties.get('DLQ_ORIGIN_MESSAGE_ID');
   const userProperties: Record<string, string> = {};
@@ -54,6 +55,7 @@ export function receivedMessage(
       queueOffset: message.queueOffset,
       deliveryAttempt,
       messageGroup: properties.get('__SHARDINGKEY'),
+      priority: priority >= 0 ? priority : undefined,
       traceContext: properties.get('TRACE_CONTEXT'),
       deadLetterQueue:
         originTopic === undefined || originId === undefined ? undefined : { topic: originTopic, messageId: originId },

@@ -63,6 +63,7 @@ export class OperatorRequests {
       : undefined;
     return success({
       properties: {
+        ...session.settings.clientProperties,
         PROP_CLIENT_VERSION: session.settings.userAgent?.version ?? '',
         PROP_CONSUME_TYPE: typeOf(session),
         PROP_CONSUMER_START_TIMESTAMP: '0',

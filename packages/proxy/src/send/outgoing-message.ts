@@ -1,3 +1,4 @@
+import { PROPERTY } from '@batonmq/message';
 import type { Call } from '../call';
 import { Refusal, type StatusName } from '../errors';
 import { Encoding, MessageType, type Message, type SystemProperties } from '../proto/messaging.gen';
@@ -37,7 +38,6 @@ export function outgoingMessage(
   if (!system) throw new Refusal('MESSAGE_CORRUPTED', 'the message has no system properties');
   if (system.messageId.trim() === '') throw new Refusal('ILLEGAL_MESSAGE_ID', 'the message has no id');
   if (system.liteTopic) throw new Refusal('ILLEGAL_LITE_TOPIC', 'lite topics are not supported');
-  if (system.priority) throw new Refusal('BAD_REQUEST', 'priorities are not supported');
   // Properties are parted by control characters: in a value they would begin one that no client may set.
   textIn(system.messageId, 'id', 'ILLEGAL_MESSAGE_ID');
   if (CONTROL.test(system.bornHost) || CONTROL.test(system.traceContext ?? '')) {
@@ -71,6 +71,7 @@ export function outgoingMessage(
   setDelivery(system, set, config, nowMs);
   const isTransactional = system.messageType === MessageType.TRANSACTION;
   if (isTransactional) setTransaction(system, set, config);
+  if (typeof system.priority === 'number') setPriority(system.priority, properties);
   return {
     id: system.messageId,
     topic,
@@ -89,7 +90,8 @@ export function typeOf(properties: ReadonlyMap<string, string>): number {
   for (const name of ['DELAY', 'TIMER_DELIVER_MS', 'TIMER_DELAY_SEC', 'TIMER_DELAY_MS']) {
     if (properties.has(name)) return MessageType.DELAY;
   }
-  return properties.has('__SHARDINGKEY') ? MessageType.FIFO : MessageType.NORMAL;
+  if (properties.has('__SHARDINGKEY')) return MessageType.FIFO;
+  return properties.has(PROPERTY.priority) ? MessageType.PRIORITY : MessageType.NORMAL;
 }
 
 type Set = (name: string, value: string | undefined) => void;
@@ -123,6 +125,17 @@ function setTransaction(system: SystemProperties, set: Set, config: ProxySetting
     );
   }
   if (seconds > 0) set('CHECK_IMMUNITY_TIME_IN_SECONDS', String(seconds));
+}
+
+function setPriority(priority: number, properties: Map<string, string>): void {
+  if (priority < 0) throw new Refusal('BAD_REQUEST', `a priority is 0 or more, not ${priority}`);
+  if (typeOf(properties) !== MessageType.NORMAL) {
+    throw new Refusal(
+      'MESSAGE_PROPERTY_CONFLICT_WITH_TYPE',
+      'a message with a priority has no delay, message group or transaction',
+    );
+  }
+  properties.set(PROPERTY.priority, String(priority));
 }
 
 function checkBody(body: Buffer, config: ProxySettings): void {

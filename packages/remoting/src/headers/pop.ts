@@ -40,6 +40,8 @@ export const ChangeInvisibleTimeRequest = header('ChangeInvisibleTime', {
   offset: int64(),
   /** From now on, ms. */
   invisibleTime: int64(),
+  /** Since 5.5: when it comes again, that does not count as a further attempt. */
+  suspend: optional(flag(false)),
 });
 export const ChangeInvisibleTimeResponse = header('ChangeInvisibleTimeResponse', {
   popTime: orElse(int64(), 0),

@@ -19,6 +19,8 @@ export interface Told {
       readonly receiptHandle: string;
       readonly queueId: number;
       readonly queueOffset: number;
+      readonly deliveryAttempt: number;
+      readonly priority?: number;
     };
   };
 }
@@ -48,9 +50,9 @@ export class SimulatedClient {
     return (await this.messaging.answers[method]?.(wired(method, request), this.call(patienceMs))) as T;
   }
 
-  /** A message of type NORMAL. */
-  send(body: string): Promise<Told> {
-    const systemProperties = { messageId: `id-${body}`, messageType: 1, bornTimestamp: { seconds: 1 } };
+  /** @param more system properties; without any it is of type NORMAL */
+  send(body: string, more: object = {}): Promise<Told> {
+    const systemProperties = { messageId: `id-${body}`, messageType: 1, bornTimestamp: { seconds: 1 }, ...more };
     return this.ask('SendMessage', { messages: [{ topic: TOPIC, body: Buffer.from(body), systemProperties }] });
   }
 

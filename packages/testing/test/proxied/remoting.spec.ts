@@ -65,6 +65,7 @@ describe('clients that speak the remoting protocol, behind a proxy', () => {
     };
     const settings = {
       clientType: 2,
+      clientProperties: { team: 'billing' },
       subscription: { group: GROUP, subscriptions: [{ topic: TOPIC, expression: { type: 1, expression: 'a' } }] },
     };
     type Command = Parameters<typeof messaging.telemetry.take>[0];
@@ -87,6 +88,7 @@ describe('clients that speak the remoting protocol, behind a proxy', () => {
     const { offsetMessageId } = await done(producer.send({ topic: TOPIC.name, body: 'look at this' }));
     const info = await done(admin.groups.runningInfo(proxy.nameServer, GROUP.name, 'worker', true));
     expect(info).toMatchObject({ jstack: 'main: at work', subscriptionSet: [{ topic: TOPIC.name, subString: 'a' }] });
+    expect(info).toMatchObject({ properties: { team: 'billing' } });
     const result = await done(
       admin.groups.consumeDirectly(proxy.nameServer, GROUP.name, 'worker', offsetMessageId, TOPIC.name),
     );

@@ -4,10 +4,10 @@ import { Broker } from '@batonmq/broker';
 import { capabilities } from '@batonmq/capabilities';
 import { brokerConfig, readConfig, remotingServerConfig } from '@batonmq/config';
 import { Controller, raftConsensus } from '@batonmq/controller';
-import { nodeHost, silentLog } from '@batonmq/host';
 import { LoopDelay, prometheusName, type Figure } from '@batonmq/metrics';
+import { World } from '@batonmq/simulator';
 
-const host = nodeHost(silentLog);
+const host = new World({ seed: 1 }).machine('node').boot();
 const read = (name: string): string => readFileSync(join(__dirname, '../../../docs/monitoring', name), 'utf8');
 
 /** Of all that nodes tell, as Prometheus sees it. */

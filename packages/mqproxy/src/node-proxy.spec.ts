@@ -9,6 +9,7 @@ import { defaultsOf } from '@batonmq/config';
 import { nodeHost, nodeNetwork, selfSigned, silentLog } from '@batonmq/host';
 import { messagingService, proxyConfig, type ProxySettings } from '@batonmq/proxy';
 import { RemotingServer, RequestCode, ResponseCode } from '@batonmq/remoting';
+import { BareClient, framed } from '../test/bare-client';
 import { nodeDoor } from './node-door';
 import { NodeProxy } from './node-proxy';
 
@@ -165,6 +166,23 @@ describe('a proxy on its port', () => {
     const ended = new Promise((resolve) => stream.once('end', resolve));
     await patient.stop();
     await ended;
+  });
+
+  it('ends the calls of a client that is leaving, too, before it stops', async () => {
+    const patient = new NodeProxy(host, { ...settings(), grpcShutdownTimeSeconds: 3600 });
+    await patient.start();
+    const client = new BareClient('http', patient.port);
+    const stream = client.begin('QueryRoute').resume();
+    const ended = new Promise((resolve) => stream.once('trailers', resolve).once('close', resolve));
+    await client.isServed();
+    // The proxy answers in kind once it has heard it.
+    await new Promise((resolve) => client.session.once('goaway', resolve).close());
+    const stopped = patient.stop();
+    // A stop that waits for nothing is over before another proxy has answered, and its process would end.
+    expect(await Promise.race([stopped, ask(clientWith(), 'QueryRoute', {}, 'c')])).toBeDefined();
+    stream.end(framed('QueryRoute', {}));
+    expect(await ended).toMatchObject({ 'grpc-status': '0' });
+    await stopped;
   });
 
   it('believes the PROXY headers of those it trusts, and lets in no more than it may', async () => {

@@ -24,6 +24,7 @@ const MAX_STREAMS = 10_000;
 export class GrpcServer implements Lifecycle {
   private readonly server: Server;
   private readonly injector: ConnectionInjector;
+  private readonly sockets = new Set<Socket>();
   private opened: { readonly port: number; close(): Promise<void> } | undefined;
 
   /** @param handlers get their requests as bytes */
@@ -50,12 +51,18 @@ export class GrpcServer implements Lifecycle {
   }
 
   async start(): Promise<void> {
-    this.opened = await this.door.open(this.config.grpcServerPort, (socket) => this.injector.injectConnection(socket));
+    this.opened = await this.door.open(this.config.grpcServerPort, (socket) => this.serve(socket));
   }
 
   /** Serves who began with gRPC on another port. */
   take(guest: Connection): void {
-    this.injector.injectConnection(this.door.socketOf(guest));
+    this.serve(this.door.socketOf(guest));
+  }
+
+  private serve(socket: Socket): void {
+    this.sockets.add(socket);
+    socket.on('close', () => this.sockets.delete(socket));
+    this.injector.injectConnection(socket);
   }
 
   /** Lets nobody in any more; who is there stays. */
@@ -67,9 +74,11 @@ export class GrpcServer implements Lifecycle {
   async stop(): Promise<void> {
     await this.close();
     const graceMs = this.config.grpcShutdownTimeSeconds * 1000;
+    // Not by tryShutdown, which does not wait for the calls of a client that has said that it is leaving.
+    const closed = [...this.sockets].map((socket) => new Promise((resolve) => socket.once('close', resolve)));
     await new Promise<void>((resolve) => {
       const cancel = this.host.timers.after(graceMs, resolve);
-      this.server.tryShutdown(() => {
+      void Promise.all(closed).then(() => {
         cancel();
         resolve();
       });

@@ -7,6 +7,7 @@ import {
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
+import { Reviver } from '../src/revive/reviver';
 import { PopAtWork, messagesOf } from './pop-at-work';
 
 describe('pop', () => {
@@ -42,6 +43,23 @@ describe('pop', () => {
     expect([a, c].map((one) => one?.message.reconsumeTimes)).toEqual([0, 0]);
     for (const one of back) expect(await work.ack(one)).toBe(0);
     await work.pass(60_000);
+    expect(work.bodies()).toEqual([]);
+  });
+
+  it('reads the acks of a second a few at a time', async () => {
+    await work.send('t', 0, ...Array.from({ length: 512 }, String));
+    for (let left = 16; left > 0; left -= 1) for (const one of work.take()) await work.ack(one);
+    const { run } = Reviver.prototype;
+    const read: number[] = [];
+    const spy = jest.spyOn(Reviver.prototype, 'run').mockImplementation(function (this: Reviver) {
+      const before = this.unread;
+      const more = run.call(this);
+      read.push(before - this.unread);
+      return more;
+    });
+    await work.pass(20_000).finally(() => spy.mockRestore());
+    expect(read.reduce((sum, one) => sum + one)).toBeGreaterThan(512);
+    expect(Math.max(...read)).toBeLessThan(20);
     expect(work.bodies()).toEqual([]);
   });
 

@@ -32,7 +32,11 @@ export interface ReviverSettings {
 
 const BATCH = 32;
 const BATCH_BYTES = 4 << 20;
-const MESSAGES_PER_TURN = 512;
+/**
+ * The timer delivers the acks of a second at once, to all queues: read in one turn of the event loop they would hold everybody up. So a
+ * turn reads a share of what waits, which is much only when the reviver would fall behind otherwise.
+ */
+const perTurn = (unread: number): number => Math.min(512, Math.max(4, Math.ceil(unread / 16)));
 /** Far enough ahead for the timer to deliver it in its turn, ms. */
 const SOON_MS = 1000;
 /** A mark that is so late was lost, and another one takes its place. */
@@ -98,10 +102,11 @@ export class Reviver {
     const { store } = this.parts;
     const { topic, queueId, ledger } = this;
     if (!this.reviveDue(logEnds)) return 'stuck';
-    for (let count = 0; count < MESSAGES_PER_TURN;) {
+    const most = perTurn(this.unread);
+    for (let count = 0; count < most;) {
       const from = ledger.next;
       if (from >= store.maxOffsetInQueue(topic, queueId)) return 'all';
-      const found = store.getMessages(topic, queueId, from, BATCH, BATCH_BYTES);
+      const found = store.getMessages(topic, queueId, from, Math.min(BATCH, most - count), BATCH_BYTES);
       for (const bytes of found.messages) {
         for (let at = 0; at < bytes.length; count++) {
           const message = decodeMessage(bytes, at);

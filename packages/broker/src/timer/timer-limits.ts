@@ -1,5 +1,8 @@
 /** Messages linked, and messages delivered, in one turn of the event loop. */
 export const MESSAGES_PER_TURN = 256;
+/** For so long after a slot is due fewer are delivered in a turn: an answer takes several turns, and waits for each. */
+export const IN_TIME_MS = 250;
+export const MESSAGES_PER_TURN_IN_TIME = 32;
 export const LINK_BATCH = 32;
 export const LINK_BATCH_BYTES = 4 << 20;
 /** Empty slots passed in one turn. */

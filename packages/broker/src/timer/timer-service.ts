@@ -379,7 +379,8 @@ export class TimerService {
         }
         this.delivery = new SlotDelivery(reader, this.output);
       }
-      const result = this.delivery.step(limits.MESSAGES_PER_TURN);
+      const isInTime = this.host.clock.wallMs() - (slotMs + precisionMs) < limits.IN_TIME_MS;
+      const result = this.delivery.step(isInTime ? limits.MESSAGES_PER_TURN_IN_TIME : limits.MESSAGES_PER_TURN);
       if (result === 'more' || result === 'refused') return result;
       this.delivery = undefined;
       if (result === 'broken') {

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { anyMachine } from '@batonmq/config';
 import { nodeHost, silentLog } from '@batonmq/host';
-import { program as mqproxy } from '@batonmq/mqproxy';
 import { program } from './program';
 
 const directory = mkdtempSync(join(tmpdir(), 'local-proxy-'));
@@ -43,7 +42,8 @@ describe("a proxy in its broker's process", () => {
     expect(written.mock.calls.join('')).toMatch(/did you mean maxMessageSize.*enableBatchAck .* has no effect/s);
   });
 
-  it('has all figures of a proxy', () => {
+  it('has all figures of a proxy', async () => {
+    const { program: mqproxy } = await import('@batonmq/mqproxy');
     const namesOf = (which: typeof program) => [...(compose(which).watched?.figures ?? [])].map(({ name }) => name);
     expect(namesOf(program)).toEqual(expect.arrayContaining(namesOf(mqproxy)));
   });

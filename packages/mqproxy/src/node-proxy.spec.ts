@@ -30,6 +30,9 @@ const headers = (clientId?: string): Metadata => {
   return metadata;
 };
 
+/** Node.js 26 takes no IP address as the name of a server. */
+const NAMED = { 'grpc.ssl_target_name_override': 'proxy' };
+
 /** The Java client's deadline for its telemetry. */
 const SIXTY_YEARS_MS = 60 * 365 * 86_400_000;
 
@@ -64,7 +67,7 @@ describe('a proxy on its port', () => {
   });
 
   const clientWith = (security = credentials.createInsecure()): Client => {
-    const client = new MessagingClient(`127.0.0.1:${proxy.port}`, security);
+    const client = new MessagingClient(`127.0.0.1:${proxy.port}`, security, NAMED);
     clients.push(client);
     return client;
   };
@@ -254,7 +257,7 @@ describe('a proxy on its port', () => {
       });
     try {
       const security = credentials.createSsl(null, null, null, { rejectUnauthorized: false });
-      const client = new MessagingClient(`127.0.0.1:${renewed.port}`, security);
+      const client = new MessagingClient(`127.0.0.1:${renewed.port}`, security, NAMED);
       clients.push(client);
       await ask(client, 'QueryRoute', {}, 'c');
       expect(await shown()).toBe(first);

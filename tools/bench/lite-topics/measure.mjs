@@ -5,6 +5,8 @@ import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuMsOf } from '../capacity/usage.mjs';
 import { liteTopicName, sendLoad } from '../send-load.mjs';
+import { median } from '../statistics.mjs';
+import { warmUp } from '../warm-up.mjs';
 
 const require = createRequire(import.meta.url);
 const { AdminQueries } = require('../../../e2e/dist/admin-queries.js');
@@ -18,6 +20,9 @@ const BODY_BYTES = 128;
 const STEP = 7919;
 const LIMIT_MS = 600_000;
 const POLL_MS = 20;
+/** At every size, because the master of each size was a slave until then. */
+const WARM_UP = { minMs: 15_000, maxMs: 90_000 };
+const SAMPLES = 5;
 /** RocketMQ's configuration for millions of LMQs: files for topics, RocksDB for LMQs. */
 const JAVA_PROPERTIES = {
   enableLmq: 'true',
@@ -56,7 +61,7 @@ export class LiteTopicBench {
   #client = new RemotingClient(nodeHost(silentLog));
   #count = 0;
 
-  /** @param messages per measurement of the send rate, and per warm-up before it */
+  /** @param messages per sample of the send rate */
   static async open(side, isJava, messages) {
     const brokerProperties = { mappedFileSizeCommitLog: String(1 << 30), ...(isJava ? JAVA_PROPERTIES : {}) };
     const bench = new LiteTopicBench(await side.cluster({ nameServers: 1, brokers: 2, brokerProperties }), messages);
@@ -79,9 +84,12 @@ export class LiteTopicBench {
     await this.#send(master, added, () => this.#count++);
     let at = 0;
     const next = () => (at = (at + STEP) % count);
-    await this.#send(master, this.messages, next);
-    const sends = await this.#sendAndDispatch(master, next);
-    const row = { count, ...sends, memoryMb: memoryMb(master) };
+    const sample = () => this.#sendAndDispatch(master, next);
+    const warm = await warmUp(async () => (await sample()).perSecond, WARM_UP);
+    const samples = [];
+    while (samples.length < SAMPLES) samples.push(await sample());
+    const [perSecond, cpuUs] = ['perSecond', 'cpuUs'].map((key) => median(samples.map((one) => one[key])));
+    const row = { count, warmUpMs: warm.ms, perSecond, cpuUs, memoryMb: memoryMb(master) };
     await this.#dispatched(slave);
     const end = await this.#endOf(master, count - 1);
 

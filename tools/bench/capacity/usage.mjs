@@ -25,3 +25,15 @@ export function report(what, values) {
   const rounded = (_, value) => (typeof value === 'number' && value % 1 !== 0 ? Number(value.toPrecision(3)) : value);
   console.log(JSON.stringify({ what, ...values, load: loadavg()[0], cores: cpus().length }, rounded));
 }
+
+/** A process and its descendants, such as a supervisor and its broker. */
+export function processTreeOf(pid) {
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean);
+  return [pid, ...children.flatMap((child) => processTreeOf(Number(child)))];
+}
+
+/** Resident memory without mapped files, which are page cache. */
+export const anonymousMbOf = (pid) =>
+  Number(/RssAnon:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0) / 1024;
+
+export const sum = (values) => values.reduce((total, value) => total + value, 0);

@@ -1,0 +1,48 @@
+// Writes results, and the generated parts of docs/benchmarks.md.
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { cpus, totalmem } from 'node:os';
+import { join } from 'node:path';
+import { format, resolveConfig } from 'prettier';
+
+export const ROOT = join(import.meta.dirname, '..', '..');
+export const DOCS = join(ROOT, 'docs');
+
+export const number = (value) => value.toLocaleString('en', { maximumSignificantDigits: 3 });
+
+/** A Markdown table. The first `textColumns` are aligned left, the others right. */
+export function table(head, rows, textColumns = 1) {
+  const rule = head.map((_, column) => (column < textColumns ? '--' : '--:'));
+  return [head, rule, ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+}
+
+/** Replaces what is between `<!-- name -->` and `<!-- /name -->`. @throws Error if a marker is missing */
+export function withSection(page, name, text) {
+  const [open, close] = [`<!-- ${name} -->`, `<!-- /${name} -->`];
+  const [from, to] = [page.indexOf(open), page.indexOf(close)];
+  if (from < 0 || to < from) throw new Error(`expected ${open} and ${close} in the page`);
+  return `${page.slice(0, from)}${open}\n\n${text}\n\n${page.slice(to)}`;
+}
+
+async function writeFormatted(filepath, text) {
+  writeFileSync(filepath, await format(text, { ...(await resolveConfig(join(DOCS, 'benchmarks.md'))), filepath }));
+}
+
+/** Writes JSON with four significant digits. */
+export function writeResults(path, results) {
+  const rounded = (_, value) => (typeof value === 'number' && value % 1 !== 0 ? Number(value.toPrecision(4)) : value);
+  return writeFormatted(path, JSON.stringify(results, rounded));
+}
+
+/** @param directory has benchmarks.md and images/ @param images SVG text by file name */
+export async function writeSection(directory, name, text, images) {
+  const page = join(directory, 'benchmarks.md');
+  await writeFormatted(page, withSection(readFileSync(page, 'utf8'), name, text));
+  for (const [file, svg] of Object.entries(images)) writeFileSync(join(directory, 'images', file), svg);
+}
+
+/** What a reader needs to know about the machine and the code. */
+export function environment() {
+  const commit = execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: ROOT, encoding: 'utf8' }).trim();
+  return { commit, cores: cpus().length, cpu: cpus()[0].model, memoryGb: Math.round(totalmem() / 2 ** 30) };
+}

@@ -1,0 +1,140 @@
+// Runs a three-replica cluster and its proxy with mixed traffic, retention and failovers:
+//   npm run soak -- [--minutes 30] [--rate 6] [--keep DIR] [--inject-loss] [--report]
+// Exits with 0 only if no acknowledged message was lost, and memory, descriptors and disk use have levelled off.
+// A run of 30 minutes or more that passes rewrites tools/soak/results.json and the section of docs/benchmarks.md. A shorter
+// run does not judge the levels. Needs Linux.
+//   --rate         sends per second of each feature
+//   --keep         keeps stores, logs, results and the plot in DIR; a failed run keeps them anyway
+//   --inject-loss  recalls an acknowledged timer message without telling the checker, so the run must fail
+//   --report       only rewrites the documents from results.json
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { loadavg, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { sum } from './bench/capacity/usage.mjs';
+import { DOCS, environment, writeResults, writeSection } from './bench/documents.mjs';
+import { optionsOf } from './options.mjs';
+import { LONG_LIVED_BROKER, failOver } from './soak/failovers.mjs';
+import { RESOURCES, growthOf } from './soak/levels.mjs';
+import { markdown, plot } from './soak/report.mjs';
+import { RETENTION_PROPERTIES, deletedLogFiles, expireFiles, usageOf } from './soak/resources.mjs';
+import { Traffic } from './soak/traffic.mjs';
+
+const { LocalCluster } = createRequire(import.meta.url)('batonmq');
+
+const RESULTS = join(import.meta.dirname, 'soak', 'results.json');
+const FULL_MINUTES = 30;
+const SAMPLES = 180;
+
+const values = optionsOf(import.meta.url, {
+  minutes: { type: 'string', default: String(FULL_MINUTES) },
+  rate: { type: 'string', default: '6' },
+  keep: { type: 'string' },
+  'inject-loss': { type: 'boolean', default: false },
+  report: { type: 'boolean', default: false },
+});
+const [minutes, sendsPerSecond] = [Number(values.minutes), Number(values.rate)];
+if (!(minutes >= 2 && sendsPerSecond > 0)) {
+  process.stderr.write('expected --minutes of at least 2 and a positive --rate; see --help\n');
+  process.exit(2);
+}
+const writeDocuments = (results) => writeSection(DOCS, 'soak', markdown(results), { 'soak.svg': plot(results) });
+if (values.report) {
+  await writeDocuments(JSON.parse(readFileSync(RESULTS, 'utf8')));
+  process.exit(0);
+}
+
+const durationMs = minutes * 60_000;
+const retentionMs = Math.min(300_000, durationMs / 2);
+const failoverEveryMs = Math.min(150_000, durationMs / 5);
+const directory = values.keep ?? mkdtempSync(join(tmpdir(), 'batonmq-soak-'));
+const brokerProperties = { ...RETENTION_PROPERTIES, transactionCheckInterval: '10000', recallMessageEnable: 'true' };
+const cluster = new LocalCluster({ directory, proxy: true, brokerProperties });
+const traffic = new Traffic(cluster, { sendsPerSecond, retentionMs, injectLoss: values['inject-loss'] });
+const brokers = () => cluster.nodes.filter(({ kind }) => kind === 'broker');
+const results = {
+  minutes,
+  environment: environment(),
+  node: process.versions.node,
+  seconds: [],
+  failovers: [],
+  nodes: {},
+};
+const problems = [];
+let began = performance.now();
+const elapsedMs = () => performance.now() - began;
+const sleepUntil = (ms) => sleep(Math.max(0, ms - elapsedMs()));
+const say = (text) => process.stderr.write(`${(elapsedMs() / 60_000).toFixed(1).padStart(5)} min  ${text}\n`);
+
+async function sampleResources() {
+  const loads = [];
+  for (const { name } of cluster.nodes)
+    results.nodes[name] = { restarts: 0, memoryMb: [], descriptors: [], diskMb: [] };
+  const pids = new Map(cluster.nodes.map(({ name, pid }) => [name, pid]));
+  for (let index = 0; index <= SAMPLES && problems.length === 0; index++) {
+    await sleepUntil((index * durationMs) / SAMPLES);
+    results.seconds.push(Math.round(elapsedMs() / 1000));
+    loads.push(loadavg()[0]);
+    for (const node of cluster.nodes) {
+      const [usage, series] = [usageOf(node), results.nodes[node.name]];
+      for (const key of Object.keys(RESOURCES)) series[key].push(usage?.[key] ?? null);
+      if (node.running && node.pid !== pids.get(node.name)) series.restarts++;
+      if (node.running) pids.set(node.name, node.pid);
+    }
+    for (const broker of brokers()) expireFiles(broker, retentionMs);
+  }
+  results.load = sum(loads) / loads.length;
+}
+
+function checkAllRunning() {
+  const ended = cluster.nodes.find(({ running }) => !running);
+  if (ended !== undefined) throw new Error(`${ended.name} has exited; see ${ended.logFile}`);
+}
+
+async function causeFailovers() {
+  for (let atMs = failoverEveryMs; atMs < durationMs && problems.length === 0; atMs += failoverEveryMs) {
+    await sleepUntil(atMs);
+    checkAllRunning();
+    const second = Math.round(elapsedMs() / 1000);
+    const previous = results.failovers.map(({ kind }) => kind);
+    const { kind, from, to } = await failOver(cluster, previous);
+    results.failovers.push({ second, kind });
+    const total = (key) => sum(Object.values(traffic.counts()).map((counts) => counts[key]));
+    const usage = JSON.stringify(usageOf(cluster.node(LONG_LIVED_BROKER)));
+    say(`${kind}: ${from} to ${to}; ${total('acknowledged')} acknowledged, ${total('lost')} on their way; ${usage}`);
+  }
+}
+
+const noting = (work) => work.catch((error) => void problems.push(error.message));
+
+async function soak() {
+  say(`in ${directory}`);
+  await cluster.start();
+  await traffic.start();
+  began = performance.now();
+  await Promise.all([sampleResources(), causeFailovers()].map(noting));
+  problems.push(...(await traffic.finish(retentionMs)));
+  results.features = traffic.counts();
+  results.deletedLogFiles = Math.min(...brokers().map(deletedLogFiles));
+  if (results.deletedLogFiles === 0) problems.push('a broker has deleted no commit log file');
+  if (minutes >= FULL_MINUTES) problems.push(...growthOf(results.nodes));
+  checkAllRunning();
+}
+
+await noting(soak());
+await traffic.stop();
+await cluster.stop();
+results.problems = problems;
+if (results.features !== undefined) {
+  await writeResults(join(directory, 'results.json'), results);
+  writeFileSync(join(directory, 'soak.svg'), plot(results));
+  console.log(markdown(results));
+}
+for (const problem of problems) say(`FAILED: ${problem}`);
+if (problems.length === 0 && minutes >= FULL_MINUTES) {
+  await writeResults(RESULTS, results);
+  await writeDocuments(JSON.parse(readFileSync(RESULTS, 'utf8')));
+}
+if (problems.length === 0 && values.keep === undefined) rmSync(directory, { recursive: true, force: true });
+process.exit(problems.length === 0 ? 0 : 1);

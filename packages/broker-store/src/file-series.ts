@@ -250,8 +250,10 @@ export class FileSeries {
     }
   }
 
+  /** Deletes the oldest file durably: a power loss that undid only some deletions would leave a gap. @throws HostError */
   removeFirst(): void {
     this.removeAt(0);
+    this.syncDirectories();
   }
 
   /** Moves the newest file out of the series, durably. @throws HostError */

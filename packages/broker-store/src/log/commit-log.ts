@@ -273,8 +273,6 @@ export class CommitLog {
     if (start === undefined) return;
     this.unsynced.delete(start);
     this.series.removeFirst();
-    // Sync before the next deletion, so that a power loss cannot leave a gap.
-    this.series.syncDirectories();
   }
 
   close(): void {

@@ -1,6 +1,8 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
 
+type KeyQueries = Pick<MessageStore, 'queryByKey' | 'queryUnindexed'>;
+
 const MAX_COPIES = 64;
 /** The index rounds times to seconds. */
 const ROUNDING_MS = 2000;
@@ -13,18 +15,22 @@ export const originMarkOf = ({ physicalOffset }: StoredMessage): number => physi
 
 /**
  * Finds later messages in `topic` with the unique key of `original`: copies that may have been written before a
- * failover or crash. Returns none if the key index is disabled. Producers may reuse a key, so these are only
+ * failover or crash. Misses dispatched ones if the key index is disabled. Producers may reuse a key, so these are only
  * candidates.
  */
-export function copiesInTheLog(
-  store: Pick<MessageStore, 'queryByKey'>,
-  original: StoredMessage,
-  topic: string,
-): StoredMessage[] {
+export function copiesInTheLog(store: KeyQueries, original: StoredMessage, topic: string): StoredMessage[] {
   const key = propertyOf(original.properties, 'UNIQ_KEY');
-  if (key === undefined) return [];
-  const since = original.storeTimestamp - ROUNDING_MS;
-  return store
-    .queryByKey(topic, key, MAX_COPIES, since, Number.MAX_SAFE_INTEGER)
-    .records.map((one) => decodeMessage(one));
+  return key === undefined ? [] : messagesWithKey(store, topic, key, original.storeTimestamp - ROUNDING_MS);
+}
+
+/**
+ * Finds the latest messages of `topic` with a unique key, including those that are still waiting for replication and are
+ * therefore not indexed. A decision based on the index alone would miss what this master has just written.
+ * @param sinceMs indexed messages stored before this time may be omitted
+ */
+export function messagesWithKey(store: KeyQueries, topic: string, key: string, sinceMs = 0): StoredMessage[] {
+  const { records } = store.queryByKey(topic, key, MAX_COPIES, sinceMs, Number.MAX_SAFE_INTEGER);
+  return [...records, ...store.queryUnindexed(key, MAX_COPIES)]
+    .map((record) => decodeMessage(record))
+    .filter((message) => message.topic === topic);
 }

@@ -1,20 +1,13 @@
 import type { MessageInput, MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
-import {
-  appendProperties,
-  decodeMessage,
-  pair,
-  propertyOf,
-  withoutProperty,
-  type StoredMessage,
-} from '@batonmq/message';
+import { appendProperties, pair, propertyOf, withoutProperty, type StoredMessage } from '@batonmq/message';
 import { ForwardingHeader, SEND_ID_PROPERTY, sendRequests, variantOf } from '@batonmq/protocol';
 import type { RemotingCommand } from '@batonmq/remoting';
+import { messagesWithKey } from './copies-in-the-log';
 
 const VALID_ID = /^[\w-]{1,32}$/;
 /** The id must not push a message over the limit of 32,767 bytes; without it a retry is stored twice. */
 const MAX_PROPERTIES_BYTES = 31_000;
-const MAX_SAME_KEY = 64;
 /** Maximum age of the first attempt, including clock skew. */
 const MAX_AGE_MS = 60_000;
 
@@ -48,17 +41,10 @@ export function findEarlierAttempt(
   const key = propertyOf(placed.properties, 'UNIQ_KEY');
   if (id === undefined || key === undefined) return undefined;
   const destinationOf = ({ topic, properties }: MessageInput): string => propertyOf(properties, 'REAL_TOPIC') ?? topic;
-  // The first attempt may still be waiting for its replicas, which is a common reason for the retry.
-  const unindexed = store.queryUnindexed(key, MAX_SAME_KEY);
-  const sinceMs = host.clock.wallMs() - MAX_AGE_MS;
-  const { records } = store.queryByKey(placed.topic, key, MAX_SAME_KEY, sinceMs, Number.MAX_SAFE_INTEGER);
-  return [...records, ...unindexed]
-    .map((record) => decodeMessage(record))
-    .find(
-      (stored) =>
-        propertyOf(stored.properties, SEND_ID_PROPERTY) === id &&
-        stored.topic === placed.topic &&
-        destinationOf(stored) === destinationOf(placed) &&
-        stored.body.equals(placed.body),
-    );
+  return messagesWithKey(store, placed.topic, key, host.clock.wallMs() - MAX_AGE_MS).find(
+    (stored) =>
+      propertyOf(stored.properties, SEND_ID_PROPERTY) === id &&
+      destinationOf(stored) === destinationOf(placed) &&
+      stored.body.equals(placed.body),
+  );
 }

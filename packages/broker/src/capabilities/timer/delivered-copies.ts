@@ -1,6 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { decodeMessage, numberOf, type StoredMessage, propertyOf } from '@batonmq/message';
-import { copiesInTheLog, originMarkOf } from '../../core/copies-in-the-log';
+import { numberOf, type StoredMessage, propertyOf } from '@batonmq/message';
+import { copiesInTheLog, messagesWithKey, originMarkOf } from '../../core/copies-in-the-log';
 import { DELETE_BODY_CRC, deleteKey } from '../../core/timed-properties';
 
 /**
@@ -26,7 +26,8 @@ export function isDelivered(store: MessageStore, original: StoredMessage, topic:
 /** Whether the log has a delete marker for a message. For overdue messages, which bypass their slot and its markers. */
 export function isRecalled(store: MessageStore, message: StoredMessage): boolean {
   const own = (name: string): string => propertyOf(message.properties, name) ?? '';
-  return copiesInTheLog(store, message, message.topic).some(
+  // The marker can be older than a rolled copy of the message.
+  return messagesWithKey(store, message.topic, own('UNIQ_KEY')).some(
     ({ properties }) =>
       propertyOf(properties, 'TIMER_DEL_UNIQKEY') === deleteKey(own('REAL_TOPIC'), own('UNIQ_KEY')) &&
       ['REAL_TOPIC', 'TIMER_OUT_MS'].every((name) => propertyOf(properties, name) === own(name)) &&
@@ -37,17 +38,12 @@ export function isRecalled(store: MessageStore, message: StoredMessage): boolean
 /** Whether the message that a delete marker refers to was delivered before its slot, because a clock was wrong. */
 export function isTargetDelivered(store: MessageStore, markerProperties: string): boolean {
   const own = (name: string): string => propertyOf(markerProperties, name) ?? '';
-  const { records } = store.queryByKey(own('REAL_TOPIC'), own('UNIQ_KEY'), MAX_SAME_KEY, 0, Number.MAX_SAFE_INTEGER);
-  return records
-    .map((record) => decodeMessage(record))
-    .some(
-      ({ properties, bodyCrc }) =>
-        propertyOf(properties, 'TIMER_OUT_MS') === own('TIMER_OUT_MS') &&
-        (numberOf(markerProperties, DELETE_BODY_CRC) ?? bodyCrc) === bodyCrc,
-    );
+  return messagesWithKey(store, own('REAL_TOPIC'), own('UNIQ_KEY')).some(
+    ({ properties, bodyCrc }) =>
+      propertyOf(properties, 'TIMER_OUT_MS') === own('TIMER_OUT_MS') &&
+      (numberOf(markerProperties, DELETE_BODY_CRC) ?? bodyCrc) === bodyCrc,
+  );
 }
-
-const MAX_SAME_KEY = 64;
 
 const rollsOf = ({ properties }: StoredMessage): number => numberOf(properties, 'TIMER_ROLL_TIMES') ?? 0;
 

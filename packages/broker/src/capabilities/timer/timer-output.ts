@@ -7,6 +7,7 @@ import type { SlotPorts } from './slot-delivery';
 import { NEVER_IN_WHEEL, bareCopyOf, copyOf, timedRecordOf } from './timer-copy';
 import type { TimerMetrics } from './timer-metrics';
 import type { TimerCounts } from './timer-status';
+import type { UnlinkedMarkers } from './unlinked-markers';
 import { isForDeletedTopic, type TopicDeletions } from '../../core/destination';
 
 /** The messages that may already have been delivered: stored before offset `below` and due before `beforeMs`. */
@@ -32,6 +33,7 @@ export class TimerOutput implements SlotPorts {
     private readonly metrics: TimerMetrics,
     private readonly counts: TimerCounts,
     private readonly topics: TopicDeletions,
+    private readonly markers: UnlinkedMarkers,
   ) {}
 
   /** Reads an entry's message; undefined if it is no longer in the log or its topic was deleted. */
@@ -93,6 +95,8 @@ export class TimerOutput implements SlotPorts {
     if (tooLarge) result = this.store.put(bareCopyOf(message, roll));
     if (result.status === 'PUT_OK') {
       this.copiesEnd = result.endOffset;
+      const record = roll ? timedRecordOf(message) : undefined;
+      if (record?.remove === true) this.markers.add(slotTime(record.dueMs, this.files.shape.precisionMs));
       this.counts[roll ? 'rolled' : 'delivered']++;
       if (enqueueMs !== NEVER_IN_WHEEL) this.uncount(message);
       return true;

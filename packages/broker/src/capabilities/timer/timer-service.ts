@@ -19,6 +19,7 @@ import type { TimerMetrics } from './timer-metrics';
 import { NO_DEDUP_WINDOW, TimerOutput } from './timer-output';
 import type { NeededLog } from './timer-retention';
 import { TimerCounts, TimerRates, type TimerStatus } from './timer-status';
+import { UnlinkedMarkers } from './unlinked-markers';
 import { isForDeletedTopic, type TopicDeletions } from '../../core/destination';
 
 export interface TimerServiceOptions {
@@ -38,6 +39,7 @@ export class TimerService {
   private readonly perSecond: TimerRates;
   private readonly output: TimerOutput;
   private readonly future: FutureTimers;
+  private readonly markers: UnlinkedMarkers;
   private tracker: TimerTracker;
   /** The next timer topic offset to link. */
   private position = 0;
@@ -76,7 +78,8 @@ export class TimerService {
     private readonly topics: TopicDeletions,
   ) {
     this.perSecond = new TimerRates(host.clock, this.counts);
-    this.output = new TimerOutput(host, store, files, ackWaiter, metrics, this.counts, topics);
+    this.markers = new UnlinkedMarkers(store.log);
+    this.output = new TimerOutput(host, store, files, ackWaiter, metrics, this.counts, topics, this.markers);
     this.future = new FutureTimers(host.clock, store, this.output, topics);
     this.tracker = new TimerTracker({ readTimeMs: 0, handled: 0, logEnd: 0 });
   }
@@ -211,6 +214,11 @@ export class TimerService {
     return slotMs < Math.max(this.openSlotMs, this.nowMs);
   }
 
+  /** Holds back the delivery of a slot until the delete marker that is about to be appended for it is linked. */
+  expectMarker(slotMs: number): void {
+    this.markers.add(slotMs);
+  }
+
   // ---- the loop ----
 
   private get current(): TimerState {
@@ -267,10 +275,11 @@ export class TimerService {
     if (!this.leading) this.takeOffer();
     const linked = timerStopEnqueue ? 'idle' : this.link();
     if (linked === 'refused') return limits.RETRY_MS;
+    const heldFromMs = this.markers.isEmpty ? Infinity : this.markers.firstSlot(this.linkedTo());
     if (linked === 'idle' && this.delivering) this.linkedFirst = 0;
     if (this.leading && !this.delivering) this.openDelivery();
     if (this.delivering && this.position < this.linkedFirst) return 0;
-    const delivered = !this.delivering || timerStopDequeue ? 'idle' : this.deliverDue();
+    const delivered = !this.delivering || timerStopDequeue ? 'idle' : this.deliverDue(heldFromMs);
     if (delivered === 'refused') return limits.RETRY_MS;
     const hasMore = this.delivering && !timerStopDequeue && this.future.run();
     return hasMore || linked === 'more' || delivered === 'more' ? 0 : undefined;
@@ -342,6 +351,13 @@ export class TimerService {
     return 'more';
   }
 
+  /** The log offset below which every timer message is linked. */
+  private linkedTo(): number {
+    const { store, position } = this;
+    const isAtEnd = position >= store.maxOffsetInQueue(TIMER_TOPIC, 0);
+    return isAtEnd ? store.dispatchedOffset() : store.logOffsetOf(TIMER_TOPIC, 0, position);
+  }
+
   private advance(readTimeMs: number, handled: number): void {
     this.tracker.advance(readTimeMs, handled, Math.max(this.current.logEnd, this.output.copiesEnd));
   }
@@ -394,9 +410,10 @@ export class TimerService {
 
   // ---- delivering ----
 
-  private deliverDue(): 'idle' | 'more' | 'refused' {
+  /** @param heldFromMs the first slot that must not be delivered yet */
+  private deliverDue(heldFromMs: number): 'idle' | 'more' | 'refused' {
     const { precisionMs } = this.files.shape;
-    const now = this.alignedNow();
+    const now = Math.min(this.alignedNow(), heldFromMs);
     if (now - this.current.readTimeMs > limits.LONG_GAP_SLOTS * precisionMs) this.passGap(now);
     let empty = 0;
     for (let slotMs = this.current.readTimeMs; slotMs < now; slotMs += precisionMs) {

@@ -63,12 +63,16 @@ export const timers = capability(declaration, (core, settings) => {
       const placed = redirectTimed(message, settings, now, (slotMs) => timer.isCongested(slotMs));
       if (placed === message || 'code' in placed) return placed;
       const slotMs = numberOf(placed.properties, 'TIMER_OUT_MS') ?? now;
-      const isMarker = propertyOf(placed.properties, 'TIMER_DEL_UNIQKEY') !== undefined;
-      if (isMarker && (timer.hasPassed(slotMs) || isTargetDelivered(core.store, placed.properties)))
-        return {
-          code: ResponseCode.MESSAGE_ILLEGAL,
-          remark: 'timer message illegal: the message to delete is already due',
-        };
+      if (propertyOf(placed.properties, 'TIMER_DEL_UNIQKEY') !== undefined) {
+        if (settings.timerStopEnqueue)
+          return { code: ResponseCode.SYSTEM_ERROR, remark: 'no message can be deleted while timerStopEnqueue is set' };
+        if (timer.hasPassed(slotMs) || isTargetDelivered(core.store, placed.properties))
+          return {
+            code: ResponseCode.MESSAGE_ILLEGAL,
+            remark: 'timer message illegal: the message to delete is already due',
+          };
+        timer.expectMarker(slotMs);
+      }
       delays.record(message.topic, slotMs - now);
       return placed;
     },

@@ -8,7 +8,7 @@ export const TABLES = { state: 'batonTieredState', segments: 'batonTieredSegment
 export interface CatalogState {
   /** The folder that uploads go to; empty if the next master has to choose one. */
   readonly history: string;
-  /** Fences uploads. Every master raises it, also without a controller, and never below its master epoch. */
+  /** Fences uploads. Every master raises it, also without a controller, and above that of every earlier master epoch. */
   readonly epoch: number;
   /** The histories that this one was restored from. Their segments below `end` are read, and deleted once they expire. */
   readonly inherited: readonly { readonly history: string; readonly end: number }[];

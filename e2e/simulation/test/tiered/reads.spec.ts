@@ -284,3 +284,20 @@ describe('a consumer is not moved', () => {
     expect(bodies(await tiered.readAll('Orders'))).toEqual(numbered(60));
   });
 });
+
+it('rejects reads at once while 4,096 wait for the object store, and serves them again afterwards', async () => {
+  const tiered = await TieredGroup.start();
+  const { group, bucket, cluster } = tiered;
+  await group.createTopic('Orders');
+  await group.send('Orders', 1, {}, { body: 'm0' });
+  await group.expireLog();
+  bucket.fault = 'hung';
+  const { queues } = group.master.service!.core;
+  for (let count = 0; count < 4096; count++) expect(() => queues.getMessages('Orders', 0, 0, 1, 1000)).toThrow();
+  const beganMs = cluster.world.now();
+  expect(await tiered.pull('Orders', 0)).toMatchObject({ code: ResponseCode.SYSTEM_BUSY });
+  expect(cluster.world.now() - beganMs).toBeLessThan(1000);
+  bucket.fault = undefined;
+  await cluster.world.run(3000);
+  expect(bodies(await tiered.readAll('Orders'))).toEqual(['m0']);
+});

@@ -57,6 +57,32 @@ describe('a group that lost all its disks', () => {
     expect(bodies(await tiered.readAll('Orders'))).toEqual([...numbered(6), 'timed']);
   });
 
+  it('continues the log of an unclean election, however often the previous master had retried', async () => {
+    const { tiered, group, cluster, node } = await archived();
+    const { slave } = group;
+    slave.kill();
+    await group.inSync(1);
+    const { metadataLog } = node.service!.core;
+    const commit = metadataLog.commit.bind(metadataLog);
+    let timeouts = 4;
+    jest.spyOn(metadataLog, 'commit').mockImplementation(async (changes) => {
+      await commit(changes);
+      if (timeouts-- > 0) throw new Error('the replicas did not confirm in time');
+    });
+    await group.send('Orders', 1, {}, { body: 'abandoned' });
+    await group.fill();
+    await tiered.uploaded();
+    await cluster.world.run(20_000);
+    node.kill();
+    await startFrom(tiered, slave);
+    await group.send('Orders', 1, {}, { body: 'm5' });
+    await group.fill();
+    await tiered.uploaded();
+    await tiered.loseDisks(slave)();
+    await startFrom(tiered, slave);
+    expect(bodies(await tiered.readAll('Orders'))).toEqual(numbered(6));
+  });
+
   it('restores a file that was uploaded in parts because of its many keys', async () => {
     const keys = {
       mappedFileSizeCommitLog: '1200000',

@@ -13,6 +13,8 @@ import type { SegmentReader } from './segment-reader';
 const SEGMENTS_AT_ONCE = 8;
 /** Each holds its matches outside the cache. */
 const MAX_KEY_QUERIES = 32;
+/** Reads that share a download still hold their requests, until an unresponsive object store times out. */
+const MAX_WAITING = 4096;
 /** The local index has a resolution of one second, and callers rely on that margin. */
 const TIME_MARGIN_MS = 1000;
 
@@ -20,16 +22,28 @@ const TIME_MARGIN_MS = 1000;
 export class TieredArchive implements Archive {
   private readonly deps: QueueReaderDeps;
   private keyQueries = 0;
+  private waiting = 0;
 
   constructor(
     private readonly core: Pick<BrokerCore, 'store' | 'topics'>,
     { catalog, reader, finder, health }: { catalog: Catalog; reader: SegmentReader; finder: RunFinder; health: Health },
   ) {
-    const watched = <T>(read: Promise<T>): Promise<T> =>
-      read.catch((error: unknown) => {
+    const watched = async <T>(read: () => Promise<T>): Promise<T> => {
+      if (this.waiting >= MAX_WAITING)
+        throw new RequestRejected(
+          ResponseCode.SYSTEM_BUSY,
+          `${MAX_WAITING} reads wait for the object store; try again`,
+        );
+      this.waiting++;
+      try {
+        return await read();
+      } catch (error) {
         health.failed('read', error);
         throw error;
-      });
+      } finally {
+        this.waiting--;
+      }
+    };
     this.deps = { store: core.store, catalog, reader, finder, watched };
   }
 
@@ -43,7 +57,7 @@ export class TieredArchive implements Archive {
     const [segment] = catalog.between(logOffset, logOffset);
     if (segment === undefined) return undefined;
     const blocks = reader.cachedChunkAt(segment, logOffset);
-    if (blocks === undefined) throw new NotLoaded(watched(reader.chunkAt(segment, logOffset)));
+    if (blocks === undefined) throw new NotLoaded(watched(() => reader.chunkAt(segment, logOffset)));
     const records = blocks.map((block) => block.record(block.indexOfLogOffset(logOffset)));
     return records.find((record) => logOffsetOf(record) === logOffset);
   }
@@ -52,7 +66,7 @@ export class TieredArchive implements Archive {
     if (this.keyQueries >= MAX_KEY_QUERIES)
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, `${MAX_KEY_QUERIES} queries by key are running; try again`);
     this.keyQueries++;
-    return this.deps.watched(this.findByKey(query, below)).finally(() => this.keyQueries--);
+    return this.deps.watched(() => this.findByKey(query, below)).finally(() => this.keyQueries--);
   }
 
   private async findByKey(query: KeyQuery, below: number): Promise<Buffer[]> {

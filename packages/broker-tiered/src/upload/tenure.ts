@@ -4,6 +4,12 @@ import type { Catalog } from '../catalog';
 import { TieredError } from '../errors';
 import { newHistory } from '../format/paths';
 
+/**
+ * The catalog epochs that each master epoch has for itself. A master can raise the epoch many times, and after an unclean
+ * election its successor does not know how often. Its snapshots must still sort last.
+ */
+const EPOCHS_PER_MASTER = 10_000;
+
 /** The time in which this broker is master in one epoch. Its methods throw TIERED_STOPPED once that is over. */
 export class Tenure {
   isOver = false;
@@ -47,7 +53,7 @@ export class Tenure {
     const { history, epoch, inherited } = catalog.state;
     const state = {
       history: history || newHistory(core.host),
-      epoch: Math.max(epoch + 1, this.masterEpoch),
+      epoch: Math.max(epoch + 1, this.masterEpoch * EPOCHS_PER_MASTER),
       inherited,
     };
     const truncated = [...catalog.segmentTable.confirmed].filter(([, { start, end }]) => end <= start);

@@ -26,14 +26,26 @@ export async function startGateway({ nameServers, port, controls }) {
   replies.on('evicted', ({ liteTopic }) => replace(liteTopic));
   await replies.start();
 
+  /** The last pending subscription change of each conversation. */
+  const changes = new Map();
+  function inOrder(id, change) {
+    const done = (changes.get(id) ?? Promise.resolve()).then(change);
+    const settled = done.catch(() => {}).then(() => changes.get(id) === settled && changes.delete(id));
+    changes.set(id, settled);
+    return done;
+  }
+
   async function stream(id, response) {
     replace(id);
+    // Otherwise an event that is on its way to the previous stream could reach this one before earlier events.
+    await replies.unsubscribe(id);
+    if (response.destroyed) return;
     streams.set(id, response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' }));
     response.write('retry: 500\n\n');
     response.on('close', () => {
       if (streams.get(id) !== response) return;
       streams.delete(id);
-      replies.unsubscribe(id).catch(console.error);
+      inOrder(id, () => streams.has(id) || replies.unsubscribe(id)).catch(console.error);
     });
     await replies.subscribe(id, { from: 'first' });
   }
@@ -49,7 +61,8 @@ export async function startGateway({ nameServers, port, controls }) {
     const { pathname } = new URL(request.url, 'http://localhost');
     const [, id] = /^\/conversations\/([\w-]{1,64})$/.exec(pathname) ?? [];
     if (request.headers['sec-fetch-site'] === 'cross-site' && pathname !== '/') return response.writeHead(403).end();
-    if (id !== undefined) return request.method === 'POST' ? prompt(id, request, response) : stream(id, response);
+    if (id !== undefined && request.method === 'POST') return prompt(id, request, response);
+    if (id !== undefined) return inOrder(id, () => stream(id, response));
     if (request.method === 'POST' && pathname in controls) return response.end(await controls[pathname]());
     if (!(pathname in FILES)) return response.writeHead(404).end();
     const [name, type] = FILES[pathname];

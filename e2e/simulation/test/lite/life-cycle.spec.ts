@@ -1,6 +1,7 @@
+import { encodeBatch, pair } from '@batonmq/message';
 import { prometheusText } from '@batonmq/metrics';
 import { Requests } from '@batonmq/protocol';
-import { RemotingClient } from '@batonmq/remoting';
+import { RemotingClient, RequestCode } from '@batonmq/remoting';
 import { EXPIRING, PARENT, liteFixture, numbers } from './fixture';
 
 describe('a lite topic', () => {
@@ -206,5 +207,20 @@ describe('a lite topic', () => {
       producer.sendBatch([message('a'), message('a')]),
     ];
     expect(await run(Promise.all(invalid.map(codeOf)))).toEqual(Array<number>(7).fill(13));
+  });
+
+  it('cannot be sent in a batch that would be stored as one record', async () => {
+    const { cluster, client, admin, run } = await liteFixture();
+    const address = cluster.master?.address ?? '';
+    const topic = { topicName: 'batches', readQueueNums: 1, writeQueueNums: 1, perm: 6 };
+    await run(admin.topics.save(address, { ...topic, attributes: '+message.type=LITE,+queue.type=BatchCQ' }));
+    const header = { a: 'p', b: 'batches', c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0', m: 'true' };
+    const request = {
+      code: RequestCode.SEND_BATCH_MESSAGE,
+      header: { ...header, i: pair('UNIQ_KEY', 'batch') },
+      body: encodeBatch([{ body: Buffer.from('x'), properties: pair('__LITE_TOPIC', 'a') }]),
+    };
+    const response = await run(new RemotingClient(client.host).invoke(address, request, 5000));
+    expect(response).toMatchObject({ code: 13, remark: expect.stringContaining('one by one') });
   });
 });

@@ -1,6 +1,6 @@
 import { codeOf } from '@batonmq/host';
 import type { Messaging } from '@batonmq/proxy';
-import { RequestCode } from '@batonmq/remoting';
+import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { GROUP, OK, TOPIC, createProxy, roundTrip } from '../proxied/proxied-run';
 import { SecuredProxy } from '../proxied/secured-proxy';
 import { PARENT, liteFixture } from './fixture';
@@ -37,6 +37,17 @@ describe('the proxy', () => {
       { systemProperties: { liteTopic: 'a', messageType: 5, queueOffset: 0 } },
     ]);
     expect(cluster.world.now() - killedMs).toBeLessThan(2000);
+  });
+
+  it('sends to a lite topic although it cannot look up the type of the parent', async () => {
+    const { cluster, invoke, ends } = await proxied();
+    cluster.master?.service?.core.requests.intercept(({ code }) =>
+      code === RequestCode.GET_TOPIC_CONFIG ? { code: ResponseCode.SYSTEM_ERROR } : undefined,
+    );
+    const message = { topic, systemProperties: { messageId: 'one', liteTopic: 'a' }, body: Buffer.from('x') };
+    expect(await invoke('SendMessage', { messages: [message] })).toBe(OK);
+    await cluster.world.run(1000);
+    expect(ends('a')).toEqual([1, 1]);
   });
 
   it('keeps a subscription that a concurrent full list lacks, and applies an offset option', async () => {

@@ -68,7 +68,8 @@ export class LiteSends {
 
   /** RocketMQ acknowledges these messages, although no lite consumer gets them. */
   private rejectionOf({ topic, properties, body, sysFlag }: MessageInput, isBatch: boolean): Response | undefined {
-    if (isBatch && this.catalog.isParent(topic) && body.includes(KEY))
+    const hasSeveral = isBatch || (sysFlag & SYS_FLAG.innerBatch) !== 0;
+    if (hasSeveral && this.catalog.isParent(topic) && body.includes(KEY))
       return illegal('the messages of a batch cannot have a lite topic; send them one by one');
     if (!properties.includes(KEY) || topic.startsWith(RETRY_PREFIX) || topic.startsWith(DLQ_PREFIX)) return undefined;
     const liteTopic = propertyOf(properties, PROPERTY.liteTopic);

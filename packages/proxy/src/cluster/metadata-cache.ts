@@ -38,7 +38,12 @@ export class MetadataCache {
 
   /** Returns the message types that a topic accepts (`message.type`); all types if the lookup fails. */
   async typesOf(topic: string): Promise<readonly number[]> {
-    return this.topics.get(topic).catch(() => ALL_TYPES);
+    return (await this.knownTypesOf(topic)) ?? ALL_TYPES;
+  }
+
+  /** Like `typesOf`, but undefined if the lookup fails. */
+  async knownTypesOf(topic: string): Promise<readonly number[] | undefined> {
+    return this.topics.get(topic).catch(() => undefined);
   }
 
   /** Returns a group's settings; RocketMQ's defaults if it does not exist or the lookup fails. */

@@ -48,7 +48,7 @@ interface SendDeps {
   readonly config: ProxySettings;
   readonly brokers: Pick<Brokers, 'invoke' | 'hasMaster'>;
   readonly routes: Pick<Routes, 'of'>;
-  readonly metadataCache: Pick<MetadataCache, 'typesOf'>;
+  readonly metadataCache: Pick<MetadataCache, 'knownTypesOf'>;
   readonly sessions: Pick<Sessions, 'addProducerTopic'>;
   readonly transactions: Pick<TransactionProducers, 'add'>;
 }
@@ -104,7 +104,8 @@ export class SendMessage {
 
   private async checkTypes(topic: string, messages: readonly OutgoingMessage[]): Promise<void> {
     if (!this.deps.config.enableTopicMessageTypeCheck) return;
-    const types = await this.deps.metadataCache.typesOf(topic);
+    const types = await this.deps.metadataCache.knownTypesOf(topic);
+    if (types === undefined) return;
     const mismatched = messages.find(({ type }) => !types.includes(type));
     if (mismatched === undefined) return;
     const name = nameOf(mismatched.type);

@@ -210,7 +210,8 @@ export class SendProcessor {
       );
     const uniqueKey = propertyOf(send.properties, 'UNIQ_KEY');
     const isInner = uniqueKey !== undefined && hasBatchQueues(topics.get(target.topic));
-    const rejection = putHooks.rejectionOf(requested, !isInner);
+    const sysFlag = isInner ? batch.sysFlag | INNER_BATCH_FLAGS : batch.sysFlag;
+    const rejection = putHooks.rejectionOf({ ...requested, sysFlag }, !isInner);
     if (rejection !== undefined) return this.refused(rejection);
     if (!isInner) return this.respond(request, peer, store.putBatch(batch), target, send.properties);
     const count = messagesIn(batch.body);
@@ -218,7 +219,7 @@ export class SendProcessor {
       return this.refused(refuse(ResponseCode.MESSAGE_ILLEGAL, 'the body of the batch is malformed'));
     const result = store.put({
       ...batch,
-      sysFlag: batch.sysFlag | INNER_BATCH_FLAGS,
+      sysFlag,
       properties: withProperty(brokerProperties.add(send.properties), 'INNER_NUM', count),
     });
     return this.respond(request, peer, result, target, send.properties, { batchUniqId: uniqueKey }, count);

@@ -4,6 +4,7 @@ export { freePorts } from './free-ports';
 export { parentDirectory } from './path';
 export { resolveServers } from './resolve';
 export { startAll } from './lifecycle';
+export { Admission, type AdmissionLimits } from './node/admission';
 export { PassedSockets } from './node/passed-sockets';
 export { nodeScheduler } from './node/clock';
 export { nodeHost } from './node/node-host';

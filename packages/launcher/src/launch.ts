@@ -1,36 +1,28 @@
-import {
-  ConfiguredTls,
-  formatProperties,
-  readConfig,
-  readEnvironment,
-  readNetworkConfig,
-  type AnySchema,
-  type Defaults,
-} from '@batonmq/config';
+import { formatProperties, readConfig, readEnvironment, type AnySchema, type Defaults } from '@batonmq/config';
 import {
   checkClientTls,
   codeOf,
   nodeHost,
-  nodeNetwork,
   nodeWatchdog,
   silentLog,
-  splitAddresses,
   startAll,
   textOf,
   type PassedSockets,
   type Host,
   type Lifecycle,
-  type Network,
 } from '@batonmq/host';
 import { surviveHangup } from './hangup';
 import { supervise, type SupervisedProgram } from './supervisor/supervise';
-import { connectionsFromSupervisor, isSupervised } from './supervisor/supervised';
+import { INSTANCE, connectionsFromSupervisor, isSupervised, reportFailure } from './supervisor/supervised';
 import { monitoringOf, type MonitoringOptions } from './monitoring/monitoring';
 import { openLog, type ProgramLog } from './log/open-log';
+import { networkFor, tlsFor } from './network';
 import { readFlags, type Flags, type OwnFlags } from './read-flags';
 import { configWarnings, readProperties, schemasOf } from './read-properties';
 import { onStopRequest } from './shutdown/stop-request';
 import { version } from './version';
+import { currentWorker } from './workers/worker';
+import { superviseWorkers, type WorkerOptions } from './workers/worker-pool';
 
 /** A program's components in start order, and the lines to print on stdout once all have started. */
 export interface Composition {
@@ -48,6 +40,12 @@ export interface Program extends OwnFlags {
   readonly schemas: readonly AnySchema[];
   /** Omit to run as a single process. */
   readonly supervisor?: SupervisedProgram;
+  /**
+   * Runs several copies of the program behind the same ports, unless it returns undefined. The supervisor also calls
+   * `compose`, for its checks and labels, but starts none of the components.
+   * @throws BatonError
+   */
+  readonly workers?: (properties: Properties) => WorkerOptions | undefined;
   /** Timeout for a graceful stop. Default: 10 s. */
   readonly stopLimitMs?: number;
   /** Keys that `-m` prints. */
@@ -92,9 +90,12 @@ export async function launch(program: Program, argv: readonly string[] = process
 
 async function run(program: Program, flags: Flags): Promise<number> {
   let output: ProgramLog | undefined;
+  // Exit with the supervisor, even if it is killed.
+  if (isSupervised()) process.on('disconnect', () => process.exit(1));
   try {
     const environment = readEnvironment(process.env);
-    const properties = readProperties(program, nodeHost(silentLog), flags, environment);
+    const properties =
+      (await currentWorker()?.properties()) ?? readProperties(program, nodeHost(silentLog), flags, environment);
     const other = await program.delegate?.(properties, flags);
     if (other !== undefined) return await run(other.program, other.flags);
     const warnings = [...environment.warnings, ...configWarnings(program, properties, flags)];
@@ -107,19 +108,23 @@ async function run(program: Program, flags: Flags): Promise<number> {
     surviveHangup();
     const { supervisor } = program;
     const addresses = isSupervised() ? undefined : supervisor?.addresses(properties, process.channel !== undefined);
+    const workers = isSupervised() ? undefined : program.workers?.(properties);
     const { homeDir } = properties.machine;
     output = openLog(program.name, {
       homeDir,
       subdirectory: environment.logSubdirectory,
-      isSupervisor: addresses !== undefined,
+      isSupervisor: addresses !== undefined || workers !== undefined,
+      instance: isSupervised() ? process.env[INSTANCE] : undefined,
     });
     for (const line of warnings) output.fileLog.warn({}, line);
     const base = nodeHost(output.log);
     const host = { ...base, machine: { ...base.machine, homeDir } };
     const composition =
       supervisor !== undefined && addresses !== undefined
-        ? supervise(supervisor, host, properties, addresses, (sockets) => networkFor(host, properties, sockets))
-        : composeProgram(program, host, properties, connectionsFromSupervisor());
+        ? supervise(supervisor, host, properties, addresses)
+        : workers !== undefined
+          ? superviseWorkers(host, properties, workers, program.compose(host, properties).monitoring)
+          : composeProgram(program, host, properties, connectionsFromSupervisor());
     return await serve(output, composition, program.stopLimitMs);
   } catch (error) {
     const code = codeOf(error);
@@ -128,6 +133,7 @@ async function run(program: Program, flags: Flags): Promise<number> {
     process.stderr.write(`${program.name}: ${textOf(error)}${code === undefined ? '' : ` [${code}]`}\n`);
     output?.fileLog.error({ version: version(), code, error: textOf(error) }, 'failed to start');
     if (code === undefined && process.env['BATONMQ_LOG_LEVEL'] === 'debug') console.error(error);
+    await reportFailure(code ?? 'UNEXPECTED', textOf(error));
     return 1;
   } finally {
     await output?.close();
@@ -149,28 +155,10 @@ export function composeProgram(
   const network = networkFor(host, properties, passedSockets, tls);
   const watchdog = nodeWatchdog(host.log, () => tls.client());
   const composition = program.compose({ ...host, network, watchdog }, properties);
+  const worker = currentWorker();
+  if (worker !== undefined) return worker.report(host, composition);
   return { ...composition, components: monitoringOf(host, properties, composition.components, composition.monitoring) };
 }
-
-/** Creates the network with the configured TLS, trusted proxies and connection limits. */
-function networkFor(
-  host: Host,
-  { map, source, machine }: Properties,
-  passedSockets: PassedSockets | undefined,
-  tls = tlsFor(host, { map, source, machine }),
-): Network {
-  const config = readNetworkConfig(host, map, source, machine);
-  return nodeNetwork(host.log, {
-    passedSockets,
-    tls,
-    trustedProxies: splitAddresses(config.trustedProxies),
-    maxConnections: config.maxConnections || undefined,
-    maxConnectionsPerAddress: config.maxConnectionsPerAddress || undefined,
-  });
-}
-
-const tlsFor = (host: Host, { map, source, machine }: Omit<Properties, 'file'>): ConfiguredTls =>
-  new ConfiguredTls(host, readNetworkConfig(host, map, source, machine));
 
 function printConfig(program: Program, { map, source, machine }: Properties, all: boolean): void {
   const { values } = readConfig(schemasOf(program), map, source, machine);
@@ -195,9 +183,9 @@ async function serve(
   // Ctrl-C also reaches the supervisor, which then stops the child with SIGTERM.
   if (isSupervised()) process.on('SIGINT', () => {}).on('SIGTERM', requestStop);
   else for (const signal of SIGNALS) process.on(signal, requestStop);
-  // Exit with the parent process, even if it is killed.
+  // Stop with the parent process, even if it is killed.
   if (process.channel !== undefined) {
-    process.on('disconnect', () => (isSupervised() ? process.exit(1) : requestStop('disconnect')));
+    process.on('disconnect', () => requestStop('disconnect'));
     process.channel.unref();
   }
   const stopListening = onStopRequest(log, () => requestStop('request'));

@@ -6,6 +6,7 @@ import {
   monitoringConfig,
   networkConfig,
   readConfig,
+  readEnvironment,
   readValue,
   type AnySchema,
   type Defaults,
@@ -66,6 +67,22 @@ export function configWarnings(program: Program, { map, source, machine }: Prope
   const { warnings, hints, misspelt } = readConfig(schemasOf(program), map, source, machine);
   if (misspelt !== undefined) throw misspelt;
   return [...warnings, ...hints, ...(flags.strayArguments ?? []).map((word) => strayWarning(program, word))];
+}
+
+/**
+ * Reads a configuration file as the program would with `-c file` in the given environment.
+ * @returns also one warning for each key that has no effect
+ * @throws ConfigError
+ */
+export function loadProperties(
+  program: Program,
+  host: Host,
+  file: string,
+  env: NodeJS.ProcessEnv,
+): { properties: Properties; warnings: string[] } {
+  const flags = { configFile: file };
+  const properties = readProperties(program, host, flags, readEnvironment(env));
+  return { properties, warnings: configWarnings(program, properties, flags) };
 }
 
 /** RocketMQ ignores such arguments, and many published command lines end in `autoCreateTopicEnable=true`. */

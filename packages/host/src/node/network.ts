@@ -94,6 +94,8 @@ export class NodeNetwork implements Network {
   async listenForSockets(port: number, enter: (socket: Socket) => void): Promise<Listener> {
     const deps = this.handshakeDeps(socketTls(this.options.tls));
     const server = net.createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {
+      // A supervisor passes sockets with half-open allowed, but HTTP/2 would never close them after a FIN.
+      socket.allowHalfOpen = false;
       if (!this.admission.admit(socket, deps.trusts(socket.remoteAddress ?? ''))) return;
       openSocket(socket, deps, (opened, announced) => {
         if (announced !== undefined) overrideRemoteAddress(opened, announced);

@@ -16,6 +16,8 @@ interface LogLocation {
   readonly homeDir: string;
   readonly subdirectory: string;
   readonly isSupervisor: boolean;
+  /** Distinguishes processes of the same program, which cannot share a rotating file. */
+  readonly instance?: string | undefined;
 }
 
 const OUTPUT = choice(['stderr', 'file'], 'stderr', { doc: 'log destination' });
@@ -24,15 +26,17 @@ const OUTPUT = choice(['stderr', 'file'], 'stderr', { doc: 'log destination' });
  * Logs to stderr or, with BATONMQ_LOG_OUTPUT=file, to RocketMQ's location, such as `~/logs/rocketmqlogs/broker.log`.
  * @throws ConfigError CONFIG_BAD_VALUE
  */
-export function openLog(program: string, { homeDir, subdirectory, isSupervisor }: LogLocation): ProgramLog {
+export function openLog(program: string, { homeDir, subdirectory, isSupervisor, instance }: LogLocation): ProgramLog {
+  const named = (log: Logger): Logger => (instance === undefined ? log : log.child({ instance }));
   const { value } = readValue(
     'BATONMQ_LOG_OUTPUT',
     OUTPUT,
     process.env['BATONMQ_LOG_OUTPUT'] || 'stderr',
     'the environment',
   );
-  if (value === 'stderr') return { log: pinoLog(program), fileLog: silentLog, close: async () => {} };
-  const name = program.replace(/^mq/, '') + (isSupervisor ? '_supervisor' : '');
+  if (value === 'stderr') return { log: named(pinoLog(program)), fileLog: silentLog, close: async () => {} };
+  const suffix = isSupervisor ? 'supervisor' : instance?.replace(/[^\w.-]/g, '_');
+  const name = program.replace(/^mq/, '') + (suffix === undefined ? '' : `_${suffix}`);
   const stderr = descriptorOutput();
   const file = new LogFile(join(homeDir, 'logs', 'rocketmqlogs', subdirectory), name, stderr);
   // Errors also go to stderr, synchronously, because a crash loses the lines buffered for the file.
@@ -40,5 +44,5 @@ export function openLog(program: string, { homeDir, subdirectory, isSupervisor }
     { level: 'debug', stream: file },
     { level: 'error', stream: stderr },
   ]);
-  return { log: logTo(program, both), fileLog: logTo(program, file), close: () => file.close() };
+  return { log: named(logTo(program, both)), fileLog: named(logTo(program, file)), close: () => file.close() };
 }

@@ -13,6 +13,8 @@ export interface MonitoringOptions {
   readonly notReady: HealthCheck;
   /** Additional checks on `operatorPort`, by path, such as `/isSafeToStop`. */
   readonly checks?: Readonly<Record<string, HealthCheck>>;
+  /** Adds the metrics of other processes to those of this one. Called for every scrape or export. */
+  readonly extendMetrics?: (own: Iterable<Metric>) => Iterable<Metric>;
 }
 
 /** Returns undefined on success (HTTP 200), or the reason for the failure (HTTP 503). */
@@ -55,18 +57,18 @@ export function monitoringOf(
   const { metricsExporterType: exporter, operatorPort } = keys;
   if (exporter === 'DISABLE' && operatorPort === 0) return components;
   const health = new Health();
-  const delay = new LoopDelay(host);
+  const own = processMetrics(host);
   const metrics = new MetricRegistry();
-  metrics.add(...(options?.metrics ?? []), delay.metric, memory(host));
+  metrics.add(...(options?.metrics ?? []), ...own.metrics);
   const monitored: Monitored = {
-    metrics,
+    metrics: { [Symbol.iterator]: () => (options?.extendMetrics?.(metrics) ?? metrics)[Symbol.iterator]() },
     labels: { ...options?.labels, ...Object.fromEntries(readPairs(keys.metricsLabel)) },
     notReady: () => (health.hasStarted ? options?.notReady() : 'starting'),
     checks: options?.checks ?? {},
     hasStarted: () => health.hasStarted,
     maxSeries: keys.metricsOtelCardinalityLimit,
   };
-  const watchers: Lifecycle[] = [delayPart(delay)];
+  const watchers: Lifecycle[] = [own];
   if (operatorPort > 0) {
     watchers.push(new OperatorPort(host, monitored, { host: keys.operatorHost, port: operatorPort, health: true }));
   }
@@ -80,10 +82,11 @@ export function monitoringOf(
   return [...watchers, ...components, health];
 }
 
-const delayPart = (delay: LoopDelay): Lifecycle => ({
-  start: async () => delay.start(),
-  stop: async () => delay.stop(),
-});
+/** The event loop delay and the memory of this process. The delay is measured between `start` and `stop`. */
+export function processMetrics(host: Host): Lifecycle & { readonly metrics: readonly Metric[] } {
+  const delay = new LoopDelay(host);
+  return { metrics: [delay.metric, memory(host)], start: async () => delay.start(), stop: async () => delay.stop() };
+}
 
 const memory = ({ machine }: Host): Metric => ({
   ...{ name: 'batonmq_resident_memory', kind: 'gauge', unit: 'bytes', help: 'resident memory of this process' },

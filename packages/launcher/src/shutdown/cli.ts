@@ -3,7 +3,7 @@ import { Command, Option } from 'commander';
 import { version } from '../version';
 import { shutDown } from './shutdown';
 
-const PROGRAMS = ['namesrv', 'broker', 'controller', 'proxy'];
+const PROGRAMS = ['namesrv', 'broker', 'brokerContainer', 'controller', 'proxy'];
 
 const command = new Command('mqshutdown')
   .description('Stops all local processes of a program. A master broker transfers leadership first')
@@ -17,7 +17,7 @@ const command = new Command('mqshutdown')
     if (!PROGRAMS.includes(program))
       command.error(`error: unknown program ${program}, expected ${PROGRAMS.join(', ')}`);
     const options = { operatorPort, timeoutMs: timeout * 1000 };
-    process.exitCode = await shutDown(`mq${program}`, options, (line) => console.log(line));
+    process.exitCode = await shutDown(`mq${program.toLowerCase()}`, options, (line) => console.log(line));
   });
 
 // `--patience` is the former name of `--timeout`.

@@ -22,6 +22,11 @@ it.each([
   );
 });
 
+it('skips the brokers of a container, which would restart them', () => {
+  const table = parseProcessTable('7 1 node /opt/mqbrokercontainer/dist/cli.js\n8 7 node /opt/mqbroker/dist/cli.js');
+  expect([running('mqbroker', table), running('mqbrokercontainer', table)]).toEqual([[], [7]]);
+});
+
 (spawnSync('ps', ['-o', 'pid=']).error ? it.skip : it)('lists processes with ps', () => {
   expect(listProcesses('darwin')).toContainEqual(expect.objectContaining({ pid: process.pid, parent: process.ppid }));
 });

@@ -8,7 +8,8 @@ const SCRIPT = /\.[cm]?[jt]s$|bin\/[^/]+$/;
 /** Returns the ids of the local processes that run `program`, excluding supervised children. */
 export function running(program: string, processes = listProcesses()): number[] {
   const found = processes.filter(({ argv }) => runs(program, argv) || (program === 'mqbroker' && isLocalProxy(argv)));
-  return found.filter(({ parent }) => !found.some(({ pid }) => pid === parent)).map(({ pid }) => pid);
+  const supervisors = [...found, ...processes.filter(({ argv }) => runs('mqbrokercontainer', argv))];
+  return found.filter(({ parent }) => !supervisors.some(({ pid }) => pid === parent)).map(({ pid }) => pid);
 }
 
 const isLocalProxy = (argv: readonly string[]): boolean =>

@@ -15,7 +15,16 @@ export class SupervisedConnections {
   private readonly taken = new Map<number, Socket>();
   private lastId = 0;
 
-  constructor(private readonly child: ChildProcess) {}
+  /** @param alwaysResets connections end with a reset even if both processes die */
+  constructor(
+    private readonly child: ChildProcess,
+    private readonly alwaysResets: boolean,
+  ) {}
+
+  /** Number of open connections. */
+  get size(): number {
+    return this.unconfirmed.size + this.taken.size;
+  }
 
   give(port: number, socket: Socket): void {
     const id = ++this.lastId;
@@ -29,7 +38,7 @@ export class SupervisedConnections {
       this.unconfirmed.delete(took);
       this.taken.set(took, socket);
       // The child uses this second copy to make the connection reset if both processes die.
-      this.send({}, socket);
+      if (this.alwaysResets) this.send({}, socket);
     }
     if (closed === undefined) return;
     this.taken.get(closed)?.destroy();

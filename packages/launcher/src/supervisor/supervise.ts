@@ -1,12 +1,9 @@
-import { PassedSockets, type Host, type Lifecycle, type Network } from '@batonmq/host';
+import { PassedSockets, type Host, type Lifecycle } from '@batonmq/host';
 import type { Composition, Properties } from '../launch';
+import { networkFor } from '../network';
+import type { SupervisedAddresses } from './listeners';
+import type { ChildCommand } from './restarting-child';
 import { Supervisor } from './supervisor';
-
-/** The listen addresses that the supervisor holds for a program. */
-export interface SupervisedAddresses {
-  readonly host: string;
-  readonly ports: readonly number[];
-}
 
 /** A program whose ports stay open while a supervisor restarts it. */
 export interface SupervisedProgram {
@@ -21,19 +18,27 @@ export interface SupervisedProgram {
   fallback(host: Host, properties: Properties): Lifecycle & { brokerServes(serves: boolean): void };
 }
 
-/** Makes this process the supervisor and runs the program as its child (docs/decisions/0012-forwarding-and-supervisor.md). */
+/** The command line of this process. */
+export function ownCommand(): ChildCommand {
+  const [, program = '', ...args] = process.argv;
+  return { program, args };
+}
+
+/**
+ * Makes this process the supervisor of a program that runs as its child (docs/decisions/0012-forwarding-and-supervisor.md).
+ * @param command by default, that of this process
+ * @returns the components to start; `isReady` is false while the child is down or starting
+ */
 export function supervise(
   supervised: SupervisedProgram,
   host: Host,
   properties: Properties,
   addresses: SupervisedAddresses,
-  networkOf: (fallbackSockets: PassedSockets) => Network,
-): Composition {
+  command = ownCommand(),
+): Composition & { isReady(): boolean } {
   const fallbackSockets = new PassedSockets(addresses.ports);
-  const fallback = supervised.fallback({ ...host, network: networkOf(fallbackSockets) }, properties);
-  const [, program = '', ...args] = process.argv;
-  const nodeFlags = supervised.nodeFlags?.(properties) ?? [];
-  const options = { ...addresses, program, args, nodeFlags };
+  const fallback = supervised.fallback({ ...host, network: networkFor(host, properties, fallbackSockets) }, properties);
+  const options = { ...addresses, ...command, nodeFlags: supervised.nodeFlags?.(properties) ?? [] };
   const supervisor = new Supervisor(host.log, options, fallbackSockets, (byChild) => fallback.brokerServes(byChild));
-  return { components: [fallback, supervisor], ready: () => [] };
+  return { components: [fallback, supervisor], ready: () => [], isReady: () => supervisor.isReady };
 }

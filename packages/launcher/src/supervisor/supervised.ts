@@ -3,6 +3,8 @@ import { PassedSockets } from '@batonmq/host';
 
 /** Environment variable in which the supervisor tells its child the ports that it holds. */
 export const SUPERVISED_PORTS = 'BATONMQ_SUPERVISED_PORTS';
+/** Environment variable with the name that distinguishes a child from its siblings. */
+export const INSTANCE = 'BATONMQ_INSTANCE';
 
 /** An IPC message between supervisor and child. */
 export interface SupervisorMessage {
@@ -15,6 +17,8 @@ export interface SupervisorMessage {
   readonly took?: number;
   /** Id of a socket that the child closed. */
   readonly closed?: number;
+  /** The error with which the child's startup failed. */
+  readonly failed?: { readonly code: string; readonly text: string };
 }
 
 /** Whether this process is the child of a supervisor. */
@@ -22,6 +26,12 @@ export const isSupervised = (): boolean => process.env[SUPERVISED_PORTS] !== und
 
 function sendToSupervisor(message: SupervisorMessage): void {
   if (process.connected) process.send?.(message);
+}
+
+/** Tells the supervisor, if there is one, why this process is about to exit. */
+export async function reportFailure(code: string, text: string): Promise<void> {
+  const message: SupervisorMessage = { failed: { code, text } };
+  if (isSupervised()) await new Promise((resolve) => process.send?.(message, resolve));
 }
 
 /** Receives the sockets passed by the supervisor; undefined if there is no supervisor. */

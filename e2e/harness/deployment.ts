@@ -7,7 +7,7 @@ import { Consumer, Producer, type SendReceipt } from '@batonmq/client';
 import { eventually, within } from './deadline';
 import { LOOPBACK } from './network-location';
 
-export type Program = 'mqnamesrv' | 'mqcontroller' | 'mqbroker';
+export type Program = 'mqnamesrv' | 'mqcontroller' | 'mqbroker' | 'mqbrokercontainer' | 'mqproxy';
 type Keys = Readonly<Record<string, string | number | boolean>>;
 
 const HOST = LOOPBACK.host;
@@ -226,7 +226,8 @@ export class Deployment {
     };
   }
 
-  private add(name: string, program: Program, port: number, keys: Keys): ServerProcess {
+  /** Adds any server without starting it. */
+  add(name: string, program: Program, port: number, keys: Keys): ServerProcess {
     const part = new ServerProcess(name, program, port, join(this.directory, name), keys);
     this.processes.push(part);
     return part;

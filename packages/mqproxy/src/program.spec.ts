@@ -1,6 +1,7 @@
 import { anyMachine, readConfig } from '@batonmq/config';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { prometheusText } from '@batonmq/metrics';
+import { composeProxy } from '@batonmq/proxy-node';
 import { program } from './program';
 
 const compose = (keys: Record<string, string>) =>
@@ -65,6 +66,11 @@ describe('mqproxy', () => {
       );
     },
   );
+
+  it('rejects proxyWorkers inside a broker', () => {
+    const properties = { map: new Map([['proxyWorkers', '2']]), source: 'test', machine: anyMachine };
+    expect(() => composeProxy(nodeHost(silentLog), properties, { local: {} as never })).toThrow(/inside a broker/);
+  });
 
   it('is safe to stop at any time', async () => {
     const { checks = {} } = compose({ namesrvAddr: 'a:1' }).monitoring ?? {};

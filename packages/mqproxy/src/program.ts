@@ -1,8 +1,8 @@
 import { catalogOf } from '@batonmq/broker';
 import { capabilities } from '@batonmq/capabilities';
-import { readConfig } from '@batonmq/config';
-import type { Flags, Program, Properties } from '@batonmq/launcher';
-import { composeProxy, defaultProxyFile, proxySchemas } from '@batonmq/proxy-node';
+import { ConfigError, readConfig } from '@batonmq/config';
+import { siblingWorkers, type Flags, type Program, type Properties, type WorkerOptions } from '@batonmq/launcher';
+import { composeProxy, defaultProxyFile, proxySchemas, rejectLocalWorkers } from '@batonmq/proxy-node';
 
 /**
  * The `mqproxy` command, for `launch` of `@batonmq/launcher`.
@@ -14,7 +14,7 @@ export const program: Program = {
   schemas: proxySchemas,
   defaultFile: defaultProxyFile,
   delegate: localMode,
-  important: ['rocketMQClusterName', 'namesrvAddr', 'grpcServerPort', 'tlsTestModeEnable'],
+  important: ['rocketMQClusterName', 'namesrvAddr', 'grpcServerPort', 'tlsTestModeEnable', 'proxyWorkers'],
   flags: [
     { flag: '--proxyMode <mode>', description: 'cluster, or local to also run a broker', key: 'proxyMode' },
     {
@@ -29,15 +29,32 @@ export const program: Program = {
     '-pm': '--proxyMode',
     '-bc': '--brokerConfigPath',
   },
-  compose: (host, properties) => composeProxy(host, properties, { remoting: true, catalog: catalogOf(capabilities) }),
+  workers,
+  compose: (host, properties) =>
+    composeProxy(host, properties, { remoting: true, catalog: catalogOf(capabilities), siblings: siblingWorkers() }),
 };
+
+function workers({ map, source, machine }: Properties): WorkerOptions | undefined {
+  const { values } = readConfig(proxySchemas, map, source, machine);
+  if (values.proxyWorkers === 1) return undefined;
+  const ports = (['grpcServerPort', 'remotingListenPort'] as const).map((key) => {
+    if (values[key] !== 0) return values[key];
+    throw new ConfigError('CONFIG_INVALID', `${key} is 0, but proxyWorkers needs a fixed port`, {
+      key,
+      hint: 'set one',
+    });
+  });
+  return { count: values.proxyWorkers, host: '0.0.0.0', ports };
+}
 
 /** Local mode is the same as `mqbroker --enable-proxy`. */
 async function localMode({ map, source, file, machine }: Properties, flags: Flags) {
   const { values } = readConfig(proxySchemas, map, source, machine);
   if (values.proxyMode !== 'LOCAL') return undefined;
+  rejectLocalWorkers({ map, source, machine });
   const keys = new Map(flags.keys).set('enableProxy', 'true');
   keys.delete('proxyMode');
+  keys.delete('proxyWorkers');
   if (file !== undefined) keys.set('proxyConfigPath', file);
   // NAMESRV_ADDR must not override the broker's file, so only an explicit address is used.
   if (map.has('namesrvAddr') && values.namesrvAddr !== undefined) keys.set('namesrvAddr', values.namesrvAddr);

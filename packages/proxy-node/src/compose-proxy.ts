@@ -1,4 +1,4 @@
-import { choice, optionalText, readConfig, readValue, schema, type Defaults } from '@batonmq/config';
+import { choice, int, optionalText, readConfig, readValue, schema, type Defaults } from '@batonmq/config';
 import { BatonError, type Files, type Host } from '@batonmq/host';
 import type { Composition, Properties } from '@batonmq/launcher';
 import { proxyConfig, unusedProxyConfig, type ProxyOptions } from '@batonmq/proxy';
@@ -7,6 +7,7 @@ import { NodeProxy } from './node-proxy';
 const modeKeys = schema('proxy mode', {
   proxyMode: choice(['CLUSTER', 'LOCAL'], 'CLUSTER', { doc: 'CLUSTER: standalone; LOCAL: embedded in a broker' }),
   brokerConfigPath: optionalText({ doc: 'configuration of the broker, for LOCAL' }),
+  proxyWorkers: int(1, { min: 1, max: 64, doc: 'processes that share the ports of a standalone proxy' }),
 });
 
 /** All keys of `rmq-proxy.json`. */
@@ -20,6 +21,19 @@ export function defaultProxyFile(files: Pick<Files, 'stat'>, machine: Defaults):
   return machine.proxyConfigPath ?? (isUsed ? path : undefined);
 }
 
+/** @throws BatonError BAD_CONFIG if `proxyWorkers` asks for several processes */
+export function rejectLocalWorkers({ map, source, machine }: Properties): void {
+  const { proxyWorkers } = readConfig(modeKeys, map, source, machine).values;
+  if (proxyWorkers === 1) return;
+  throw new BatonError(
+    'BAD_CONFIG',
+    `proxyWorkers in ${source} is ${proxyWorkers}, but a proxy inside a broker has one`,
+    {
+      hint: 'remove the key, or run mqproxy in cluster mode',
+    },
+  );
+}
+
 /**
  * Builds a proxy with its metrics and health checks from configuration properties.
  * @param options omit `remoting` inside a broker process, where remoting clients connect to the broker directly
@@ -28,8 +42,9 @@ export function defaultProxyFile(files: Pick<Files, 'stat'>, machine: Defaults):
 export function composeProxy(
   host: Host,
   { map, source, machine }: Properties,
-  options: Pick<ProxyOptions, 'remoting' | 'local' | 'catalog'> = {},
+  options: Pick<ProxyOptions, 'remoting' | 'local' | 'catalog' | 'siblings'> = {},
 ): Composition {
+  if (options.local !== undefined) rejectLocalWorkers({ map, source, machine });
   // RocketMQ silently ignores a configured certificate unless test mode is also turned off.
   const certificateKey = ['tlsCertPath', 'tlsKeyPath'].find((key) => map.get(key));
   const keys = certificateKey ? new Map([['tlsTestModeEnable', 'false'], ...map]) : map;

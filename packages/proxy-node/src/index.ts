@@ -1,2 +1,2 @@
-export { composeProxy, defaultProxyFile, proxySchemas } from './compose-proxy';
+export { composeProxy, defaultProxyFile, proxySchemas, rejectLocalWorkers } from './compose-proxy';
 export { NodeProxy } from './node-proxy';

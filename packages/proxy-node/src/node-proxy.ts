@@ -18,7 +18,7 @@ export class NodeProxy implements Lifecycle {
   constructor(
     private readonly host: Host,
     private readonly config: ProxySettings,
-    private readonly options: Pick<ProxyOptions, 'remoting' | 'local' | 'catalog'> = {},
+    private readonly options: Pick<ProxyOptions, 'remoting' | 'local' | 'catalog' | 'siblings'> = {},
   ) {
     this.latencies = new CallLatencies(host.clock);
     this.metrics = proxyMetrics(this.latencies, () => this.proxy?.clientCount ?? 0);

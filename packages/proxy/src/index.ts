@@ -3,6 +3,7 @@ export { CallLatencies } from './grpc/call-latencies';
 export { proxyMetrics } from './metrics';
 export { RemotingPort } from './remoting-port/remoting-port';
 export type { Call } from './call';
+export type { SiblingProxies } from './operators/siblings';
 export { Proxy, type ProxyOptions } from './proxy';
 export { proxyConfig, unusedProxyConfig, type ProxySettings } from './settings';
 export { StatusError, type StatusName } from './errors';

@@ -8,6 +8,7 @@ import { streaming, telemetry, unary } from './grpc/handlers';
 import { GrpcServer, type Acceptor } from './grpc/server';
 import { readerOf } from './grpc/service';
 import { Messaging } from './messaging';
+import type { SiblingProxies } from './operators/siblings';
 import { RemotingPort } from './remoting-port/remoting-port';
 import type { ProxySettings } from './settings';
 
@@ -20,6 +21,8 @@ export interface ProxyOptions {
   readonly remoting?: boolean | undefined;
   /** A broker in the same process. */
   readonly local?: LocalServer | undefined;
+  /** Other proxies behind the same ports, whose clients the remoting port then also shows to admin tools. */
+  readonly siblings?: SiblingProxies | undefined;
   /** Records call latencies for the caller to export. */
   readonly latencies?: CallLatencies;
 }
@@ -45,7 +48,7 @@ export class Proxy implements Lifecycle {
   constructor(
     host: Host,
     config: ProxySettings,
-    { acceptor, remoting = false, local, catalog, latencies = new CallLatencies(host.clock) }: ProxyOptions,
+    { acceptor, remoting = false, local, catalog, siblings, latencies = new CallLatencies(host.clock) }: ProxyOptions,
   ) {
     const messaging = (this.messaging = new Messaging(host, config, () => this.port, local, catalog));
     const calls = new AdmissionControl(host, messaging.identity, MAX_CALLS);
@@ -59,7 +62,9 @@ export class Proxy implements Lifecycle {
     };
     this.grpc = new GrpcServer(host, acceptor, config, this.handlers);
     if (remoting)
-      this.forRemoting = new RemotingPort(host, config, messaging.remoting, (connection) => this.grpc.take(connection));
+      this.forRemoting = new RemotingPort(host, config, { ...messaging.remoting, siblings }, (connection) =>
+        this.grpc.take(connection),
+      );
   }
 
   /** The TCP port of the gRPC server, after `start`. */

@@ -14,6 +14,7 @@ import {
 import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import type { OperatorRequests } from '../operators/operator-requests';
+import { SiblingRequests, type SiblingProxies } from '../operators/siblings';
 import type { ProxySettings } from '../settings';
 import { grpcDetector } from './grpc-detector';
 import { Relay } from './relay';
@@ -30,6 +31,7 @@ export interface RemotingPortDeps {
   readonly nameServers: NameServers;
   readonly sessions: Pick<Sessions, 'consumersOf'>;
   readonly operators: OperatorRequests;
+  readonly siblings?: SiblingProxies | undefined;
   /** Undefined without access control. */
   readonly interceptor: RequestInterceptor | undefined;
 }
@@ -41,6 +43,7 @@ export interface RemotingPortDeps {
 export class RemotingPort implements Lifecycle {
   private readonly server: RemotingServer;
   private readonly relays = new Map<number, Relay>();
+  private readonly siblings: SiblingRequests | undefined;
 
   constructor(
     private readonly host: Host,
@@ -48,6 +51,7 @@ export class RemotingPort implements Lifecycle {
     private readonly deps: RemotingPortDeps,
     serveGrpc: (connection: Connection) => void,
   ) {
+    this.siblings = deps.siblings && new SiblingRequests(deps.operators, deps.siblings);
     const options = { port: config.remotingListenPort };
     const { enableRemotingLocalProxyGrpc: isShared } = config;
     this.server = new RemotingServer(
@@ -83,9 +87,13 @@ export class RemotingPort implements Lifecycle {
   }
 
   private handle(request: RemotingCommand, peer: Peer): Promise<Response> {
-    const own = this.deps.operators.handle(request);
-    if (own !== undefined) return own;
+    // Created now: the peer may be closed by the time that the other workers have responded.
     const relay = this.relayOf(peer);
+    const own: Promise<Response | undefined> | undefined = (this.siblings ?? this.deps.operators).handle(request);
+    return own?.then((response) => response ?? this.forward(relay, request)) ?? this.forward(relay, request);
+  }
+
+  private forward(relay: Relay, request: RemotingCommand): Promise<Response> {
     const type = this.deps.catalog.get(request.code) ?? UNDECLARED;
     if (type.servedBy === 'all-brokers') return relay.toAll(request);
     const brokerName = type.brokerNameOf(request);
@@ -122,7 +130,7 @@ export class RemotingPort implements Lifecycle {
     }
     const group = topic.startsWith(RETRY_PREFIX) ? topic.slice(RETRY_PREFIX.length) : '';
     // Tools find a group's consumers through its retry topic, which groups of 5.x clients do not have.
-    if (this.deps.sessions.consumersOf(group).length > 0) {
+    if (this.deps.sessions.consumersOf(group).length > 0 || (group && (await this.siblings?.haveConsumers(group)))) {
       const brokerNames = await this.deps.brokers.names();
       const brokerDatas = brokerNames.map((brokerName) =>
         this.here({ brokerName, cluster: this.config.rocketMQClusterName }),

@@ -45,13 +45,19 @@ interopSuite('the unpacked distribution', ['namespaces', 'script'], () => {
   afterEach(() => sandbox.close());
   afterAll(() => removeTemporaryDirectory(directory));
 
-  it.each(['mqnamesrv', 'mqcontroller', 'mqbroker', 'mqproxy', 'mqadmin', 'mqconsole', 'mqshutdown'])(
-    'runs %s through a symbolic link',
-    async (name) => {
-      expect((await sandbox.run(`ln -s bin/${name} . && ./${name} --version`)).stdout).toMatch(/^\d+\.\d+\.\d+/);
-      expect(readdirSync(join(home, 'bin'))).toContain(`${name}.cmd`);
-    },
-  );
+  it.each([
+    'mqnamesrv',
+    'mqcontroller',
+    'mqbroker',
+    'mqbrokercontainer',
+    'mqproxy',
+    'mqadmin',
+    'mqconsole',
+    'mqshutdown',
+  ])('runs %s through a symbolic link', async (name) => {
+    expect((await sandbox.run(`ln -s bin/${name} . && ./${name} --version`)).stdout).toMatch(/^\d+\.\d+\.\d+/);
+    expect(readdirSync(join(home, 'bin'))).toContain(`${name}.cmd`);
+  });
 
   it('has the command that a rollback needs', async () => {
     expect((await sandbox.run('bin/broker-store --help')).stdout).toContain('export-lmq');

@@ -15,9 +15,9 @@ export class MqAdmin {
     private readonly directory: string,
   ) {}
 
-  static async in(directory: string): Promise<MqAdmin> {
+  static async in(directory: string, release: 'server-5.4.0' | 'server-5.5.0' = 'server-5.4.0'): Promise<MqAdmin> {
     mkdirSync(directory, { recursive: true });
-    return new MqAdmin(await javaClassPath('server-5.4.0'), directory);
+    return new MqAdmin(await javaClassPath(release), directory);
   }
 
   /** Runs a command, retrying on timeout, and returns its output. @throws if the output is empty or an exception */

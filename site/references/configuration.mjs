@@ -1,5 +1,6 @@
 import { schemasOf } from '../../packages/launcher/dist/read-properties.js';
 import { program as broker } from '@batonmq/mqbroker';
+import { program as container } from '@batonmq/mqbrokercontainer';
 import { program as controller } from '@batonmq/mqcontroller';
 import { program as namesrv } from '@batonmq/mqnamesrv';
 import { program as proxy } from '@batonmq/mqproxy';
@@ -7,11 +8,12 @@ import { code, page, plain, sentence, table } from './markdown.mjs';
 
 /** Every key that a server accepts, from the schemas with which it reads its configuration. */
 export function configurationReference() {
-  const keys = definitionsOf([broker, controller, namesrv, proxy]);
+  const keys = definitionsOf([broker, container, controller, namesrv, proxy]);
   const effective = keys.filter(({ spec }) => spec.accepted === undefined);
   const ownedBy = (...names) => effective.filter(({ programs }) => names.includes(programs.join()));
   const sections = {
     Broker: ownedBy('mqbroker'),
+    'Broker container': ownedBy('mqbrokercontainer'),
     Controller: ownedBy('mqcontroller', 'mqcontroller,mqnamesrv'),
     'Name server': ownedBy('mqnamesrv'),
     Proxy: ownedBy('mqproxy'),

@@ -11,6 +11,10 @@ const SERVERS = {
   'all-brokers': ['All broker groups', 'A proxy sends these requests to every broker group.'],
   namesrv: ['Name server'],
   controller: ['Controller'],
+  container: [
+    'Broker container',
+    'A container also serves GET_BROKER_CONFIG and UPDATE_BROKER_CONFIG, for its own keys.',
+  ],
   client: ['Client', 'Brokers send these requests over the connection that a client has opened.'],
 };
 

@@ -7,7 +7,17 @@ import { parseArgs } from 'node:util';
 import { create } from 'tar';
 
 const ROOT = resolve(import.meta.dirname, '../..');
-const PROGRAMS = ['mqnamesrv', 'mqcontroller', 'mqbroker', 'mqproxy', 'mqadmin', 'console', 'launcher', 'broker-store'];
+const PROGRAMS = [
+  'mqnamesrv',
+  'mqcontroller',
+  'mqbroker',
+  'mqbrokercontainer',
+  'mqproxy',
+  'mqadmin',
+  'console',
+  'launcher',
+  'broker-store',
+];
 const NOT_AT_RUNTIME = /^node_modules$|\.(tsbuildinfo|map|d\.[cm]?ts)$/;
 
 const { values: options } = parseArgs({

@@ -167,8 +167,8 @@ export function exceptions(): string[][] {
 export const NOT_RUN: Readonly<Record<string, string>> = {
   startMonitoring: 'runs until it is stopped, and writes to a log file',
   clusterRT: 'runs until it is stopped',
-  addBroker: 'of broker containers; RocketMQ’s plain broker refuses it too',
-  removeBroker: 'of broker containers; RocketMQ’s plain broker refuses it too',
+  addBroker: 'needs a broker container; the suite broker-containers runs it',
+  removeBroker: 'needs a broker container; the suite broker-containers runs it',
   dumpCompactionLog: 'reads a local file and sends no request',
   exportMetadataInRocksDB: 'reads local RocksDB files and sends no request',
   rocksDBConfigToJson: 'of RocksDB, which BatonMQ does not use',

@@ -5,6 +5,7 @@ import { AccessAdmin } from './access';
 import { BrokerAdmin } from './brokers';
 import { AdminRpc } from './admin-rpc';
 import { clusterInfo, type BrokerSelector, type ClusterInfo } from './cluster';
+import { ContainerAdmin } from './containers';
 import { ControllerAdmin, type ReplicaGroup } from './controller-admin';
 import { DeadLetterAdmin } from './dead-letters';
 import { diagnose, type DoctorOptions, type DoctorReport } from './doctor/doctor';
@@ -50,6 +51,7 @@ export class Admin {
   readonly messages: MessageAdmin;
   readonly deadLetters: DeadLetterAdmin;
   readonly brokers: BrokerAdmin;
+  readonly containers: ContainerAdmin;
   readonly nameServers: NameServerAdmin;
   readonly controllers: ControllerAdmin;
   readonly access: AccessAdmin;
@@ -70,6 +72,7 @@ export class Admin {
     this.messages = new MessageAdmin(this.rpc);
     this.deadLetters = new DeadLetterAdmin(this.session, this.messages);
     this.brokers = new BrokerAdmin(this.rpc);
+    this.containers = new ContainerAdmin(this.rpc);
     this.nameServers = new NameServerAdmin(this.rpc);
     this.controllers = new ControllerAdmin(this.rpc, options.controllers ?? '');
     this.access = new AccessAdmin(this.rpc);

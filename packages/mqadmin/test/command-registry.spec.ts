@@ -41,7 +41,8 @@ describe('the subcommands', () => {
   it.each([
     [['topiclist'], /did you mean topicList\?/],
     [['deleteTopics'], /did you mean deleteTopic\?/],
-    [['addBroker'], /no broker containers/],
+    [['switchTimerEngine'], /one timer engine/],
+    [['removeBroker', '-c', 'a:1', '-b', 'broker-a:1'], /expected clusterName:brokerName:brokerId/],
     [['topicStatus'], /^mqadmin: required option '-t, --topic <name>' [^]*mqadmin help topicStatus/],
     [['topicList', '-n', 'localhost'], /the name server "localhost" is not host:port/],
     [['topicStatus', '-t', 'a', '--topics', 'b'], /Did you mean --topic\?/],

@@ -23,9 +23,11 @@ import type { PermissionSource, RequiredPermission, RequiredPermissions } from '
  * - `replica`: any replica of a group. The supervisor of a restarting broker forwards it.
  * - `broker`: the broker that it was sent to. Never forwarded; a slave may reject it.
  * - `all-brokers`: every replica group. A proxy sends it to each; a supervisor acknowledges it, since clients repeat it.
+ * - `container`: a broker container, on its own port. Brokers reject it.
  * - `client`: a client, on its connection to a broker. A proxy relays it to the client.
  */
-export type ServedBy = 'master' | 'replica' | 'broker' | 'all-brokers' | 'namesrv' | 'controller' | 'client';
+export type ServedBy =
+  'master' | 'replica' | 'broker' | 'all-brokers' | 'namesrv' | 'controller' | 'container' | 'client';
 
 /**
  * Whether a request may be sent again after an attempt with an unknown outcome.

@@ -13,7 +13,7 @@ export const brokerIdentityKeys = {
   brokerId: long(0, { doc: '0 master, else slave; in controller mode the controller decides' }),
   inBrokerContainer: flag(false, {
     accepted: 'no effect',
-    reason: 'there is no broker container',
+    reason: 'a broker has its own process, also in a broker container',
     doc: 'runs beside other brokers in one process',
   }),
   namesrvAddr: optionalText(

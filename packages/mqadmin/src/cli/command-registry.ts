@@ -118,6 +118,10 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
       getBrokerConfig: 'show broker configuration',
       updateBrokerConfig: 'change a broker configuration key',
     }),
+    ...from(() => require('../brokers/containers'), {
+      addBroker: 'start a broker in a broker container',
+      removeBroker: 'stop a broker of a broker container',
+    }),
     ...from(() => require('../brokers/cleanup'), {
       cleanExpiredCQ: 'delete consume queues whose messages have expired',
       cleanUnusedTopic: 'delete consume queues of deleted topics',
@@ -197,8 +201,6 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
 
 /** Unsupported RocketMQ subcommands, with the reason or an alternative. */
 export const unsupportedCommands: Readonly<Record<string, string>> = {
-  addBroker: 'there are no broker containers: start another mqbroker',
-  removeBroker: 'there are no broker containers: stop the mqbroker',
   dumpCompactionLog: 'reading local compaction logs is not supported: consume the topic instead',
   exportMetadataInRocksDB: 'brokers keep JSON: use exportMetadata',
   rocksDBConfigToJson: 'brokers keep JSON: use exportMetadata',

@@ -7,6 +7,7 @@ export * from './clients';
 export * from './metadata';
 export * from './stats';
 export * from './broker-admin';
+export * from './container';
 export * from './replication';
 export * from './auth';
 export * from './registration';

@@ -77,7 +77,6 @@ export const brokerProgram = (capabilities: readonly Capability[]): Program => (
       const { listenPort, fastPort } = brokerAddresses(config);
       return config.keepAddress ? { host: config.bindAddress, ports: [listenPort, fastPort] } : undefined;
     },
-    nodeFlags: (properties) => (read(properties, capabilities).enableProxy ? SMALL_HEAP : []),
     fallback: (host, properties) =>
       new FallbackForwarder(host, read(properties, capabilities), catalogOf(capabilities)),
   },
@@ -98,11 +97,6 @@ function defaultBrokerFile(files: Host['files'], machine: Properties['machine'],
 }
 
 const DEFAULT_PORT = '10911';
-/**
- * gRPC calls produce much short-lived garbage, and by default V8 grows the heap to four times the live size. These
- * flags trade some throughput for memory (measured in docs/5x-clients.md).
- */
-const SMALL_HEAP = ['--max-semi-space-size=8', '--heap-growing-percent=50'];
 
 function read({ map, source, file, machine }: Properties, capabilities: readonly Capability[]) {
   const properties = new Map(map.has('listenPort') ? map : [...map, ['listenPort', DEFAULT_PORT]]);

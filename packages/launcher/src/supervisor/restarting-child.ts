@@ -15,8 +15,6 @@ export interface ChildCommand {
   /** Path of the child's script. */
   readonly program: string;
   readonly args: readonly string[];
-  /** Node.js flags in addition to those of this process. */
-  readonly nodeFlags?: readonly string[];
   /** Variables in addition to those of this process. */
   readonly env?: Readonly<Record<string, string>>;
   /** Distinguishes the child from its siblings, in log lines and in the name of its log file. */
@@ -100,12 +98,11 @@ export class RestartingChild implements Lifecycle {
   }
 
   private run(ready: () => void, failed?: (error: Error) => void): void {
-    const { program, args, ports, nodeFlags = [], env, instance, alwaysResets } = this.options;
+    const { program, args, ports, env, instance, alwaysResets } = this.options;
     const startedMs = performance.now();
     const child = fork(program, args, {
       env: { ...process.env, ...env, [SUPERVISED_PORTS]: ports.join(','), [INSTANCE]: instance },
       stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
-      execArgv: [...nodeFlags, ...process.execArgv],
       serialization: 'advanced',
     });
     const given = new SupervisedConnections(child, alwaysResets);

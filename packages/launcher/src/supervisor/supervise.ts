@@ -12,8 +12,6 @@ export interface SupervisedProgram {
    * @returns undefined to run without a supervisor
    */
   addresses(properties: Properties, hasParent: boolean): SupervisedAddresses | undefined;
-  /** Additional Node.js flags for the child, such as `--max-semi-space-size=4`. */
-  nodeFlags?(properties: Properties): readonly string[];
   /** Creates the fallback that serves the ports while the child is down. `brokerServes` receives the child's state. */
   fallback(host: Host, properties: Properties): Lifecycle & { brokerServes(serves: boolean): void };
 }
@@ -38,7 +36,7 @@ export function supervise(
 ): Composition & { isReady(): boolean } {
   const fallbackSockets = new PassedSockets(addresses.ports);
   const fallback = supervised.fallback({ ...host, network: networkFor(host, properties, fallbackSockets) }, properties);
-  const options = { ...addresses, ...command, nodeFlags: supervised.nodeFlags?.(properties) ?? [] };
+  const options = { ...addresses, ...command };
   const supervisor = new Supervisor(host.log, options, fallbackSockets, (byChild) => fallback.brokerServes(byChild));
   return { components: [fallback, supervisor], ready: () => [], isReady: () => supervisor.isReady };
 }

@@ -1,4 +1,4 @@
-import { Requests, batchAcksOf, encodeBatchAcks, type PoppedMessage } from '@batonmq/protocol';
+import { Requests, batchAcksOf, encodeBatchAcks, type BatchAck, type PoppedMessage } from '@batonmq/protocol';
 import { ResponseCode, commandOf, decodeRequest, type Peer, type Response } from '@batonmq/remoting';
 import { Reviver } from '../src/revive/reviver';
 import { PopFixture, messagesOf } from './pop-fixture';
@@ -263,6 +263,21 @@ describe('pop', () => {
     expect(work.popNow(fields)?.code).toBe(code);
     work.role.isMaster = false;
     expect(work.popNow()?.code).toBe(ResponseCode.SYSTEM_BUSY);
+  });
+
+  it('counts only the offsets of a batch ack that it accepted', async () => {
+    await work.send('t', 0, 'a', 'b');
+    const handles = work.take().map(({ handle }) => handle);
+    const [ack] = batchAcksOf('t', 'g', handles) as [BatchAck];
+    const countOf = async (changed: Partial<BatchAck>) => {
+      const { BatchAckMessage: type } = Requests;
+      const request = type.request({ wantsCount: true }, { brokerName: 'broker-a', acks: [{ ...ack, ...changed }] });
+      const { header = {} } = await work.pop.acks.batchAck(decodeRequest(type, commandOf(request), {} as Peer));
+      return type.response.header.decode(header).count;
+    };
+    expect(await countOf({ reviveQueueId: 500 })).toBe(0);
+    expect(await countOf({ offsets: [0, 99] })).toBe(1);
+    expect(await countOf({})).toBe(2);
   });
 
   it('handles batch acks', async () => {

@@ -14,6 +14,7 @@ import { Brokers } from './cluster/brokers';
 import { MetadataCache } from './cluster/metadata-cache';
 import { notReady } from './cluster/readiness';
 import { Routes } from './cluster/routes';
+import { AckBatcher } from './consume/ack-batcher';
 import { AckMessage } from './consume/ack-message';
 import { ChangeInvisibleDuration } from './consume/change-invisible-duration';
 import { Deliveries } from './consume/deliveries';
@@ -126,7 +127,7 @@ export class Messaging implements Lifecycle {
       EndTransaction: new EndTransaction(brokers).respond,
       RecallMessage: new RecallMessage(brokers).respond,
       QueryAssignment: new QueryAssignment(routes, metadataCache, here).respond,
-      AckMessage: new AckMessage(deps).respond,
+      AckMessage: new AckMessage({ ...deps, ackBatcher: new AckBatcher(host.timers, brokers, deliveries) }).respond,
       ChangeInvisibleDuration: new ChangeInvisibleDuration(deps).respond,
       ForwardMessageToDeadLetterQueue: new ForwardToDeadLetters(deps).respond,
       SyncLiteSubscription: new SyncLiteSubscription(deps).respond,

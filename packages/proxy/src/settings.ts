@@ -167,7 +167,7 @@ export const unusedProxyConfig = schema('proxy, without effect', {
     'localServeAddr',
   ),
   ...unused('changed certificates apply to new connections within a second', 'tlsCertWatchIntervalMs'),
-  ...unused('messages are acknowledged one by one', 'enableBatchAck'),
+  ...unused('acks are batched whenever the broker can confirm each of them', 'enableBatchAck'),
   ...unused('requests are signed as soon as the proxy has credentials', 'enableAclRpcHookForClusterMode'),
   initAuthenticationUser: { ...initAuthenticationUser, accepted: 'no effect', reason: 'brokers keep the users' },
 });

@@ -1,3 +1,4 @@
+import { Requests } from '@batonmq/protocol';
 import { SimulatedCluster } from '@batonmq/testing';
 import { GROUP, OK, TOPIC, createProxy, type SimulatedClient, type GrpcResponse } from './proxied-run';
 
@@ -58,6 +59,22 @@ describe('a message received through one proxy', () => {
     expect(await receive(second)).toEqual([]);
     expect(await acknowledge(one)).toBe(OK);
     await cluster.world.run(ALL_BACK_MS);
+    expect(await receive(second)).toEqual([]);
+  });
+
+  it.each([
+    ['its proxy, in a batch', () => first, 1],
+    ['another proxy, alone', () => second, 0],
+  ])('is acknowledged together with others through %s, and is not redelivered', async (_how, through, batches) => {
+    await acknowledge(await receiveOne());
+    for (const body of ['a', 'b', 'c']) await done(first.send(body));
+    const entries = (await receive(first)).map(({ systemProperties }) => systemProperties);
+    expect(entries).toHaveLength(3);
+    const batchAcks = jest.spyOn(Requests.BatchAckMessage, 'request').mockClear();
+    const singleAcks = jest.spyOn(Requests.AckMessage, 'request').mockClear();
+    expect((await done(through().invoke('AckMessage', { group: GROUP, topic: TOPIC, entries }))).status?.code).toBe(OK);
+    expect([batchAcks.mock.calls.length, singleAcks.mock.calls.length]).toEqual([batches, batches === 0 ? 3 : 0]);
+    await cluster.world.run(LONG_WORK_MS);
     expect(await receive(second)).toEqual([]);
   });
 });

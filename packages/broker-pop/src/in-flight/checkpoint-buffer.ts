@@ -54,6 +54,7 @@ export class CheckpointBuffer {
 
   /** @returns false if the checkpoint is not buffered, so the ack must be written to the log */
   ack(ack: Ack): boolean {
+    if (this.points.size === 0) return false;
     const key = pointKey(ack);
     const buffered = this.points.get(key);
     if (buffered === undefined) return false;

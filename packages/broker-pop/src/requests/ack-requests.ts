@@ -44,33 +44,42 @@ export class AckRequests {
   };
 
   /** BATCH_ACK_MESSAGE. Offsets that are no longer in the queue are ignored. */
-  readonly batchAck = ({ body }: Incoming<typeof Requests.BatchAckMessage>): Response | Promise<Response> => {
+  readonly batchAck = ({
+    header,
+    body,
+    reply,
+  }: Incoming<typeof Requests.BatchAckMessage>): Response | Promise<Response> => {
     const { acks } = body;
     this.deps.validator.requireMaster();
     if (acks.length === 0) return { code: ResponseCode.NO_MESSAGE, remark: 'nothing to acknowledge' };
     let end = 0;
+    let count = 0;
     let failure: unknown;
     for (const ack of acks) {
       try {
-        end = Math.max(end, this.ackBatch(ack));
+        const stored = this.ackBatch(ack);
+        end = Math.max(end, stored.end);
+        count += stored.count;
       } catch (error) {
         failure ??= error;
       }
     }
     if (failure !== undefined) throw failure;
-    return end === 0 ? DONE : this.deps.whenSafe(end);
+    const success = header.wantsCount ? reply({ count }) : DONE;
+    return end === 0 ? success : this.confirmed(end, success);
   };
 
-  private ackBatch(ack: BatchAck): number {
+  /** @returns the log end offset that the response must wait for, and the number of acknowledged offsets */
+  private ackBatch(ack: BatchAck): { end: number; count: number } {
     const { group, queueId, reviveQueueId, popTime } = ack;
     const topic = markedTopic(ack.topic, group, ack.retry);
     this.deps.validator.validateNames(topic, group);
     const { min, max } = this.deps.validator.bounds(topic, queueId);
     const offsets = ack.offsets.filter((offset) => offset >= min && offset <= max);
-    if (reviveQueueId === ORDERED) return this.ackOrdered(topic, group, queueId, offsets, popTime);
-    if (offsets.length > 0 && this.deps.validator.hasReviveQueue(reviveQueueId))
-      return this.store(topic, group, queueId, { ...ack, brokerName: this.deps.brokerName }, offsets);
-    return 0;
+    const count = offsets.length;
+    if (reviveQueueId === ORDERED) return { end: this.ackOrdered(topic, group, queueId, offsets, popTime), count };
+    if (count === 0 || !this.deps.validator.hasReviveQueue(reviveQueueId)) return { end: 0, count: 0 };
+    return { end: this.store(topic, group, queueId, ack, offsets), count };
   }
 
   /** CHANGE_MESSAGE_INVISIBLETIME. The message gets a new checkpoint, so its receipt handle changes. */
@@ -148,11 +157,11 @@ export class AckRequests {
     topic: string,
     group: string,
     queueId: number,
-    handle: Omit<PopHandle, 'retry' | 'queueId' | 'queueOffset'>,
+    handle: Pick<PopHandle, 'startOffset' | 'popTime' | 'invisibleTime' | 'reviveQueueId'>,
     offsets: readonly number[],
   ): number {
-    const { startOffset, popTime, brokerName } = handle;
-    const ack = { topic, group, queueId, startOffset, popTime, brokerName, offsets };
+    const { startOffset, popTime } = handle;
+    const ack = { topic, group, queueId, startOffset, popTime, brokerName: this.deps.brokerName, offsets };
     const end = this.deps.points.ack(ack, handle.reviveQueueId, handle.popTime + handle.invisibleTime);
     if (typeof end === 'string') throw new RequestRejected(ResponseCode.SYSTEM_BUSY, end);
     return end;

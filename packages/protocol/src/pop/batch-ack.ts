@@ -101,7 +101,10 @@ function ackOf(value: unknown): BatchAck[] {
   if (retry !== '0' && retry !== '1' && retry !== '2') return [];
   return [
     {
-      ...{ group, topic, retry, startOffset },
+      group,
+      topic,
+      retry,
+      startOffset,
       queueId: number('q', 'queueId'),
       reviveQueueId: number('rq', 'reviveQueueId'),
       popTime: number('pt', 'popTime'),

@@ -1,4 +1,4 @@
-import { RequestCode, flag, int32, int64, optional, orElse, text } from '@batonmq/remoting';
+import { RequestCode, flag, int32, int64, optional, orElse, sentAs, text } from '@batonmq/remoting';
 import { requestMode } from '../bodies/clients';
 import { bytesBody, jsonBody } from '../bodies/codecs';
 import { messageQueue } from '../bodies/routes';
@@ -74,7 +74,11 @@ export const AckMessage = defineRequest({
 
 export const BatchAckMessage = defineRequest({
   code: RequestCode.BATCH_ACK_MESSAGE,
+  /** BatonMQ only: asks for `count`. */
+  header: { wantsCount: sentAs('batonWantsCount', optional(flag(false))) },
   body: batchAckBody,
+  /** The number of offsets that were acknowledged; the others were ignored. Java brokers do not send it. */
+  response: { header: { count: sentAs('batonCount', optional(int32())) } },
   servedBy: 'master',
   retry: 'idempotent',
   brokerNameInBody: ({ brokerName }) => brokerName || undefined,

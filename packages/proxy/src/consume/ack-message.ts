@@ -1,15 +1,15 @@
-import type { Host } from '@batonmq/host';
 import type { Call } from '../call';
 import { OK, commonStatus, statusOf, type WrittenStatus } from '../errors';
 import { groupName, topicName } from '../names';
 import type { AckMessageRequest } from '../proto/messaging.gen';
+import type { AckBatcher } from './ack-batcher';
 import type { Deliveries } from './deliveries';
-import { resolveDelivery, type ReceiptDeps } from './resolve-delivery';
+import { mayBeRenewed, resolveDelivery, type ReceiptDeps } from './resolve-delivery';
 
 /** Handles AckMessage, with one status per receipt handle. */
 export class AckMessage {
   constructor(
-    private readonly deps: ReceiptDeps & { readonly deliveries: Deliveries; readonly host: Pick<Host, 'clock'> },
+    private readonly deps: ReceiptDeps & { readonly deliveries: Deliveries; readonly ackBatcher: AckBatcher },
   ) {}
 
   readonly respond = async (request: AckMessageRequest, call: Call): Promise<object> => {
@@ -25,8 +25,12 @@ export class AckMessage {
   };
 
   private async ack(given: string, group: string, topic: string, call: Call): Promise<WrittenStatus> {
-    await this.deps.deliveries.ack(await resolveDelivery(this.deps, given, { group, topic }, call), call);
-    this.deps.renewals.forget(call.clientId, given);
+    const { config, renewals, deliveries, ackBatcher } = this.deps;
+    const delivery = await resolveDelivery(this.deps, given, { group, topic }, call);
+    // Another proxy that renews this message looks for its ack by key, and only single acks have one (ReceiptLookup).
+    const mayBeRenewedElsewhere = mayBeRenewed(delivery.handle, config) && !renewals.has(call.clientId, given);
+    await (mayBeRenewedElsewhere ? deliveries : ackBatcher).ack(delivery, call);
+    renewals.forget(call.clientId, given);
     return OK;
   }
 }

@@ -86,7 +86,8 @@ function fieldsOf({ handle, group, topic }: Delivery) {
   };
 }
 
-function settled(response: RemotingCommand, { handle }: Delivery): RemotingCommand {
+/** @returns the response, if it reports success @throws StatusError */
+export function settled(response: RemotingCommand, { handle }: Delivery): RemotingCommand {
   if (response.code === ResponseCode.SUCCESS) return response;
   const what = `message ${handle.queueOffset} of queue ${handle.queueId} at ${handle.brokerName}`;
   if (!GONE.has(response.code)) throw brokerError(response, what);

@@ -112,6 +112,11 @@ export class Renewals {
     return held.expiresMs >= this.host.clock.monotonicMs() ? held.delivery.handle : undefined;
   }
 
+  /** Whether this proxy renews the message. */
+  has(clientId: string, given: string): boolean {
+    return this.held.get(clientId)?.has(given) === true;
+  }
+
   /** The delivery attempt, from 1; undefined if the message is not renewed here. */
   attempt(clientId: string, given: string): number | undefined {
     return this.held.get(clientId)?.get(given)?.attempt;

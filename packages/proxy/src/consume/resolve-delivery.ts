@@ -5,7 +5,7 @@ import { StatusError } from '../errors';
 import type { ProxySettings } from '../settings';
 import type { Delivery } from './deliveries';
 import type { ReceiptLookup } from './receipt-lookup';
-import { endOf, readHandle } from './receipt-handle';
+import { endOf, readHandle, type ReceiptHandle } from './receipt-handle';
 import { maxRenewAheadMs, type Renewals } from './renewals';
 
 export interface ReceiptDeps {
@@ -14,6 +14,10 @@ export interface ReceiptDeps {
   readonly renewals: Renewals;
   readonly receiptLookup: Pick<ReceiptLookup, 'renewedHandle'>;
 }
+
+/** Proxies renew only deliveries that they popped with the default invisible time. */
+export const mayBeRenewed = ({ invisibleTime }: ReceiptHandle, config: ProxySettings): boolean =>
+  invisibleTime >= config.defaultInvisibleTimeMills;
 
 /**
  * Resolves a client's receipt handle to the current one, since any proxy may have renewed it.
@@ -31,9 +35,7 @@ export async function resolveDelivery(
   if (delivery.handle.reviveQueueId === ORDERED) return delivery;
   if (held !== undefined) return delivery;
   const leftMs = (): number => endOf(delivery.handle) - host.clock.wallMs();
-  const { defaultInvisibleTimeMills, renewSchedulePeriodMillis } = config;
-  const isRenewed = delivery.handle.invisibleTime >= defaultInvisibleTimeMills;
-  if (isRenewed && leftMs() <= maxRenewAheadMs(config) + renewSchedulePeriodMillis) {
+  if (mayBeRenewed(delivery.handle, config) && leftMs() <= maxRenewAheadMs(config) + config.renewSchedulePeriodMillis) {
     delivery.handle = (await receiptLookup.renewedHandle(delivery, call)) ?? delivery.handle;
   }
   if (leftMs() >= 0) return delivery;

@@ -1,6 +1,13 @@
 import { Duplex } from 'node:stream';
 import { NodeNetwork, type Connection, type Host } from '@batonmq/host';
-import type { Acceptor } from '@batonmq/proxy';
+
+/** Accepts connections for the gRPC server and terminates TLS: the sockets that it provides carry plaintext. */
+export interface Acceptor {
+  /** Starts listening. Returns the bound port and a `close` that leaves established connections open. */
+  open(port: number, onSocket: (socket: Duplex) => void): Promise<{ readonly port: number; close(): Promise<void> }>;
+  /** Wraps a connection that was accepted on another port. */
+  socketOf(connection: Connection): Duplex & Pick<Connection, 'remote'>;
+}
 
 /** The host's network, or one with default settings if that does not use Node.js sockets. */
 export const nodeNetworkOf = ({ network, log }: Pick<Host, 'network' | 'log'>): NodeNetwork =>

@@ -2,6 +2,7 @@ import { ConfiguredTls, networkConfig, readConfig } from '@batonmq/config';
 import { BatonError, textOf, type Host, type Lifecycle, type TlsServerOptions } from '@batonmq/host';
 import type { Metric } from '@batonmq/metrics';
 import { CallLatencies, Proxy, proxyMetrics, type ProxyOptions, type ProxySettings } from '@batonmq/proxy';
+import { GrpcServer } from './grpc/grpc-server';
 import { nodeAcceptor, nodeNetworkOf } from './node-acceptor';
 
 /**
@@ -48,7 +49,8 @@ export class NodeProxy implements Lifecycle {
     const host = config.tlsTestModeEnable
       ? this.host
       : { ...this.host, network: nodeNetworkOf(this.host).withCertificate(certificateFrom(this.host, config)) };
-    this.proxy = new Proxy(host, config, { ...this.options, acceptor: nodeAcceptor(host), latencies });
+    const transport: ProxyOptions['transport'] = (methods) => new GrpcServer(host, nodeAcceptor(host), config, methods);
+    this.proxy = new Proxy(host, config, { ...this.options, transport, latencies });
     await this.proxy.start();
   }
 

@@ -43,7 +43,7 @@ export class RawGrpcClient {
     const stream = this.begin(method).on('data', (piece: Buffer) => pieces.push(piece));
     await new Promise((resolve) => stream.once('close', resolve).end(framed(method, request)));
     if (pieces.length === 0) return undefined;
-    return definitionOf(method).responseDeserialize(Buffer.concat(pieces).subarray(5)).status;
+    return (definitionOf(method).responseDeserialize(Buffer.concat(pieces).subarray(5)) as { status: Status }).status;
   }
 
   async isServed(): Promise<boolean> {

@@ -7,5 +7,12 @@ export type { SiblingProxies } from './operators/siblings';
 export { Proxy, type ProxyOptions } from './proxy';
 export { proxyConfig, unusedProxyConfig, type ProxySettings } from './settings';
 export { StatusError, type StatusName } from './errors';
-export type { Acceptor } from './grpc/server';
-export { messagingService } from './grpc/service';
+export {
+  GrpcStatus,
+  type GrpcCall,
+  type GrpcMethod,
+  type GrpcMethods,
+  type GrpcStream,
+  type GrpcTransport,
+} from './grpc/transport';
+export { messagingService, type MethodDefinition } from './grpc/service';

@@ -1,12 +1,11 @@
 import type { RequestCatalog } from '@batonmq/protocol';
-import type { UntypedServiceImplementation } from '@grpc/grpc-js';
 import type { Host, Lifecycle } from '@batonmq/host';
 import type { LocalServer } from '@batonmq/remoting';
 import { CallLatencies } from './grpc/call-latencies';
 import { AdmissionControl } from './grpc/admission-control';
 import { streaming, telemetry, unary } from './grpc/handlers';
-import { GrpcServer, type Acceptor } from './grpc/server';
-import { readerOf } from './grpc/service';
+import { pathOf } from './grpc/service';
+import type { GrpcTransport, GrpcMethods } from './grpc/transport';
 import { Messaging } from './messaging';
 import type { SiblingProxies } from './operators/siblings';
 import { RemotingPort } from './remoting-port/remoting-port';
@@ -16,7 +15,8 @@ import type { ProxySettings } from './settings';
 export interface ProxyOptions {
   /** The requests that the remoting port authorizes and routes. Default: the standard ones. */
   readonly catalog?: RequestCatalog | undefined;
-  readonly acceptor: Acceptor;
+  /** Creates the gRPC server that serves the proxy's methods. */
+  readonly transport: (methods: GrpcMethods) => GrpcTransport;
   /** Also serve the remoting protocol, on remotingListenPort. Default false; not needed inside a broker process. */
   readonly remoting?: boolean | undefined;
   /** A broker in the same process. */
@@ -34,33 +34,29 @@ const MAX_WAITING = 100_000;
 /**
  * Serves RocketMQ's 5.x gRPC clients in front of BatonMQ or RocketMQ brokers.
  * @example
- * const proxy = new Proxy(host, settings, { acceptor });
+ * const proxy = new Proxy(host, settings, { transport });
  * await proxy.start();
  * @source ProxyStartup
  */
 export class Proxy implements Lifecycle {
   private readonly messaging: Messaging;
-  private readonly grpc: GrpcServer;
-  /** The grpc-js handlers, which take undecoded requests. For tests and custom servers. */
-  readonly handlers: UntypedServiceImplementation;
+  private readonly grpc: GrpcTransport;
   private readonly forRemoting: RemotingPort | undefined;
 
   constructor(
     host: Host,
     config: ProxySettings,
-    { acceptor, remoting = false, local, catalog, siblings, latencies = new CallLatencies(host.clock) }: ProxyOptions,
+    { transport, remoting = false, local, catalog, siblings, latencies = new CallLatencies(host.clock) }: ProxyOptions,
   ) {
     const messaging = (this.messaging = new Messaging(host, config, () => this.port, local, catalog));
     const calls = new AdmissionControl(host, messaging.identity, MAX_CALLS);
     const waiting = new AdmissionControl(host, messaging.identity, MAX_WAITING);
-    this.handlers = {
-      Telemetry: telemetry(waiting, messaging.telemetry),
-      ...mapped(messaging.unaryHandlers, (handler, name) =>
-        unary(calls, readerOf(name), handler, () => latencies.start(name)),
-      ),
-      ...mapped(messaging.streamingHandlers, (handler, name) => streaming(waiting, readerOf(name), handler)),
-    };
-    this.grpc = new GrpcServer(host, acceptor, config, this.handlers);
+    const methods = new Map([[pathOf('Telemetry'), telemetry(waiting, messaging.telemetry)]]);
+    for (const [name, handler] of Object.entries(messaging.unaryHandlers))
+      methods.set(pathOf(name), unary(name, calls, handler, latencies));
+    for (const [name, handler] of Object.entries(messaging.streamingHandlers))
+      methods.set(pathOf(name), streaming(name, waiting, handler));
+    this.grpc = transport(methods);
     if (remoting)
       this.forRemoting = new RemotingPort(host, config, { ...messaging.remoting, siblings }, (connection) =>
         this.grpc.take(connection),
@@ -105,6 +101,3 @@ export class Proxy implements Lifecycle {
     await this.messaging.stop();
   }
 }
-
-const mapped = <A, B>(all: Readonly<Record<string, A>>, change: (one: A, name: string) => B): Record<string, B> =>
-  Object.fromEntries(Object.entries(all).map(([name, one]) => [name, change(one, name)]));

@@ -1,11 +1,10 @@
-import { EventEmitter } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Metadata } from '@grpc/grpc-js';
 import { defaultsOf } from '@batonmq/config';
 import { RemotingServer, RequestCode, ResponseCode, writeJson } from '@batonmq/remoting';
 import { Mutator, World, fuzzEffort } from '@batonmq/simulator';
-import { Proxy, messagingService, proxyConfig, type ProxySettings } from '../src';
+import { Proxy, messagingService, proxyConfig, type GrpcMethod, type ProxySettings } from '../src';
+import { FakeCall, FakeTransport } from './fake-transport';
 
 /**
  * Feeds every RPC mutations of requests recorded from an official client (data/calls.txt: method and hex message) and
@@ -67,33 +66,6 @@ function serveCluster(world: World): string {
   return address;
 }
 
-/** A grpc-js call with one request, usable as a unary call or a stream. */
-class FakeCall extends EventEmitter {
-  readonly metadata = new Metadata();
-  cancelled = false;
-  writableEnded = false;
-  writableLength = 0;
-
-  constructor(
-    readonly request: object,
-    private readonly deadlineMs: number,
-    private readonly heard: (response: object) => void,
-  ) {
-    super();
-    this.metadata.set('x-mq-client-id', 'untrusted');
-    this.on('error', () => {});
-  }
-  getPeer = (): string => '10.0.0.66:1';
-  getDeadline = (): number => this.deadlineMs;
-  write = (response: object): boolean => {
-    this.heard(response);
-    return true;
-  };
-  end = (): void => void (this.writableEnded = true);
-  pause = (): void => {};
-  resume = (): void => {};
-}
-
 jest.setTimeout(24 * 3600_000);
 
 it('malformed calls cause no internal error, and the proxy keeps working', async () => {
@@ -101,22 +73,23 @@ it('malformed calls cause no internal error, and the proxy keeps working', async
   const namesrvAddr = serveCluster(world);
   const host = world.machine('proxy').boot();
   const config = { ...(defaultsOf(proxyConfig) as ProxySettings), namesrvAddr };
-  const acceptor = { open: async () => ({ port: 8081, close: async () => {} }), socketOf: jest.fn() };
-  const proxy = new Proxy(host, config, { acceptor });
-  void proxy.start();
+  const transport = new FakeTransport();
+  void new Proxy(host, config, { transport: transport.create }).start();
 
-  const invoke = (method: string, request: Buffer, heard: (response: object) => void): FakeCall => {
-    const call = new FakeCall(request, host.clock.wallMs() + 3000, heard);
-    const handler = proxy.handlers[method] as unknown as (call: FakeCall, respond: typeof told) => void;
-    const told = (_error: Error | null, response: object): void => heard(response);
-    handler(call, told);
-    if (messagingService[method]?.requestStream) call.emit('data', request);
+  const mistakes: string[] = [];
+  const invoke = (name: string, request: Buffer, heard: (response: object) => void): FakeCall => {
+    const { path, responseDeserialize } = messagingService[name] as (typeof messagingService)[string];
+    const call = new FakeCall(host.clock.monotonicMs() + 3000, (bytes) => heard(responseDeserialize(bytes)));
+    const method = transport.methods.get(path) as GrpcMethod;
+    const served = method.requestStream
+      ? method.open(call).then((receive) => receive(request))
+      : method.respond(call, request).then((messages) => messages.forEach((message) => call.write(message)));
+    served.catch((error: unknown) => mistakes.push(`${String(error)} for ${name} ${request.toString('hex')}`));
     return call;
   };
 
   const mutators = [...samples].map(([method, own]) => [method, new Mutator(seed, own)] as const);
   const codes = new Map<string, Set<number>>();
-  const mistakes: string[] = [];
   for (let left = inputs; left > 0; left -= AT_ONCE) {
     const calls: FakeCall[] = [];
     for (let at = 0; at < AT_ONCE; at += 1) {
@@ -126,7 +99,6 @@ it('malformed calls cause no internal error, and the proxy keeps working', async
         const { code = 0, message = '' } = response.status ?? {};
         codes.set(method, (codes.get(method) ?? new Set()).add(code));
         if (OWN_MISTAKE.test(message)) mistakes.push(`${message} for ${method} ${bytes.toString('hex')}`);
-        messagingService[method]?.responseSerialize(response);
       };
       calls.push(invoke(method, bytes, heard));
     }

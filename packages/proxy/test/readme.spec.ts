@@ -2,8 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { transformSync } from '@swc/core';
 import type { Host } from '@batonmq/host';
-import type { Acceptor, Proxy } from '../src';
+import type { Proxy, ProxyOptions } from '../src';
 import { FakeCluster } from './fake-cluster';
+import { FakeTransport } from './fake-transport';
 
 it('has an example that starts a proxy', async () => {
   const text = readFileSync(join(__dirname, '../README.md'), 'utf8');
@@ -12,20 +13,16 @@ it('has an example that starts a proxy', async () => {
     jsc: { parser: { syntax: 'typescript' }, target: 'es2022' },
     module: { type: 'commonjs' },
   });
-  const module = { exports: {} as { example: (host: Host, acceptor: Acceptor) => Promise<Proxy> } };
+  const module = { exports: {} as { example: (host: Host, transport: ProxyOptions['transport']) => Promise<Proxy> } };
   const load = (name: string): unknown => jest.requireActual(name === '@batonmq/proxy' ? '../src' : name);
   new Function('module', 'exports', 'require', code)(module, module.exports, load);
 
   const { proxyHost, world } = new FakeCluster(1, {});
-  const asked: number[] = [];
-  const acceptor: Acceptor = {
-    open: async (port) => (asked.push(port), { port, close: async () => {} }),
-    socketOf: jest.fn(),
-  };
+  const transport = new FakeTransport();
   let proxy: Proxy | undefined;
-  void module.exports.example(proxyHost, acceptor).then((started) => (proxy = started));
+  void module.exports.example(proxyHost, transport.create).then((started) => (proxy = started));
   await world.run(10_000, () => proxy !== undefined);
-  expect(asked).toEqual([8081]);
+  expect(transport.isStarted).toBe(true);
   expect(proxy?.port).toBe(8081);
   void proxy?.stop();
   await world.run(10_000);

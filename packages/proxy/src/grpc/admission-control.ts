@@ -2,7 +2,8 @@ import type { Clock, Logger } from '@batonmq/host';
 import type { ClientAuthenticator } from '../access/client-authenticator';
 import type { Call } from '../call';
 import { StatusError } from '../errors';
-import { Caller, type GrpcCall } from './caller';
+import { Caller } from './caller';
+import type { GrpcCall } from './transport';
 
 /** Authenticates calls and limits their concurrency. */
 export class AdmissionControl {

@@ -1,10 +1,8 @@
-import type { ServerUnaryCall } from '@grpc/grpc-js';
 import type { Clock } from '@batonmq/host';
 import type { Credentials } from '@batonmq/remoting';
 import type { Call } from '../call';
 import { StatusError } from '../errors';
-
-export type GrpcCall = Pick<ServerUnaryCall<object, object>, 'metadata' | 'getPeer' | 'getDeadline' | 'cancelled'>;
+import type { GrpcCall } from './transport';
 
 /** For callers without a deadline. */
 const DEFAULT_TIMEOUT_MS = 30_000;
@@ -30,9 +28,8 @@ export class Caller implements Call {
         hint: 'use a RocketMQ 5.x client, or set it',
       });
     }
-    const leftMs = Number(call.getDeadline()) - clock.wallMs();
-    this.deadlineMs = clock.monotonicMs() + (Number.isFinite(leftMs) ? leftMs : DEFAULT_TIMEOUT_MS);
-    this.remote = call.getPeer();
+    this.deadlineMs = Number.isFinite(call.deadlineMs) ? call.deadlineMs : clock.monotonicMs() + DEFAULT_TIMEOUT_MS;
+    this.remote = call.remote;
   }
 
   get language(): string {
@@ -49,6 +46,6 @@ export class Caller implements Call {
 
   /** Empty when it was not sent. */
   header(name: string): string {
-    return String(this.call.metadata.get(name)[0] ?? '').trim();
+    return this.call.header(name)?.trim() ?? '';
   }
 }

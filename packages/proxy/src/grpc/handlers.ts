@@ -1,19 +1,12 @@
-import {
-  status as GrpcStatus,
-  type ServerDuplexStream,
-  type ServerUnaryCall,
-  type ServerWritableStream,
-  type sendUnaryData,
-} from '@grpc/grpc-js';
 import { textOf } from '@batonmq/host';
 import type { Call } from '../call';
 import type { TelemetryChannel } from '../clients/sessions';
 import { statusOf } from '../errors';
 import type { TelemetryCommand } from '../proto/messaging.gen';
-import type { Stopwatch } from './call-latencies';
 import type { AdmissionControl } from './admission-control';
-import { reset } from './metered-call';
-import { readerOf } from './service';
+import type { CallLatencies } from './call-latencies';
+import { readerOf, writerOf } from './service';
+import { GrpcStatus, type GrpcMethod, type GrpcStream } from './transport';
 
 /** A telemetry stream is reset at this many unread commands. The client reconnects when it recovers. */
 const MAX_UNREAD = 64;
@@ -21,38 +14,48 @@ const MAX_UNREAD = 64;
 /**
  * Adapts a unary handler. Errors go in the response status, because clients treat gRPC errors as connection failures.
  */
-export function unary<Q extends object>(
+export function unary<Q>(
+  name: string,
   admission: AdmissionControl,
-  read: (bytes: Buffer) => Q,
   handle: (request: Q, call: Call) => Promise<object>,
-  start: () => Stopwatch,
-) {
-  return async (call: ServerUnaryCall<Buffer, object>, respond: sendUnaryData<object>): Promise<void> => {
-    const done = start();
-    let response: { readonly status?: { readonly code: number } };
-    try {
-      response = await admission.admit(call, (caller) => handle(read(call.request), caller));
-    } catch (error) {
-      response = { status: statusOf(error) };
-    }
-    done(response.status?.code ?? 0);
-    respond(null, response);
+  latencies: CallLatencies,
+): GrpcMethod {
+  const [read, encode] = [readerOf<Q>(name), writerOf(name)];
+  return {
+    requestStream: false,
+    async respond(call, request) {
+      const done = latencies.start(name);
+      let response: { readonly status?: { readonly code: number } };
+      try {
+        response = await admission.admit(call, (caller) => handle(read(request), caller));
+      } catch (error) {
+        response = { status: statusOf(error) };
+      }
+      done(response.status?.code ?? 0);
+      return [encode(response)];
+    },
   };
 }
 
-/** Adapts a server-streaming handler. */
-export function streaming<Q extends object>(
+/** Adapts a server-streaming handler. These produce all their elements at once, so they are sent in one write. */
+export function streaming<Q>(
+  name: string,
   admission: AdmissionControl,
-  read: (bytes: Buffer) => Q,
   handle: (request: Q, call: Call, write: (element: object) => void) => Promise<void>,
-) {
-  return (call: ServerWritableStream<Buffer, object>): void => {
-    call.on('error', () => {}); // the client disconnected
-    const write = (element: object): void => void (call.cancelled || call.write(element));
-    admission
-      .admit(call, (caller) => handle(read(call.request), caller, write))
-      .catch((error: unknown) => write({ status: statusOf(error) }))
-      .finally(() => call.end());
+): GrpcMethod {
+  const [read, encode] = [readerOf<Q>(name), writerOf(name)];
+  return {
+    requestStream: false,
+    async respond(call, request) {
+      const elements: Buffer[] = [];
+      const write = (element: object): void => void elements.push(encode(element));
+      try {
+        await admission.admit(call, (caller) => handle(read(request), caller, write));
+      } catch (error) {
+        write({ status: statusOf(error) });
+      }
+      return elements;
+    },
   };
 }
 
@@ -60,53 +63,45 @@ interface TelemetryHandler {
   take(command: TelemetryCommand, call: Call, channel: TelemetryChannel): Promise<void>;
 }
 
-type Stream = ServerDuplexStream<Buffer, object>;
-
-/** Adapts the bidirectional telemetry handler. Commands are handled in order. */
-export function telemetry(admission: AdmissionControl, handler: TelemetryHandler) {
-  const read = readerOf<TelemetryCommand>('Telemetry');
-  return (stream: Stream): void => {
-    stream.on('error', () => {});
-    const channel = channelOf(stream);
-    const entered = admission.authenticate(stream);
-    entered.catch((error: unknown) => {
-      stream.write({ status: statusOf(error) });
-      stream.end();
-    });
-    let last: Promise<void> = entered.then(
-      () => {},
-      () => {},
-    );
-    stream.on('data', (command: Buffer) => {
-      stream.pause();
-      last = last
-        .then(() => entered)
-        .then((caller) => handler.take(read(command), caller, channel))
-        .catch((error: unknown) => fail(stream, admission, error))
-        .finally(() => stream.resume());
-    });
-    stream.on('end', () => void last.catch(() => {}).finally(() => stream.end()));
+/** Adapts the bidirectional telemetry handler. */
+export function telemetry(admission: AdmissionControl, handler: TelemetryHandler): GrpcMethod {
+  const [read, encode] = [readerOf<TelemetryCommand>('Telemetry'), writerOf('Telemetry')];
+  return {
+    requestStream: true,
+    async open(stream) {
+      const channel = channelOf(stream, encode);
+      const caller = await admission.authenticate(stream).catch((error: unknown) => {
+        channel.send({ status: statusOf(error) });
+        channel.end();
+      });
+      return async (command) => {
+        try {
+          if (caller) await handler.take(read(command), caller, channel);
+        } catch (error) {
+          fail(stream, admission, error);
+        }
+      };
+    },
   };
 }
 
-function channelOf(stream: Stream): TelemetryChannel {
+function channelOf(stream: GrpcStream, encode: (command: object) => Buffer): TelemetryChannel {
   return {
     send(command) {
-      if (stream.cancelled || stream.writableEnded) return false;
-      if (stream.writableLength < MAX_UNREAD) return stream.write(command) || true;
-      stream.end();
-      reset(stream);
-      return false;
+      if (stream.unsent >= MAX_UNREAD) stream.reset();
+      if (stream.cancelled) return false;
+      stream.write(encode(command));
+      return true;
     },
-    end: () => void stream.end(),
+    end: () => stream.end(),
   };
 }
 
 /** Ends a stream with INVALID_ARGUMENT for client errors and INTERNAL otherwise. */
-function fail(stream: Stream, admission: AdmissionControl, error: unknown): void {
-  if (stream.writableEnded) return;
-  const { code, message: details } = statusOf(error);
-  admission.log.debug({ remote: stream.getPeer(), error: textOf(error) }, 'telemetry stream failed');
+function fail(stream: GrpcStream, admission: AdmissionControl, error: unknown): void {
+  if (stream.cancelled) return;
+  const { code, message } = statusOf(error);
+  admission.log.debug({ remote: stream.remote, error: textOf(error) }, 'telemetry stream failed');
   const isClients = code >= 40_000 && code < 50_000;
-  stream.emit('error', { code: isClients ? GrpcStatus.INVALID_ARGUMENT : GrpcStatus.INTERNAL, details });
+  stream.end(isClients ? GrpcStatus.INVALID_ARGUMENT : GrpcStatus.INTERNAL, message);
 }

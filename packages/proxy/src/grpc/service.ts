@@ -1,4 +1,3 @@
-import type { MethodDefinition, ServiceDefinition } from '@grpc/grpc-js';
 import * as protobuf from 'protobufjs/light';
 import { textOf } from '@batonmq/host';
 import { StatusError } from '../errors';
@@ -23,17 +22,24 @@ const { methods } = messagingDescriptor.nested.apache.nested.rocketmq.nested.v2.
   methods: Record<string, Method>;
 };
 
-/** The grpc-js definition of `apache.rocketmq.v2.MessagingService`. Decoded `bytes` fields alias the input. */
-export const messagingService: ServiceDefinition = Object.fromEntries(
-  Object.entries(methods).map(([name, method]) => [name, definition(name, method)]),
-);
+/** The path and codecs of one RPC, in the shape that gRPC client libraries such as grpc-js accept. */
+export interface MethodDefinition {
+  readonly path: string;
+  readonly originalName: string;
+  readonly requestStream: boolean;
+  readonly responseStream: boolean;
+  readonly requestSerialize: (request: object) => Buffer;
+  readonly requestDeserialize: (bytes: Buffer) => object;
+  readonly responseSerialize: (response: object) => Buffer;
+  readonly responseDeserialize: (bytes: Buffer) => object;
+}
 
-/** The server's variant, which leaves requests undecoded until the caller is authenticated. */
-export const rawRequestService: ServiceDefinition = Object.fromEntries(
-  Object.entries(messagingService).map(([name, method]) => [
-    name,
-    { ...method, requestDeserialize: (bytes: Buffer) => bytes },
-  ]),
+/** The HTTP/2 path of an RPC. */
+export const pathOf = (method: string): string => `/${PACKAGE}.${SERVICE}/${method}`;
+
+/** The RPCs of `apache.rocketmq.v2.MessagingService`, by name. Decoded `bytes` fields alias the input. */
+export const messagingService: Readonly<Record<string, MethodDefinition>> = Object.fromEntries(
+  Object.entries(methods).map(([name, method]) => [name, definition(name, method)]),
 );
 
 /** @returns the method's request decoder, which throws StatusError BAD_REQUEST */
@@ -51,6 +57,10 @@ export function readerOf<Q>(method: string): (bytes: Buffer) => Q {
   };
 }
 
+/** @returns the method's response encoder */
+export const writerOf = (method: string): ((response: object) => Buffer) =>
+  codecOf(methods[method]?.responseType ?? '').encode;
+
 /** Returns the codec of one protobuf message type. */
 export function codecOf(name: string): { encode(value: object): Buffer; decode(bytes: Buffer): object } {
   const type = root.lookupType(`${PACKAGE}.${name}`);
@@ -60,11 +70,11 @@ export function codecOf(name: string): { encode(value: object): Buffer; decode(b
   };
 }
 
-function definition(name: string, method: Method): MethodDefinition<object, object> {
+function definition(name: string, method: Method): MethodDefinition {
   const request = codecOf(method.requestType);
   const response = codecOf(method.responseType);
   return {
-    path: `/${PACKAGE}.${SERVICE}/${name}`,
+    path: pathOf(name),
     originalName: name,
     requestStream: method.requestStream ?? false,
     responseStream: method.responseStream ?? false,

@@ -1,0 +1,168 @@
+import { constants, type IncomingHttpHeaders, type OutgoingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
+import { textOf, type Logger } from '@batonmq/host';
+import { GrpcStatus, type GrpcCall } from '@batonmq/proxy';
+import { GrpcError, MessageReader, frame } from './framing';
+import { CONTENT_TYPE, failureTrailers } from './headers';
+
+/** What a call needs from its connection. */
+export interface CallOwner {
+  /** `ip:port` */
+  readonly remote: string;
+  readonly log: Logger;
+  readonly maxMessageBytes: number;
+  /** Charges memory to the connection, which may close it. @param bytes negative to release memory */
+  charge(bytes: number): void;
+  callClosed(): void;
+}
+
+/** A call as it arrives. */
+export interface IncomingCall {
+  readonly stream: ServerHttp2Stream;
+  readonly headers: IncomingHttpHeaders;
+  /** Total size of header names and values. */
+  readonly headerBytes: number;
+  /** On the monotonic clock. */
+  readonly deadlineMs: number;
+}
+
+/** Approximate per-call overhead in Node.js, excluding headers and messages. */
+const CALL_BYTES = 8 * 1024;
+const RESPONSE_HEADERS = { ':status': 200, 'content-type': CONTENT_TYPE };
+const WITH_TRAILERS = { waitForTrailers: true, sendDate: false };
+const WITHOUT_MESSAGES = { endStream: true, sendDate: false };
+const OK_TRAILERS = { 'grpc-status': String(GrpcStatus.OK) };
+
+/** Ends a call that has sent nothing yet ("Trailers-Only"). */
+export const respondWithTrailers = (stream: ServerHttp2Stream, trailers: OutgoingHttpHeaders): void =>
+  stream.respond({ ...RESPONSE_HEADERS, ...trailers }, WITHOUT_MESSAGES);
+
+const CALL = Symbol('call');
+type CallStream = ServerHttp2Stream & { [CALL]?: ServerCall | undefined };
+
+/** A gRPC call on an HTTP/2 stream. Its memory is charged to the connection until the stream closes. */
+export abstract class ServerCall implements GrpcCall {
+  readonly deadlineMs: number;
+  protected readonly stream: CallStream;
+  private readonly headers: IncomingHttpHeaders;
+  private readonly ownBytes: number;
+  private readonly reader: MessageReader;
+  private chargedBytes = 0;
+  /** Set when the call ends. */
+  private trailers: OutgoingHttpHeaders | undefined = undefined;
+
+  constructor(
+    private readonly owner: CallOwner,
+    { stream, headers, headerBytes, deadlineMs }: IncomingCall,
+  ) {
+    this.stream = stream;
+    this.headers = headers;
+    this.deadlineMs = deadlineMs;
+    this.ownBytes = CALL_BYTES + headerBytes;
+    this.reader = new MessageReader(owner.maxMessageBytes);
+  }
+
+  /** Takes the next message of the client. @throws GrpcError */
+  abstract receive(message: Buffer): void;
+  /** Called after the client's last message. @throws GrpcError */
+  protected abstract halfClosed(): void;
+  /** Memory held for complete messages of the client. */
+  protected abstract readonly requestBytes: number;
+
+  get remote(): string {
+    return this.owner.remote;
+  }
+
+  get cancelled(): boolean {
+    return this.trailers !== undefined || this.stream.closed;
+  }
+
+  header(name: string): string | undefined {
+    return this.headers[name]?.toString();
+  }
+
+  /** Starts reading the request. */
+  start(): void {
+    this.stream[CALL] = this;
+    this.stream
+      .on('data', ServerCall.onData)
+      .on('end', ServerCall.onEnd)
+      .on('wantTrailers', ServerCall.onWantTrailers)
+      .on('close', ServerCall.onClose);
+    this.meter();
+  }
+
+  /** @param last messages to send before the status */
+  end(status: number = GrpcStatus.OK, details = '', last?: readonly Buffer[]): void {
+    if (this.cancelled) return;
+    const bytes = last && frame(last);
+    this.trailers = status === GrpcStatus.OK ? OK_TRAILERS : failureTrailers(status, details);
+    this.reader.clear();
+    if (bytes === undefined && !this.stream.headersSent) respondWithTrailers(this.stream, this.trailers);
+    else this.responding().end(bytes);
+    this.meter();
+  }
+
+  /** Ends the call with the status of a GrpcError. Any other error is a defect. */
+  protected fail(error: unknown): void {
+    if (error instanceof GrpcError) return this.end(GrpcStatus[error.code], error.message);
+    this.owner.log.error({ path: this.header(':path'), error: textOf(error) }, 'gRPC method failed');
+    this.end(GrpcStatus.INTERNAL, 'internal error: see the log of the proxy');
+  }
+
+  /** The stream, with the response headers sent. */
+  protected responding(): ServerHttp2Stream {
+    if (!this.stream.headersSent) this.stream.respond(RESPONSE_HEADERS, WITH_TRAILERS);
+    return this.stream;
+  }
+
+  /** Updates the connection's memory use. */
+  protected meter(): void {
+    const { stream, chargedBytes } = this;
+    const bytes = this.ownBytes + this.reader.heldBytes + this.requestBytes + stream.writableLength;
+    this.chargedBytes = stream[CALL] === undefined ? 0 : bytes;
+    this.owner.charge(this.chargedBytes - chargedBytes);
+  }
+
+  protected closed(): void {
+    this.stream[CALL] = undefined;
+    this.reader.clear();
+    this.meter();
+    this.owner.callClosed();
+  }
+
+  // Node.js retains a closed stream until the next full GC. Closures as listeners would retain the call's headers,
+  // request and response with it (decision 21), so all streams share these functions.
+
+  private static onData(this: CallStream, chunk: Buffer): void {
+    const call = this[CALL];
+    if (call === undefined || call.cancelled) return;
+    try {
+      call.reader.read(chunk, call);
+    } catch (error) {
+      call.fail(error);
+    }
+    call.meter();
+  }
+
+  private static onEnd(this: CallStream): void {
+    const call = this[CALL];
+    // A reset also ends the readable side.
+    if (call === undefined || call.cancelled) return;
+    try {
+      if (call.reader.heldBytes > 0) throw new GrpcError('INTERNAL', 'the request ends within a message');
+      call.halfClosed();
+    } catch (error) {
+      call.fail(error);
+    }
+  }
+
+  private static onWantTrailers(this: CallStream): void {
+    const trailers = this[CALL]?.trailers;
+    if (trailers === undefined) this.close(constants.NGHTTP2_CANCEL);
+    else this.sendTrailers(trailers);
+  }
+
+  private static onClose(this: CallStream): void {
+    this[CALL]?.closed();
+  }
+}

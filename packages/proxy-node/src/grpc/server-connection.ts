@@ -1,0 +1,152 @@
+import {
+  performServerHandshake,
+  type IncomingHttpHeaders,
+  type ServerHttp2Session,
+  type ServerHttp2Stream,
+} from 'node:http2';
+import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { textOf, type Cancel, type Host, type Logger } from '@batonmq/host';
+import { GrpcStatus, type GrpcMethods } from '@batonmq/proxy';
+import { BidirectionalCall, WINDOW_BYTES } from './bidirectional-call';
+import { GrpcError } from './framing';
+import { CONTENT_TYPE, checkEncoding, failureTrailers, timeoutOf } from './headers';
+import type { ConnectionUsage, MemoryBudget } from './memory-budget';
+import { respondWithTrailers, type CallOwner, type ServerCall } from './server-call';
+import { SingleRequestCall } from './single-request-call';
+
+/** What all connections of a server share. */
+export interface ConnectionDeps {
+  readonly host: Pick<Host, 'clock' | 'timers' | 'log'>;
+  readonly methods: GrpcMethods;
+  readonly budget: MemoryBudget;
+  readonly maxMessageBytes: number;
+  /** A connection without calls is closed after this long. */
+  readonly idleMs: number;
+}
+
+const SESSION_OPTIONS = {
+  // Clients queue further calls.
+  settings: { maxConcurrentStreams: 10_000, initialWindowSize: WINDOW_BYTES },
+  // In MB. The MemoryBudget applies instead: this limit would reject the calls that follow one large response.
+  maxSessionMemory: 1_000_000,
+};
+/** Node.js replenishes it as data arrives, so it limits only the data in transit. */
+const CONNECTION_WINDOW_BYTES = 4 * WINDOW_BYTES;
+/** Interval of pings, and the time to respond to one. */
+const KEEPALIVE_MS = 60_000;
+const UNSUPPORTED_MEDIA_TYPE = 415;
+
+const ignore = (): void => {};
+
+/** One HTTP/2 connection of the gRPC server. */
+export class ServerConnection implements CallOwner, ConnectionUsage {
+  readonly remote: string;
+  readonly log: Logger;
+  readonly maxMessageBytes: number;
+  /** Resolves when the socket has closed. */
+  readonly closed: Promise<void>;
+  bytes = 0;
+  private readonly session: ServerHttp2Session;
+  private openCalls = 0;
+  private awaitsPingResponse = false;
+  private idleSinceMs: number;
+  private cancelIdleTimer: Cancel = ignore;
+
+  /** @param socket carries plaintext; `remote` is set if it is not a network socket */
+  constructor(
+    private readonly deps: ConnectionDeps,
+    private readonly socket: Duplex & { readonly remote?: string },
+  ) {
+    const { remoteAddress, remotePort } = socket as Socket;
+    this.remote = socket.remote ?? `${remoteAddress}:${remotePort}`;
+    this.log = deps.host.log;
+    this.maxMessageBytes = deps.maxMessageBytes;
+    this.idleSinceMs = deps.host.clock.monotonicMs();
+    const stopPings = deps.host.timers.every(KEEPALIVE_MS, () => this.keepAlive());
+    this.closed = new Promise((resolve) => socket.on('error', ignore).once('close', resolve)).then(() => {
+      stopPings();
+      this.cancelIdleTimer();
+    });
+    this.session = performServerHandshake(socket, SESSION_OPTIONS)
+      .on('error', (error) => this.log.debug({ remote: this.remote, error: textOf(error) }, 'HTTP/2 session failed'))
+      .on('stream', (stream, headers, _flags, raw: string[] = []) => this.accept(stream, headers, bytesOf(raw)))
+      .once('connect', () => this.session.destroyed || this.session.setLocalWindowSize(CONNECTION_WINDOW_BYTES));
+    this.checkIdle();
+  }
+
+  /** Sends GOAWAY. The connection closes when its calls have ended. */
+  drain(): void {
+    this.session.close();
+  }
+
+  /** Closes the connection immediately, cancelling its calls. */
+  close(): void {
+    this.session.destroy();
+    this.socket.destroy();
+  }
+
+  charge(bytes: number): void {
+    this.deps.budget.add(this, bytes);
+  }
+
+  callClosed(): void {
+    if (--this.openCalls === 0) this.idleSinceMs = this.deps.host.clock.monotonicMs();
+  }
+
+  private accept(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, headerBytes: number): void {
+    // A reset by the client is reported as an error, and then as `close`.
+    stream.on('error', ignore);
+    if (stream.closed) return;
+    if (headers['content-type']?.startsWith(CONTENT_TYPE) !== true)
+      return stream.respond({ ':status': UNSUPPORTED_MEDIA_TYPE }, { endStream: true });
+    let call: ServerCall;
+    try {
+      call = this.callOf(stream, headers, headerBytes);
+    } catch (error) {
+      const status = error instanceof GrpcError ? GrpcStatus[error.code] : GrpcStatus.INTERNAL;
+      return respondWithTrailers(stream, failureTrailers(status, textOf(error)));
+    }
+    this.openCalls += 1;
+    call.start();
+  }
+
+  /** @throws GrpcError */
+  private callOf(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, headerBytes: number): ServerCall {
+    const { host, methods } = this.deps;
+    const path = headers[':path'] ?? '';
+    const method = methods.get(path);
+    if (method === undefined) throw new GrpcError('UNIMPLEMENTED', `there is no method ${path}`);
+    checkEncoding(headers);
+    const timeoutMs = timeoutOf(headers);
+    const deadlineMs = host.clock.monotonicMs() + timeoutMs;
+    const incoming = { stream, headers, headerBytes, deadlineMs };
+    if (method.requestStream) return new BidirectionalCall(this, incoming, method);
+    const call = new SingleRequestCall(this, incoming, method);
+    call.expireAfter(host.timers, timeoutMs);
+    return call;
+  }
+
+  /**
+   * Detects dead peers. It also closes connections after a protocol error: Node.js then sends GOAWAY and stops reading,
+   * without an event, so it would never notice even the end of the socket.
+   */
+  private keepAlive(): void {
+    if (this.awaitsPingResponse || this.session.destroyed) return this.close();
+    this.awaitsPingResponse = true;
+    this.session.ping((error) => (this.awaitsPingResponse = error !== null));
+  }
+
+  /** An idle connection gets GOAWAY, and is closed after another period if the client does not close it. */
+  private checkIdle(): void {
+    const { host, idleMs } = this.deps;
+    const idleForMs = this.openCalls > 0 ? 0 : host.clock.monotonicMs() - this.idleSinceMs;
+    const isIdle = idleForMs >= idleMs;
+    if (isIdle && this.session.closed) return this.close();
+    if (isIdle) this.drain();
+    this.cancelIdleTimer = host.timers.after(isIdle ? idleMs : idleMs - idleForMs, () => this.checkIdle());
+  }
+}
+
+const bytesOf = (namesAndValues: readonly string[]): number =>
+  namesAndValues.reduce((sum, text) => sum + text.length, 0);

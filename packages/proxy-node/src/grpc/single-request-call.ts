@@ -1,0 +1,52 @@
+import type { Cancel, Timers } from '@batonmq/host';
+import { GrpcStatus, type GrpcMethod } from '@batonmq/proxy';
+import { GrpcError } from './framing';
+import { ServerCall, type CallOwner, type IncomingCall } from './server-call';
+
+/** A unary or server-streaming call. The method runs only once the request is complete. */
+export class SingleRequestCall extends ServerCall {
+  protected requestBytes = 0;
+  private request: Buffer | undefined = undefined;
+  private cancelTimer: Cancel | undefined = undefined;
+
+  constructor(
+    owner: CallOwner,
+    incoming: IncomingCall,
+    private readonly method: GrpcMethod & { readonly requestStream: false },
+  ) {
+    super(owner, incoming);
+  }
+
+  /** Ends the call with DEADLINE_EXCEEDED after `timeoutMs`. */
+  expireAfter(timers: Timers, timeoutMs: number): void {
+    if (timeoutMs === Infinity) return;
+    const expire = (): void => this.end(GrpcStatus.DEADLINE_EXCEEDED, 'the deadline has passed');
+    this.cancelTimer = timers.after(Math.ceil(timeoutMs), expire);
+  }
+
+  receive(message: Buffer): void {
+    if (this.request !== undefined) throw new GrpcError('UNIMPLEMENTED', 'expected one request message, found more');
+    this.request = message;
+    this.requestBytes = message.length;
+  }
+
+  protected halfClosed(): void {
+    const { request } = this;
+    if (request === undefined) throw new GrpcError('UNIMPLEMENTED', 'expected one request message, found none');
+    this.request = undefined;
+    void this.respond(request);
+  }
+
+  private async respond(request: Buffer): Promise<void> {
+    try {
+      this.end(GrpcStatus.OK, '', await this.method.respond(this, request));
+    } catch (error) {
+      this.fail(error);
+    }
+  }
+
+  protected override closed(): void {
+    this.cancelTimer?.();
+    super.closed();
+  }
+}

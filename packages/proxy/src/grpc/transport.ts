@@ -1,0 +1,60 @@
+import type { Connection, Lifecycle } from '@batonmq/host';
+
+/** The status codes of gRPC itself that the proxy uses. The outcome of an RPC is in its response (proxy.md 2.3). */
+export const GrpcStatus = {
+  OK: 0,
+  INVALID_ARGUMENT: 3,
+  DEADLINE_EXCEEDED: 4,
+  RESOURCE_EXHAUSTED: 8,
+  UNIMPLEMENTED: 12,
+  INTERNAL: 13,
+} as const;
+
+/** One gRPC call, as the transport presents it to a method. */
+export interface GrpcCall {
+  /** `ip:port` */
+  readonly remote: string;
+  /** On the monotonic clock; Infinity if the client set none. */
+  readonly deadlineMs: number;
+  /** No response can reach the client any more: it cancelled or disconnected, the deadline passed, or the call ended. */
+  readonly cancelled: boolean;
+  /** @param name in lower case */
+  header(name: string): string | undefined;
+}
+
+/** A call that streams in both directions. Its methods do nothing once it is `cancelled`. */
+export interface GrpcStream extends GrpcCall {
+  /** Number of written messages that flow control still holds back. */
+  readonly unsent: number;
+  write(message: Buffer): void;
+  /** Ends the call after the messages written so far. @param status a {@link GrpcStatus}; default OK */
+  end(status?: number, details?: string): void;
+  /** Ends the call immediately, discarding unsent messages. */
+  reset(): void;
+}
+
+/** Implements one RPC on encoded messages. If one of its promises rejects, the call ends with INTERNAL. */
+export type GrpcMethod =
+  | {
+      readonly requestStream: false;
+      /** @returns all messages of the response */
+      respond(call: GrpcCall, request: Buffer): Promise<readonly Buffer[]>;
+    }
+  | {
+      readonly requestStream: true;
+      /** @returns the receiver of the client's messages, which is called for one at a time */
+      open(stream: GrpcStream): Promise<(message: Buffer) => Promise<void>>;
+    };
+
+/** RPCs by path, such as `/apache.rocketmq.v2.MessagingService/SendMessage`. */
+export type GrpcMethods = ReadonlyMap<string, GrpcMethod>;
+
+/** A gRPC server. `stop` waits for running calls. `@batonmq/proxy-node` has one for Node.js. */
+export interface GrpcTransport extends Lifecycle {
+  /** The TCP port, after `start`. */
+  readonly port: number;
+  /** Serves a connection that was accepted on another port. */
+  take(connection: Connection): void;
+  /** Stops accepting connections. Established ones stay open. */
+  close(): Promise<void>;
+}

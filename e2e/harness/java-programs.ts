@@ -37,6 +37,7 @@ export type JavaProgram =
   | 'Transactions'
   | 'BenchConsumer'
   | 'BenchProducer'
+  | 'RemotingBench'
   | 'TimedMessages'
   | 'BatchMessages'
   | 'GrpcClient'
@@ -111,9 +112,10 @@ function sourcesFor(artifacts: JavaArtifacts): string[] {
       .filter((path) => path.endsWith('.java'));
   const ground = COMMON_SOURCES.map((name) => join(JAVA, 'programs', PACKAGE, name));
   if (artifacts.startsWith('server-')) return [...ground, ...filesIn('admin')];
-  if (artifacts.startsWith('grpc-')) return [...ground, ...filesIn('grpc'), ...filesIn(artifacts)];
+  if (artifacts.startsWith('grpc-'))
+    return [...ground, ...filesIn('grpc'), ...filesIn('rounds'), ...filesIn(artifacts)];
   if (artifacts.startsWith('spring-')) return [...ground, ...filesIn('spring'), ...filesIn(artifacts)];
-  if (!artifacts.startsWith('store-')) return filesIn('programs');
+  if (!artifacts.startsWith('store-')) return [...filesIn('programs'), ...filesIn('rounds')];
   return [...ground, ...filesIn('store'), ...filesIn(artifacts)];
 }
 

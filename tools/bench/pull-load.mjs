@@ -42,6 +42,11 @@ export class Heads {
     this.onResponse = onResponse;
   }
 
+  /** Whether the body of the last frame is incomplete. */
+  get isInBody() {
+    return this.#bodyLeft > 0;
+  }
+
   take(bytes) {
     for (let at = 0; at < bytes.length;) {
       if (this.#bodyLeft > 0) {

@@ -1,0 +1,183 @@
+package batonmq.e2e;
+
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/**
+ * Runs timed rounds with a client library, against any number of clusters. Arguments: threads, bodyBytes. Commands on standard input:
+ *
+ * <pre>
+ * open ADDRESS TOPIC MODE PER_SECOND   event: opened
+ * run ADDRESS TOPIC MILLISECONDS       event: result {messages, seconds, micros: the latencies as a JSON array}
+ * close ADDRESS TOPIC                  event: closed
+ * </pre>
+ *
+ * <p>In mode {@code send}, the threads send in a closed loop. In mode {@code consume} they also wait while a push consumer is far behind, and
+ * consumed messages are counted. In mode {@code paced}, sends follow a fixed schedule, and latency is from the scheduled time to the consumer,
+ * so a stall counts for every message that it delays. A failed send ends the program.
+ */
+final class BenchRounds {
+    interface Client extends AutoCloseable {
+        void send(byte[] body) throws Exception;
+    }
+
+    interface Library {
+        /** @param listener of the consumer, whose group has the name of the topic; null for no consumer */
+        Client open(String address, String topic, Consumer<ByteBuffer> listener) throws Exception;
+    }
+
+    private static final int MAX_UNCONSUMED = 512;
+    private static final long DRAIN_NANOS = 4_000_000_000L;
+    private static final long PAUSE_NANOS = 1_000_000;
+
+    private final int threads;
+    private final int bodyBytes;
+    private final ExecutorService pool;
+    private final AtomicLong ids = new AtomicLong();
+
+    BenchRounds(Options options) {
+        threads = options.number("threads");
+        bodyBytes = options.number("bodyBytes");
+        pool = Executors.newFixedThreadPool(threads);
+    }
+
+    void serve(Library library) throws Exception {
+        Events events = new Events();
+        Map<String, Load> loads = new HashMap<>();
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
+        for (String line = input.readLine(); line != null; line = input.readLine()) {
+            String[] words = line.split(" ");
+            String key = words[1] + " " + words[2];
+            if (words[0].equals("open")) {
+                loads.put(key, new Load(library, words[1], words[2], words[3], Integer.parseInt(words[4])));
+                events.emit("opened");
+            } else if (words[0].equals("run")) {
+                events.emit("result", loads.get(key).run(Long.parseLong(words[3]) * 1_000_000));
+            } else {
+                // Closing a consumer can wait for its long polls.
+                Client client = loads.remove(key).client;
+                new Thread(() -> closeQuietly(client)).start();
+                events.emit("closed");
+            }
+        }
+    }
+
+    private static void closeQuietly(Client client) {
+        try {
+            client.close();
+        } catch (Exception suspended) {
+            // its cluster may have been suspended meanwhile
+        }
+    }
+
+    private final class Load {
+        private final Client client;
+        private final boolean consumes;
+        private final int perSecond;
+        /** The scheduled time of each message of this round that has not been consumed, by id. */
+        private final Map<Long, Long> unconsumed = new ConcurrentHashMap<>();
+        private final Queue<Long> micros = new ConcurrentLinkedQueue<>();
+        private final AtomicLong consumed = new AtomicLong();
+        private volatile long lastConsumed;
+
+        Load(Library library, String address, String topic, String mode, int perSecond) throws Exception {
+            this.perSecond = perSecond;
+            consumes = !mode.equals("send");
+            client = library.open(address, topic, consumes ? this::onMessage : null);
+            while (consumes && consumed.get() == 0) {
+                send(System.nanoTime());
+                Thread.sleep(20);
+            }
+        }
+
+        Object[] run(long nanos) throws Exception {
+            unconsumed.clear();
+            micros.clear();
+            consumed.set(0);
+            long start = System.nanoTime();
+            AtomicLong slots = new AtomicLong();
+            List<Callable<Void>> senders = new ArrayList<>();
+            for (int i = 0; i < threads; i++) {
+                senders.add(() -> perSecond > 0 ? sendPaced(start, nanos, slots) : sendAtOnce(start + nanos));
+            }
+            for (Future<Void> sender : pool.invokeAll(senders)) {
+                sender.get();
+            }
+            long sent = System.nanoTime();
+            while (!unconsumed.isEmpty() && System.nanoTime() - sent < DRAIN_NANOS) {
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
+            if (perSecond > 0) {
+                // A message that has not arrived counts with its latency so far.
+                unconsumed.values().forEach(this::record);
+            }
+            double seconds = ((consumes ? Math.max(sent, lastConsumed) : sent) - start) / 1e9;
+            return new Object[] {"messages", consumes ? consumed.get() : micros.size(), "seconds", seconds, "micros", micros.toString()};
+        }
+
+        private Void sendAtOnce(long end) throws Exception {
+            do {
+                long now = System.nanoTime();
+                if (unconsumed.size() >= MAX_UNCONSUMED) {
+                    LockSupport.parkNanos(5 * PAUSE_NANOS);
+                } else {
+                    send(now);
+                    record(now);
+                }
+            } while (System.nanoTime() < end);
+            return null;
+        }
+
+        private Void sendPaced(long start, long nanos, AtomicLong slots) throws Exception {
+            while (true) {
+                long offset = slots.getAndIncrement() * 1_000_000_000L / perSecond;
+                if (offset >= nanos) {
+                    return null;
+                }
+                while (System.nanoTime() < start + offset) {
+                    LockSupport.parkNanos(start + offset - System.nanoTime());
+                }
+                send(start + offset);
+            }
+        }
+
+        private void send(long scheduled) throws Exception {
+            long id = ids.incrementAndGet();
+            if (consumes) {
+                unconsumed.put(id, scheduled);
+            }
+            client.send(ByteBuffer.allocate(bodyBytes).putLong(id).array());
+        }
+
+        private void onMessage(ByteBuffer body) {
+            long id = body.getLong(0);
+            unconsumed.computeIfPresent(id, (key, scheduled) -> {
+                if (perSecond > 0) {
+                    record(scheduled);
+                }
+                lastConsumed = System.nanoTime();
+                consumed.incrementAndGet();
+                return null;
+            });
+        }
+
+        private void record(long since) {
+            micros.add((System.nanoTime() - since) / 1000);
+        }
+    }
+}

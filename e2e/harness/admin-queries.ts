@@ -79,6 +79,11 @@ export class AdminQueries {
     return JSON.stringify(offsetTable[`${topic}@${group}`] ?? {});
   }
 
+  /** Starts a retention pass. @source DELETE_EXPIRED_COMMITLOG */
+  async deleteExpiredCommitLog(broker: string): Promise<void> {
+    await this.invoke(broker, { code: RequestCode.DELETE_EXPIRED_COMMITLOG });
+  }
+
   /** End of a broker's commit log. @source GET_BROKER_RUNTIME_INFO */
   async logEnd(broker: string): Promise<number> {
     return Number((await this.runtimeInfo(broker))['commitLogMaxOffset']);

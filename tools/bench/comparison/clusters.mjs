@@ -13,7 +13,7 @@ const HOST = '127.0.0.1';
 /** Longer than any suspension, so that none causes a failover or shrinks the SyncStateSet. */
 const LONG_MS = 1_800_000;
 const RECLAIM = { fromFiles: 4, limitMs: 4000 };
-/** Retention deletes a commit log file within a second after `reclaimDisk` has backdated it. */
+/** For `reclaimDisk`. RocketMQ deletes files only at its next check, even on request. */
 const RETENTION = {
   mappedFileSizeCommitLog: 256 << 20,
   fileReservedTime: 1,
@@ -94,6 +94,7 @@ export class Cluster {
     const old = this.#logFiles().flatMap((files) => files.slice(0, -2));
     const expired = new Date(Date.now() - 2 * 3_600_000);
     for (const path of old.filter(existsSync)) utimesSync(path, expired, expired);
+    await Promise.all(this.#brokers.map(({ address }) => this.#queries.deleteExpiredCommitLog(address)));
     for (const end = performance.now() + RECLAIM.limitMs; performance.now() < end && old.some(existsSync);)
       await sleep(50);
   }

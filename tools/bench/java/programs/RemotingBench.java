@@ -12,6 +12,8 @@ import org.apache.rocketmq.common.message.Message;
 
 /** {@link BenchRounds} with DefaultMQProducer and DefaultMQPushConsumer. */
 public final class RemotingBench {
+    private static final int TIMEOUT_MS = 30_000;
+
     private RemotingBench() {
     }
 
@@ -25,12 +27,14 @@ public final class RemotingBench {
         DefaultMQProducer producer = new DefaultMQProducer(topic);
         producer.setNamesrvAddr(namesrv);
         producer.setInstanceName(instance);
-        producer.setSendMsgTimeout(30_000);
+        producer.setSendMsgTimeout(TIMEOUT_MS);
+        producer.setMqClientApiTimeout(TIMEOUT_MS);
         producer.start();
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(topic);
         if (listener != null) {
             consumer.setNamesrvAddr(namesrv);
             consumer.setInstanceName(instance);
+            consumer.setMqClientApiTimeout(TIMEOUT_MS);
             consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
             consumer.subscribe(topic, "*");
             consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {

@@ -206,3 +206,42 @@ describe('TimerStore', () => {
     expect(failed).toBeGreaterThan(0);
   });
 });
+
+describe('a rewind restores pending and delivered slots', () => {
+  const PROGRESS = { readTimeMs: START, position: 100, handled: 100, logEnd: 50_000 };
+  async function withUnsavedSlots(disk: MemoryDisk): Promise<TimerStore> {
+    const timer = await filled(disk, 20);
+    linkUpTo(timer, { ...PROGRESS, position: 20 }, 100);
+    timer.dropBelow(START + 20_000);
+    return timer;
+  }
+  function expectAllSlots(timer: TimerStore): void {
+    timer.rewindTo(START);
+    expect(slotsOf(timer, START)).toEqual(expected(100, START));
+  }
+
+  it('while they are being saved', async () => {
+    const timer = await withUnsavedSlots(new MemoryDisk());
+    const { promise: started, resolve: start } = deferred();
+    const { promise: synced, resolve: finish } = deferred();
+    jest.spyOn(timer.log, 'sync').mockImplementation(() => (start(), synced));
+    const saving = timer.save(PROGRESS, 1);
+    await started;
+    expectAllSlots(timer);
+    finish();
+    await saving;
+  });
+
+  it.each([false, true])('after a failed save; saved again: %s', async (isSavedAgain) => {
+    const timer = await withUnsavedSlots(new MemoryDisk());
+    jest.spyOn(timer.log, 'sync').mockRejectedValueOnce(new Error('i/o error'));
+    await expect(timer.save(PROGRESS, 1)).rejects.toThrow('i/o error');
+    if (isSavedAgain) await timer.save(PROGRESS, 1);
+    expectAllSlots(timer);
+  });
+});
+
+function deferred(): { promise: Promise<void>; resolve: () => void } {
+  let resolve = (): void => {};
+  return { promise: new Promise<void>((done) => (resolve = done)), resolve };
+}

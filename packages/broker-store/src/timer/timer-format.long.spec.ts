@@ -88,6 +88,8 @@ describe('the wheel', () => {
                     000000006553f10b 00000000000000d0 00000000000000d0 ffffffff 00000000`),
       },
     ]);
+    expect(wheel.takeChanged()).not.toEqual([]);
+    wheel.markSaved();
     expect(wheel.takeChanged()).toEqual([]);
   });
 

@@ -47,7 +47,6 @@ export class TimerStore {
   private version: CheckpointVersion = { stateVersion: 0, timestamp: 0, counter: 0 };
   private timerLogEnd = 0;
   private saving: Promise<void> | undefined;
-  private mustRewrite = false;
   /** Slots below this time may have been dropped from memory. */
   private droppedBelow = 0;
   /** Lowest commit log offset linked into each slot since loading. A rebuilt slot has new nodes for old records. */
@@ -192,8 +191,7 @@ export class TimerStore {
   /** Reloads the slots from `timeMs` on, if any of them may have been dropped. @throws HostError */
   rewindTo(timeMs: number): void {
     if (timeMs >= this.droppedBelow) return;
-    this.writeWheel();
-    this.wheel.clear();
+    this.wheel.restoreUnsaved(timeMs);
     this.wheelFile.load(timeMs);
     this.droppedBelow = timeMs;
   }
@@ -225,7 +223,7 @@ export class TimerStore {
    * @throws HostError
    */
   async save(progress: TimerProgress, stateVersion: number): Promise<void> {
-    await this.saving;
+    while (this.saving !== undefined) await this.saving;
     this.saving = this.saveNow(progress, stateVersion).finally(() => (this.saving = undefined));
     await this.saving;
   }
@@ -234,28 +232,17 @@ export class TimerStore {
     const { log, wheel } = this;
     log.write();
     const end = log.end;
-    if (this.mustRewrite) wheel.markAllChanged();
     const runs = wheel.takeChanged();
-    try {
-      if (end !== this.timerLogEnd) await log.sync(Math.min(end, this.timerLogEnd));
-      if (runs.length > 0) {
-        this.wheelFile.write(runs);
-        await this.wheelFile.sync();
-      }
-      this.mustRewrite = false;
-    } catch (error) {
-      this.mustRewrite = true;
-      throw error;
+    if (end !== this.timerLogEnd) await log.sync(Math.min(end, this.timerLogEnd));
+    if (runs.length > 0) {
+      this.wheelFile.write(runs);
+      await this.wheelFile.sync();
     }
+    wheel.markSaved();
     this.timerLogEnd = end;
     const { counter } = this.version;
     this.version = { stateVersion, timestamp: this.host.clock.wallMs(), counter: counter + 1 };
     await this.checkFile.save(this.check(progress));
-  }
-
-  private writeWheel(): void {
-    this.log.write();
-    this.wheelFile.write(this.wheel.takeChanged());
   }
 
   /** Builds the checkpoint for `timercheck` and GET_TIMER_CHECK_POINT. */

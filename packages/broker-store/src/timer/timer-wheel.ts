@@ -26,7 +26,9 @@ export interface Slot {
  */
 export class TimerWheel {
   private readonly live = new Map<number, Slot>();
-  private changed = new Map<number, Slot>();
+  private readonly changed = new Map<number, Slot>();
+  /** Taken for a save that has not succeeded yet, so the file may lack them. */
+  private readonly saving = new Map<number, Slot>();
 
   constructor(readonly shape: WheelShape) {}
 
@@ -107,7 +109,14 @@ export class TimerWheel {
     return lowest;
   }
 
-  /** Loads the slots at or after `timeMs` from a file chunk that starts at slot `index`. */
+  /** Brings back the dropped slots at or after `timeMs` whose changes are not saved. */
+  restoreUnsaved(timeMs: number): void {
+    const from = Math.ceil(timeMs / this.shape.precisionMs);
+    for (const [tick, slot] of [...this.changed, ...this.saving])
+      if (tick >= from && !this.live.has(tick)) this.live.set(tick, slot);
+  }
+
+  /** Loads the slots at or after `timeMs` from a file chunk that starts at slot `index`. Those in memory are newer. */
   readSlots(bytes: Buffer, index: number, timeMs: number): void {
     const from = Math.ceil(timeMs / this.shape.precisionMs);
     const ring = this.shape.slots * 2;
@@ -116,7 +125,7 @@ export class TimerWheel {
       if (tick === 0 || tick < from || tick % ring !== index + at / SLOT_BYTES) continue;
       const first = readInt64(bytes, at + 8);
       const last = readInt64(bytes, at + 16);
-      if (first < 0 || last < first) continue;
+      if (first < 0 || last < first || this.live.has(tick)) continue;
       this.live.set(tick, { tick, first, last, count: bytes.readInt32BE(at + 24) });
     }
   }
@@ -124,13 +133,15 @@ export class TimerWheel {
   clear(): void {
     this.live.clear();
     this.changed.clear();
+    this.saving.clear();
   }
 
-  /** Returns and clears the pending changes, as byte ranges ordered by file position. */
+  /** Returns the changes that no `markSaved` has covered, as byte ranges ordered by file position. */
   takeChanged(): { readonly at: number; readonly bytes: Buffer }[] {
     const ring = this.shape.slots * 2;
-    const slots = [...this.changed.values()].sort((a, b) => (a.tick % ring) - (b.tick % ring));
-    this.changed = new Map();
+    for (const [tick, slot] of this.changed) this.saving.set(tick, slot);
+    this.changed.clear();
+    const slots = [...this.saving.values()].sort((a, b) => (a.tick % ring) - (b.tick % ring));
     const runs: { at: number; bytes: Buffer }[] = [];
     for (let i = 0; i < slots.length;) {
       const start = (slots[i] as Slot).tick % ring;
@@ -144,9 +155,9 @@ export class TimerWheel {
     return runs;
   }
 
-  /** Marks all live slots for rewriting after a failed write. */
-  markAllChanged(): void {
-    for (const slot of this.live.values()) this.changed.set(slot.tick, slot);
+  /** Call when the result of the last `takeChanged` is synced. */
+  markSaved(): void {
+    this.saving.clear();
   }
 
   private tick(timeMs: number): number {

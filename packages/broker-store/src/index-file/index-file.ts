@@ -84,11 +84,12 @@ export class IndexFile {
 
   /**
    * Validates the header; a corrupt one would break time filtering and indexing.
-   * @param latest upper bound for record timestamps
+   * @param latest a file that begins later must be consistent in itself, as it is if the clock was ahead
    */
   isPlausible(latest: number): boolean {
     const { beginTimestamp, endTimestamp, beginPhy, endPhy } = this;
-    return [beginTimestamp, endTimestamp, beginPhy, endPhy].every((each) => each >= 0) && beginTimestamp <= latest;
+    const isNonNegative = [beginTimestamp, endTimestamp, beginPhy, endPhy].every((each) => each >= 0);
+    return isNonNegative && (beginTimestamp <= latest || (beginTimestamp <= endTimestamp && beginPhy <= endPhy));
   }
 
   /** Restores a header lost in a crash: a file cannot start before its predecessor ends. */

@@ -72,3 +72,26 @@ it.each([
   after.closeFiles();
   rmSync(directory, { recursive: true });
 });
+
+it.each([
+  ['keeps a file that was written while the clock was years ahead', false, 100],
+  ['ignores a file whose first timestamp is corrupt', true, 0],
+])('%s', async (_what, isCorrupt, lastPhyOffset) => {
+  const directory = mkdtempSync(join(tmpdir(), 'index-service-'));
+  const open = (): IndexService => new IndexService(nodeHost(silentLog), directory, 10, 100);
+  const [before, after] = [open(), open()];
+  const bytes = Buffer.from('UNIQ_KEY\u0001a\u0002');
+  const places = new PropertyOffsets();
+  places.scan(bytes, 0, bytes.length);
+  const header = Object.assign(new RecordHeader(), { physicalOffset: 100, storeTimestamp: 2 * Date.now() });
+  before.add(new Topic('Orders'), bytes, header, places);
+  await before.close();
+  before.closeFiles();
+  const file = openSync(join(directory, readdirSync(directory)[0] as string), 'r+');
+  if (isCorrupt) writeSync(file, Buffer.of(1), 0, 1, 1);
+  closeSync(file);
+  after.load(true, 0);
+  expect(after.lastPhyOffset).toBe(lastPhyOffset);
+  after.closeFiles();
+  rmSync(directory, { recursive: true });
+});

@@ -10,6 +10,8 @@ const EXPECTED: readonly (readonly [RegExp, ...Fault['kind'][]])[] = [
   [/role change failed; retrying .* error=request 1002/],
   // A broker that has suspended its heartbeats declines: its disk failed after the election, or heartbeats were forged.
   [/role change failed; retrying .* could not be confirmed/, 'bad-disk', 'full-disk', 'impersonate'],
+  // The assignment was delayed until the controller had replaced it, and the group has no master to name instead.
+  [/role change failed; retrying .* could not be confirmed/, 'isolate', 'split', 'freeze'],
   [/moved a segment past the log end/],
   [/truncating the log after its last valid record|the rest must be restored/, 'crash', 'bad-disk', 'full-disk'],
   // A slave appends bytes as they arrive, so its log can end inside a record.

@@ -136,6 +136,32 @@ describe('TimerStore', () => {
     expect(reader?.broken).toBe(true);
   });
 
+  it('reports a slot whose rebuilding was interrupted', async () => {
+    const disk = new MemoryDisk();
+    const timer = await filled(disk, 100);
+    const slotMs = record(1).dueMs;
+    expect(expected(100, START).get(slotMs)?.length).toBeGreaterThan(1);
+    timer.wheel.drop(slotMs);
+    timer.link(record(1));
+    timer.log.write();
+    disk.kill();
+    const reader = open(disk).timer.readSlot(slotMs);
+    expect(reader?.read(1000)).toBe(true);
+    expect(reader?.broken).toBe(true);
+  });
+
+  it('rebuilds timerwheel again if its first save was interrupted', async () => {
+    const disk = new MemoryDisk();
+    (await filled(disk, 100)).close();
+    disk.boot().remove('/s/timerwheel');
+    const { timer, progress } = open(disk);
+    disk.failWrites('DISK_FULL', 2);
+    await expect(timer.save(progress as TimerProgress, 1)).rejects.toThrow('injected');
+    disk.heal();
+    disk.kill();
+    expect(slotsOf(open(disk).timer, START)).toEqual(expected(100, START));
+  });
+
   it('reloads slots when rewound', async () => {
     const timer = await filled(new MemoryDisk(), 100);
     timer.dropBelow(START + 20_000);

@@ -51,8 +51,10 @@ export class SlotReader {
         const list = remove && !roll ? this.markers : this.found;
         list.push({ phy: node.phy, size: node.size, roll, remove });
       }
-      if (this.next === this.slot.first) this.next = -1;
-      else this.next = node.previous;
+      const isFirst = this.next === this.slot.first;
+      // After a crash, recovery appends the nodes of a partly rebuilt list to the slot that they were to replace.
+      if (!isFirst && node.previous < 0) this.broken = true;
+      this.next = isFirst ? -1 : node.previous;
     }
     return this.next < 0;
   }

@@ -216,6 +216,11 @@ export class TimerStore {
 
   // ---- disk ----
 
+  /** Whether a `save` is in progress. */
+  get isSaving(): boolean {
+    return this.saving !== undefined;
+  }
+
   /**
    * Syncs the timer log, wheel and checkpoint in that order, so that none refers to unsynced data. Waits for the
    * previous save.

@@ -9,6 +9,8 @@ const CHUNK_BYTES = 32 << 10;
 /** The sparse file that stores all slots. Created with the first message. @source TimerWheel */
 export class WheelFile {
   private file: OpenFile | undefined;
+  /** A new file has a temporary name until its first sync, because recovery trusts an existing file to be complete. */
+  private isNew = false;
 
   constructor(
     private readonly files: Files,
@@ -48,6 +50,10 @@ export class WheelFile {
   /** @throws HostError */
   async sync(): Promise<void> {
     await this.file?.datasync();
+    if (!this.isNew) return;
+    this.close();
+    this.files.rename(this.temporaryPath, this.path);
+    this.files.syncDir(parentDirectory(this.path));
   }
 
   remove(): void {
@@ -58,16 +64,25 @@ export class WheelFile {
   close(): void {
     this.file?.close();
     this.file = undefined;
+    this.isNew = false;
+  }
+
+  private get temporaryPath(): string {
+    return `${this.path}.new`;
   }
 
   private open(): OpenFile {
     if (this.file !== undefined) return this.file;
-    const isNew = !this.exists;
-    const file = this.files.open(this.path, 'create');
-    if (isNew) {
+    if (this.exists) return (this.file = this.files.open(this.path, 'create'));
+    const file = this.files.open(this.temporaryPath, 'create');
+    try {
+      file.truncateSync(0);
       file.truncateSync(this.wheel.fileBytes);
-      this.files.syncDir(parentDirectory(this.path));
+    } catch (error) {
+      file.close();
+      throw error;
     }
+    this.isNew = true;
     return (this.file = file);
   }
 }

@@ -48,7 +48,11 @@ export class Reviver {
     private readonly topic: string,
     private readonly queueId: number,
   ) {
-    this.committed = deps.offsets.query(topic, REVIVE_GROUP, queueId) ?? -1;
+    const saved = deps.offsets.query(topic, REVIVE_GROUP, queueId) ?? -1;
+    // The offset is inclusive. Clamped to the end of a queue that has lost records, it would skip the next one.
+    this.committed = Math.min(saved, deps.store.maxOffsetInQueue(topic, queueId) - 1);
+    if (this.committed < saved && this.committed >= 0)
+      deps.offsets.commit(topic, REVIVE_GROUP, queueId, this.committed);
     this.tracker = new ReviveTracker(this.committed);
   }
 

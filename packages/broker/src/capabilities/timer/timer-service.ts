@@ -101,7 +101,8 @@ export class TimerService {
     } else {
       const oldest = now - (files.shape.slots - 60) * files.shape.precisionMs;
       this.tracker = new TimerTracker({ ...progress, readTimeMs: progress.readTimeMs || oldest });
-      this.position = progress.position;
+      // A power loss can take linked messages from the log. New ones then get the same queue offsets.
+      this.position = Math.min(progress.position, store.maxOffsetInQueue(TIMER_TOPIC, 0));
       this.saved = progress;
     }
     if (this.current.logEnd > store.log.maxOffset()) this.goTo(this.back(limits.BACK_AFTER_LOSS_MS));
@@ -182,6 +183,7 @@ export class TimerService {
   /** The part of the commit log that holds pending messages, whether linked or not. */
   neededLog(): NeededLog {
     const { handled, logEnd } = this.current;
+    this.reloadSlots();
     const unlinked = this.store.logOffsetOf(TIMER_TOPIC, 0, Math.min(this.position, handled));
     return { offset: Math.min(unlinked, this.files.lowestLogOffset()), logEnd };
   }
@@ -271,6 +273,7 @@ export class TimerService {
   /** @returns the delay in ms before the next run; undefined for the default */
   private work(): number | undefined {
     const { timerStopEnqueue, timerStopDequeue } = this.options;
+    this.reloadSlots();
     this.followClockBack();
     if (!this.leading) this.takeOffer();
     const linked = timerStopEnqueue ? 'idle' : this.link();
@@ -461,8 +464,8 @@ export class TimerService {
 
   private onTruncate(offset: number): void {
     this.output.copiesEnd = Math.min(this.output.copiesEnd, offset);
-    this.goTo(this.tracker.truncateTo(offset) ?? this.back(limits.BACK_AFTER_LOSS_MS));
     this.position = Math.min(this.position, this.store.maxOffsetInQueue(TIMER_TOPIC, 0));
+    this.goTo(this.tracker.truncateTo(offset) ?? this.back(limits.BACK_AFTER_LOSS_MS));
   }
 
   /** Returns the state `ms` earlier. Repeated deliveries are deduplicated against the log. */
@@ -479,13 +482,20 @@ export class TimerService {
     this.leadLogEnd = this.store.log.maxOffset();
     this.tracker.accept(state);
     this.position = Math.min(this.position, state.handled);
-    this.files.rewindTo(state.readTimeMs);
+    this.reloadSlots();
+  }
+
+  /** Does nothing unless a rewind is incomplete. Slots that a failed read left out would be taken for empty. */
+  private reloadSlots(): void {
+    this.files.rewindTo(this.current.readTimeMs);
   }
 
   // ---- saving ----
 
   private async save(final = false): Promise<void> {
     const { store, saved } = this;
+    // On a slow disk, waiting checkpoints would accumulate and be written long after a rewind has made them wrong.
+    if (this.files.isSaving && !final) return;
     const status = store.status();
     const wholeLog = final && status.failed === undefined;
     const safeEnd = wholeLog ? Infinity : Math.min(status.flushedOffset, store.dispatchedOffset());

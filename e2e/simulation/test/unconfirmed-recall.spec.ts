@@ -96,3 +96,19 @@ it('rejects a recall that `timerStopEnqueue` would leave without effect', async 
   const response = await settle(cluster, recall(await sendTimer('waiting', 60)));
   expect(response.remark).toContain('timerStopEnqueue');
 });
+
+it.each(['before', 'after'])(
+  'needs no key index to cancel a message %s a clock that was ahead is corrected',
+  async (when) => {
+    allowErrorLogs(/clock/);
+    await start({ messageIndexEnable: 'false' });
+    shiftClock(HOUR_MS);
+    const [handle] = [await sendTimer('recalled', 3), await sendTimer('kept', 3)];
+    if (when === 'before') expect(await settle(cluster, recall(handle))).toMatchObject({ code: 0 });
+    await cluster.world.run(200);
+    shiftClock(-HOUR_MS);
+    await cluster.world.run(500);
+    if (when === 'after') expect(await settle(cluster, recall(handle))).toMatchObject({ code: 0 });
+    expect(await delivered()).toEqual(['kept']);
+  },
+);

@@ -25,15 +25,22 @@ export function isDelivered(store: MessageStore, original: StoredMessage, topic:
 
 /** Whether the log has a delete marker for a message. For overdue messages, which bypass their slot and its markers. */
 export function isRecalled(store: MessageStore, message: StoredMessage): boolean {
-  const own = (name: string): string => propertyOf(message.properties, name) ?? '';
   // The marker can be older than a rolled copy of the message.
-  return messagesWithKey(store, message.topic, own('UNIQ_KEY')).some(
-    ({ properties }) =>
-      propertyOf(properties, 'TIMER_DEL_UNIQKEY') === deleteKey(own('REAL_TOPIC'), own('UNIQ_KEY')) &&
-      ['REAL_TOPIC', 'TIMER_OUT_MS'].every((name) => propertyOf(properties, name) === own(name)) &&
-      (numberOf(properties, DELETE_BODY_CRC) ?? message.bodyCrc) === message.bodyCrc,
-  );
+  const key = propertyOf(message.properties, 'UNIQ_KEY') ?? '';
+  return messagesWithKey(store, message.topic, key).some((marker) => deletes(marker, message));
 }
+
+/** The `TIMER_DEL_UNIQKEY` of the markers that can refer to a message. */
+export const deleteKeyOf = ({ properties }: StoredMessage): string =>
+  deleteKey(propertyOf(properties, 'REAL_TOPIC') ?? '', propertyOf(properties, 'UNIQ_KEY') ?? '');
+
+/** Whether a record of the timer topic is a delete marker for `message`. */
+export const deletes = ({ properties }: StoredMessage, message: StoredMessage): boolean =>
+  propertyOf(properties, 'TIMER_DEL_UNIQKEY') === deleteKeyOf(message) &&
+  ['REAL_TOPIC', 'TIMER_OUT_MS'].every(
+    (name) => propertyOf(properties, name) === propertyOf(message.properties, name),
+  ) &&
+  (numberOf(properties, DELETE_BODY_CRC) ?? message.bodyCrc) === message.bodyCrc;
 
 /** Whether the message that a delete marker refers to was delivered before its slot, because a clock was wrong. */
 export function isTargetDelivered(store: MessageStore, markerProperties: string): boolean {

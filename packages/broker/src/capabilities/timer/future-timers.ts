@@ -1,8 +1,8 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Clock } from '@batonmq/host';
-import { TIMER_TOPIC, decodeMessage, numberOf, type StoredMessage } from '@batonmq/message';
+import { TIMER_TOPIC, decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
 import { isForDeletedTopic, type TopicDeletions } from '../../core/destination';
-import { isDelivered } from './delivered-copies';
+import { deleteKeyOf, deletes, isDelivered } from './delivered-copies';
 import { timedRecordOf } from './timer-copy';
 import { LINK_BATCH_BYTES, MAX_CLOCK_SKEW_MS, MESSAGES_PER_TICK } from './timer-limits';
 import type { TimerOutput } from './timer-output';
@@ -15,8 +15,10 @@ const MAX_WAITING = 100_000;
  * clock was, so they wait by the monotonic clock from when they are found (decision 17).
  */
 export class FutureTimers {
-  /** Commit log offset to monotonic due time. */
-  private readonly waiting = new Map<number, number>();
+  /** By commit log offset; `dueMs` is monotonic. */
+  private readonly waiting = new Map<number, { readonly dueMs: number; readonly key: string }>();
+  /** The offsets in `waiting` by delete key. Recalls cannot rely on the key index, which may have failed or be disabled. */
+  private readonly offsetsByKey = new Map<string, Set<number>>();
   /** The range of the timer topic that is still to be read. */
   private position = 0;
   private end = 0;
@@ -31,13 +33,15 @@ export class FutureTimers {
   /** Call whenever delivery starts: on a new master, and after the clock stepped back. */
   rescan(): void {
     this.waiting.clear();
+    this.offsetsByKey.clear();
     this.position = this.store.offsetByTime(TIMER_TOPIC, 0, this.futureMs, 'LOWER');
     this.end = this.store.maxOffsetInQueue(TIMER_TOPIC, 0);
   }
 
   /** Call for each newly linked message, so that a jump between two ticks is noticed. */
   observe(queueOffset: number, putMs: number): void {
-    if (queueOffset < this.end || putMs <= this.futureMs) return;
+    const mayBeRecall = this.waiting.size > 0 || this.position < this.end;
+    if (queueOffset < this.end || (putMs <= this.futureMs && !mayBeRecall)) return;
     if (this.position >= this.end) this.position = queueOffset;
     this.end = queueOffset + 1;
   }
@@ -45,12 +49,14 @@ export class FutureTimers {
   /** @returns whether more work is ready */
   run(): boolean {
     const hasRead = this.position < this.end && this.waiting.size < MAX_WAITING && this.read();
+    // The rest may have a delete marker.
+    if (hasRead && this.position < this.end) return true;
     const nowMs = this.clock.monotonicMs();
     let count = 0;
-    for (const [offset, dueMs] of this.waiting) {
+    for (const [offset, { dueMs }] of this.waiting) {
       if (dueMs > nowMs) continue;
       if (!this.deliver(offset)) return false;
-      this.waiting.delete(offset);
+      this.remove(offset);
       if (++count === MESSAGES_PER_TICK) return true;
     }
     return hasRead;
@@ -70,12 +76,34 @@ export class FutureTimers {
         at += message.totalSize;
         const record = timedRecordOf(message);
         const delayMs = relativeDelayOf(message);
-        if (delayMs !== undefined && record?.remove === false && record.storeTimestamp > futureMs)
-          this.waiting.set(record.phy, this.clock.monotonicMs() + delayMs);
+        if (record?.remove === true) this.recall(message);
+        else if (delayMs !== undefined && record !== undefined && record.storeTimestamp > futureMs)
+          this.add(message, delayMs);
       }
     }
     this.position = Math.max(position, found.nextBeginOffset);
     return this.position > position;
+  }
+
+  private add(message: StoredMessage, delayMs: number): void {
+    const key = deleteKeyOf(message);
+    this.waiting.set(message.physicalOffset, { dueMs: this.clock.monotonicMs() + delayMs, key });
+    this.offsetsByKey.set(key, (this.offsetsByKey.get(key) ?? new Set<number>()).add(message.physicalOffset));
+  }
+
+  private remove(offset: number): void {
+    const key = this.waiting.get(offset)?.key ?? '';
+    const offsets = this.offsetsByKey.get(key);
+    this.waiting.delete(offset);
+    offsets?.delete(offset);
+    if (offsets?.size === 0) this.offsetsByKey.delete(key);
+  }
+
+  private recall(marker: StoredMessage): void {
+    for (const offset of this.offsetsByKey.get(propertyOf(marker.properties, 'TIMER_DEL_UNIQKEY') ?? '') ?? []) {
+      const bytes = this.store.messageAt(offset);
+      if (bytes !== undefined && deletes(marker, decodeMessage(bytes))) this.remove(offset);
+    }
   }
 
   /** @returns false if the store is rejecting writes */

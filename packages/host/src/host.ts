@@ -337,8 +337,12 @@ export interface Connection {
   write(bytes: Buffer, taken?: () => void): void;
   pause(): void;
   resume(): void;
-  /** Sends what is buffered, then closes. */
-  end(): void;
+  /**
+   * Sends what is buffered, then closes.
+   * @param how `reset` closes a plain TCP connection with RST instead of FIN, as soon as the kernel has the data, and
+   *   without retransmitting it. Other transports close normally.
+   */
+  end(how?: 'reset'): void;
   /** Closes immediately and passes `reason` to the local close handler. */
   destroy(reason?: Error): void;
 }

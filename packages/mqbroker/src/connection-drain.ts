@@ -86,7 +86,9 @@ export class ConnectionDrain {
       if (!isIdle && drainingMs < DEADLINE_MS) continue;
       for (const request of pending.keys()) peer.respond(request, this.aborted);
       this.forget(peer);
-      peer.close();
+      // The next request of a busy client may be on its way. After a reset, pre-5.0 Java clients retry it at once.
+      if (nowMs - lastMs < IDLE_MS) peer.reset();
+      else peer.close();
     }
   }
 }

@@ -111,6 +111,10 @@ export class LocalPeer implements Peer {
     this.other?.close();
   }
 
+  reset(): void {
+    this.close();
+  }
+
   private send({ code, header = {}, body }: OutgoingRequest, opaque: number, flag: number): void {
     const { other } = this;
     if (other === undefined) return;

@@ -32,6 +32,8 @@ export interface Peer {
   invoke(request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand>;
   oneway(request: OutgoingRequest): void;
   close(reason?: Error): void;
+  /** Like `close` without a reason, but ends with a TCP reset where possible. See `Connection.end`. */
+  reset(): void;
 }
 
 /** Per-connection limits of servers and clients. */
@@ -197,6 +199,11 @@ export class RemotingPeer implements Peer, FrameHolder {
     if (!this.isClosed) this.failAll(reason);
     if (reason === undefined) this.connection.end();
     else this.connection.destroy(reason);
+  }
+
+  reset(): void {
+    if (!this.isClosed) this.failAll(undefined);
+    this.connection.end('reset');
   }
 
   abort(reason: Error): void {

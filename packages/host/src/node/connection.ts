@@ -99,11 +99,13 @@ export class NodeConnection implements Connection {
     else if (this.handlers !== undefined && !this.held) this.socket.resume();
   }
 
-  end(): void {
+  end(how?: 'reset'): void {
     if (this.ending || this.closed) return;
     this.ending = true;
     this.uncork();
-    this.socket.end();
+    const { socket } = this;
+    if (how === undefined || 'encrypted' in socket) socket.end();
+    else socket.write('', () => socket.destroyed || socket.resetAndDestroy());
     // Without handlers, discard incoming data; otherwise the peer's FIN would never be read.
     if (this.handlers === undefined) this.socket.resume();
   }

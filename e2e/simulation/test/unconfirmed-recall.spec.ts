@@ -92,8 +92,12 @@ it('keeps a message cancelled while the rolled copy of its marker is waiting for
 });
 
 it('rejects a recall that `timerStopEnqueue` would leave without effect', async () => {
-  await start({ timerStopEnqueue: 'true' });
-  const response = await settle(cluster, recall(await sendTimer('waiting', 60)));
+  await start();
+  const handle = await sendTimer('waiting', 60);
+  await cluster.world.run(1500);
+  const update = client.invoke(RequestCode.UPDATE_BROKER_CONFIG, {}, 'timerStopEnqueue=true');
+  expect(await settle(cluster, update)).toMatchObject({ code: 0 });
+  const response = await settle(cluster, recall(handle));
   expect(response.remark).toContain('timerStopEnqueue');
 });
 

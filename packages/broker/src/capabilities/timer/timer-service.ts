@@ -278,7 +278,7 @@ export class TimerService {
     if (!this.leading) this.takeOffer();
     const linked = timerStopEnqueue ? 'idle' : this.link();
     if (linked === 'refused') return limits.RETRY_MS;
-    const heldFromMs = this.markers.isEmpty ? Infinity : this.markers.firstSlot(this.linkedTo());
+    const heldFromMs = this.firstHeldSlot();
     if (linked === 'idle' && this.delivering) this.linkedFirst = 0;
     if (this.leading && !this.delivering) this.openDelivery();
     if (this.delivering && this.position < this.linkedFirst) return 0;
@@ -352,6 +352,13 @@ export class TimerService {
       }
     }
     return 'more';
+  }
+
+  private firstHeldSlot(): number {
+    if (this.markers.isEmpty) return Infinity;
+    const slotMs = this.markers.firstSlot(this.linkedTo());
+    // While nothing is linked, waiting for an empty slot would only delay the later ones.
+    return this.options.timerStopEnqueue && this.files.wheel.slot(slotMs) === undefined ? Infinity : slotMs;
   }
 
   /** The log offset below which every timer message is linked. */

@@ -64,8 +64,12 @@ export const timers = capability(declaration, (core, settings) => {
       if (placed === message || 'code' in placed) return placed;
       const slotMs = numberOf(placed.properties, 'TIMER_OUT_MS') ?? now;
       if (propertyOf(placed.properties, 'TIMER_DEL_UNIQKEY') !== undefined) {
-        if (settings.timerStopEnqueue)
-          return { code: ResponseCode.SYSTEM_ERROR, remark: 'no message can be deleted while timerStopEnqueue is set' };
+        // The marker would not reach the wheel, which may have the message already.
+        if (settings.timerStopEnqueue && files.wheel.slot(slotMs) !== undefined)
+          return {
+            code: ResponseCode.SYSTEM_ERROR,
+            remark: 'the message cannot be deleted while timerStopEnqueue is set',
+          };
         if (timer.hasPassed(slotMs) || isTargetDelivered(core.store, placed.properties))
           return {
             code: ResponseCode.MESSAGE_ILLEGAL,

@@ -253,6 +253,11 @@ export interface ConnectAddress {
   readonly timeoutMs: number;
   /** `'host'` applies the host's {@link HostTls} settings. Default: plaintext. */
   readonly tls?: TlsClientOptions | 'host';
+  /**
+   * Allows the connection to read into one buffer of this size instead of allocating up to 64 KiB per read. The bytes
+   * passed to `data` are then valid only during the call. For bulk transfers whose receiver copies the data anyway.
+   */
+  readonly readBufferBytes?: number;
 }
 /** Server TLS settings. Certificates and keys are PEM strings. */
 export interface TlsServerOptions {
@@ -350,8 +355,8 @@ export interface Connection {
 /** The event callbacks of a {@link Connection}. */
 export interface ConnectionHandlers {
   /**
-   * `bytes` is never reused, so slices may be retained. A slice keeps the entire buffer (up to 64 KiB) alive, so copy
-   * small, long-lived data.
+   * Without `readBufferBytes`, `bytes` is never reused, so slices may be retained. A slice keeps the entire buffer (up
+   * to 64 KiB) alive, so copy small, long-lived data.
    */
   data(bytes: Buffer): void;
   /** Called once. `reason` is undefined for a graceful close by either side. */

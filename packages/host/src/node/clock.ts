@@ -1,5 +1,6 @@
 import type { Cancel, Clock, Logger, Random, Timers, Scheduler } from '../host';
 import { repeating } from '../repeating';
+import { endOfTick } from './end-of-tick';
 import { cryptoModule } from './lazy-modules';
 
 export const nodeClock: Clock = {
@@ -25,7 +26,7 @@ export function nodeTimers(log: Logger): Timers {
   return {
     after,
     every: repeating(after, log),
-    endOfTick: (task) => void setImmediate(task),
+    endOfTick,
   };
 }
 

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { HostError, textOf } from '../errors';
 import type { Connection, ConnectionHandlers, Logger } from '../host';
+import { scheduleFlush } from './end-of-tick';
 
 /**
  * Adapts a Node.js socket to Connection. `pending` buffers undelivered data: bytes received before handlers were set,
@@ -76,7 +77,7 @@ export class NodeConnection implements Connection {
     if (!this.corked) {
       this.corked = true;
       this.socket.cork();
-      setImmediate(this.uncork);
+      scheduleFlush(this.uncork);
     }
     this.drainPending = true;
     if (taken === undefined) this.socket.write(bytes, this.written);
@@ -132,6 +133,11 @@ export class NodeConnection implements Connection {
 
   private get deliverable(): boolean {
     return this.handlers !== undefined && !this.paused && !this.held;
+  }
+
+  /** Receives data from a socket with the `onread` option. `bytes` is valid only during the call. */
+  arrivedInReadBuffer(bytes: Buffer): void {
+    this.arrived(this.deliverable && this.pending.length === 0 ? bytes : Buffer.from(bytes));
   }
 
   private arrived(bytes: Buffer): void {

@@ -1,4 +1,4 @@
-import type { AddressInfo, BlockList, Server, Socket } from 'node:net';
+import type { AddressInfo, BlockList, OnReadOpts, Server, Socket } from 'node:net';
 import { listenHost } from '../address';
 import { HostError, codeOf, textOf } from '../errors';
 import type {
@@ -150,12 +150,19 @@ export class NodeNetwork implements Network {
   }
 
   connect(address: ConnectAddress): Promise<Connection> {
-    const { host, port, timeoutMs } = address;
+    const { host, port, timeoutMs, readBufferBytes } = address;
     return new Promise((resolve, reject) => {
+      let connection: NodeConnection | undefined;
       const target = { host, port, noDelay: true, allowHalfOpen: true };
       const secure = address.tls === 'host' ? this.options.tls?.client() : address.tls;
+      // A plain socket starts reading only after `connect`. TLS decrypts 16 KiB at a time, whatever the buffer.
       const socket =
-        secure === undefined ? net.connect(target) : tlsModule().connect({ ...target, ...clientOptions(secure) });
+        secure === undefined
+          ? net.connect({
+              ...target,
+              ...readOptions(readBufferBytes, (bytes) => connection?.arrivedInReadBuffer(bytes)),
+            })
+          : tlsModule().connect({ ...target, ...clientOptions(secure) });
       const fail = (code: 'CONNECT_FAILED' | 'CONNECT_TIMEOUT', text: string, cause?: unknown): void => {
         clearTimeout(timer);
         socket.destroy();
@@ -166,7 +173,7 @@ export class NodeNetwork implements Network {
       socket.on('error', onError);
       socket.once(secure === undefined ? 'connect' : 'secureConnect', () => {
         clearTimeout(timer);
-        const connection = new NodeConnection(socket, this.log);
+        connection = new NodeConnection(socket, this.log);
         socket.removeListener('error', onError);
         resolve(connection);
       });
@@ -207,6 +214,16 @@ export class NodeNetwork implements Network {
     if (typeof certificate === 'object') acceptor.prepare(certificate);
     return { log, admission, tls, acceptor, plainFrom, trusts: (address) => isIn(this.trusted, address) };
   }
+}
+
+function readOptions(bufferBytes: number | undefined, onData: (bytes: Buffer) => void): { onread?: OnReadOpts } {
+  if (bufferBytes === undefined) return {};
+  const buffer = Buffer.allocUnsafeSlow(bufferBytes);
+  const callback = (count: number): boolean => {
+    onData(buffer.subarray(0, count));
+    return true;
+  };
+  return { onread: { buffer, callback } };
 }
 
 function clientOptions({ checkHostName = true, ...options }: Exclude<ConnectAddress['tls'], 'host' | undefined>) {

@@ -45,10 +45,10 @@ interface Pair {
   readonly listener: Listener;
 }
 
-async function connectPair({ host, peer, address }: HostUnderTest): Promise<Pair> {
+async function connectPair({ host, peer, address }: HostUnderTest, more?: { readBufferBytes: number }): Promise<Pair> {
   const accepted = signal<Connection>();
   const listener = await host.network.listen({ port: 0 }, accepted.give);
-  const client = await peer.network.connect({ host: address, port: listener.port, timeoutMs: 5000 });
+  const client = await peer.network.connect({ host: address, port: listener.port, timeoutMs: 5000, ...more });
   return { client, server: await accepted.promise, listener };
 }
 
@@ -145,6 +145,49 @@ function bytesConformance(it: It, makeHost: MakeHost): void {
     client.end();
     await eventually(under.peer, () => echo.closes.length + recorder.closes.length === 2, 'the end');
     same([...echo.closes, ...recorder.closes], [undefined, undefined], 'reasons');
+    await listener.close();
+  });
+
+  test('with a read buffer, all bytes arrive before close, and none before receive or while paused', async (under) => {
+    const { client, server, listener } = await connectPair(under, { readBufferBytes: 10_000 });
+    const bytes = pattern(300_000);
+    server.write(bytes);
+    server.end();
+    await pause(under.peer, 10);
+    let isPaused = false;
+    const recorder = new RecordingHandlers(() => {
+      isTrue(!isPaused, 'no delivery while paused');
+      if (under.host.random.next() < 0.5) return;
+      isPaused = true;
+      client.pause();
+      under.peer.timers.after(1, () => {
+        isPaused = false;
+        client.resume();
+      });
+    });
+    client.receive(recorder);
+    await eventually(under.peer, () => recorder.closes.length > 0, 'the end');
+    same(recorder.closes, [undefined], 'reasons');
+    isTrue(recorder.all.equals(bytes), 'the near end got what was sent');
+    await listener.close();
+  });
+
+  test('a buffer may be overwritten once it is taken', async (under) => {
+    const { client, server, listener } = await connectPair(under);
+    const bytes = pattern(4 * MIB);
+    let taken = 0;
+    for (let at = 0; at < bytes.length; at += MIB) {
+      const part = Buffer.from(bytes.subarray(at, at + MIB));
+      client.write(part, () => {
+        part.fill(0);
+        taken++;
+      });
+    }
+    const recorder = new RecordingHandlers();
+    server.receive(recorder);
+    await eventually(under.host, () => recorder.bytes === bytes.length && taken === 4, 'all bytes');
+    isTrue(recorder.all.equals(bytes), 'the far end got what was sent');
+    client.destroy();
     await listener.close();
   });
 

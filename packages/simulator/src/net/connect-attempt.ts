@@ -77,7 +77,8 @@ export class ConnectAttempt {
       const accepted = new SimConnection(this.wire, listener.process, there, back, remote, local);
       this.wire.loop.after(0, listener.process, () => accept(listener, accepted));
     });
-    const connection = new SimConnection(this.wire, process, back, there, local, remote);
+    const reusesReadBuffer = this.address.readBufferBytes !== undefined;
+    const connection = new SimConnection(this.wire, process, back, there, local, remote, reusesReadBuffer);
     this.settle();
     this.resolve(connection);
   }

@@ -23,6 +23,8 @@ export class SimConnection implements Connection, PipeEnd, PipeSource, ProcessRe
   /** Leading inbox bytes that were already acknowledged and then pushed back. */
   private acknowledged = 0;
   private outbox: Buffer[] = [];
+  /** The `taken` callback of each buffer in `outbox`. */
+  private onTaken: ((() => void) | undefined)[] = [];
   private outboxBytes = 0;
   private flushScheduled = false;
   private ending = false;
@@ -40,6 +42,8 @@ export class SimConnection implements Connection, PipeEnd, PipeSource, ProcessRe
     private readonly outgoing: Pipe,
     readonly local: string,
     readonly remote: string,
+    /** Overwrites delivered bytes, to expose a receiver that retains them despite `readBufferBytes`. */
+    private readonly reusesReadBuffer = false,
   ) {
     incoming.target = this;
     outgoing.source = this;
@@ -71,9 +75,10 @@ export class SimConnection implements Connection, PipeEnd, PipeSource, ProcessRe
     if (!this.fresh) this.held = true;
   }
 
-  write(bytes: Buffer): void {
+  write(bytes: Buffer, taken?: () => void): void {
     if (this.isClosed || this.ending || bytes.length === 0) return;
     this.outbox.push(bytes);
+    this.onTaken.push(taken);
     this.outboxBytes += bytes.length;
     if (this.flushScheduled) return;
     this.flushScheduled = true;
@@ -174,6 +179,7 @@ export class SimConnection implements Connection, PipeEnd, PipeSource, ProcessRe
     this.isClosed = true;
     this.inbox = [];
     this.outbox = [];
+    this.onTaken = [];
     this.outboxBytes = 0;
   }
 
@@ -232,6 +238,7 @@ export class SimConnection implements Connection, PipeEnd, PipeSource, ProcessRe
     }
     this.outbox.splice(0, whole);
     this.outboxBytes -= length;
+    for (const taken of this.onTaken.splice(0, whole)) taken?.();
     return segment;
   }
 
@@ -273,6 +280,7 @@ export class SimConnection implements Connection, PipeEnd, PipeSource, ProcessRe
     this.acknowledged -= known;
     if (length > known) this.incoming.acknowledge(length - known);
     this.guard(() => handlers.data(bytes));
+    if (this.reusesReadBuffer) bytes.fill(0xff);
   }
 
   private closeIfDone(): void {

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import type { Admin } from '@batonmq/admin';
 import { Consumer, type Producer } from '@batonmq/client';
@@ -80,6 +81,12 @@ class MixedGroup {
     expect(await this.readUntil(fresh, `${fresh}-readers`, what)).toEqual([what]);
     await this.producer.send({ topic: SETTLED, body: what });
     expect(await this.readUntil(SETTLED, 'settled', what)).toEqual([what]);
+  }
+
+  /** Fills HA frames of the largest default size, enough to wrap a Java slave's read buffer of 4 MiB. */
+  async sendLargeMessages(): Promise<void> {
+    const send = () => this.producer.send({ topic: SETTLED, body: randomBytes(1_200_000) });
+    await Promise.all(Array.from({ length: 6 }, send));
   }
 
   private async readUntil(topic: string, group: string, last: string): Promise<string[]> {
@@ -177,6 +184,7 @@ interopSuite('groups of Java and BatonMQ brokers', ['jdk', 'maven'], () => {
         const from = Date.now();
         await groupWhen(admin, 'Java is in sync again', inSync(3), START_MS);
         const javaBackMs = Date.now() - from;
+        await group.sendLargeMessages();
 
         const report = await traffic.finish(START_MS);
         expect(traffic.unwanted).toEqual([]);

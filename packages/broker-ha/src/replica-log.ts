@@ -19,8 +19,11 @@ export interface ReplicaLog {
   heldOffset?(): number;
   /** Allows dispatch up to `offset`. */
   setConfirmOffset(offset: number): void;
-  /** One contiguous slice from `offset`, at most `maxBytes`, never across a file; undefined where there are no bytes. */
-  read(offset: number, maxBytes: number): Buffer | undefined;
+  /**
+   * One contiguous slice from `offset`, at most `maxBytes`, never across a file; undefined where there are no bytes.
+   * The bytes must not change until `release` is called, which happens at most once and possibly never.
+   */
+  borrow(offset: number, maxBytes: number): { bytes: Buffer; release?: (() => void) | undefined } | undefined;
   /** Appends replicated bytes at the log end (anywhere if the log is empty). `bytes` is valid only during the call. */
   append(offset: number, bytes: Buffer): void;
   /**

@@ -3,6 +3,7 @@ export type { StoreStatus } from './store/status';
 export type { DamagedRange, DamageListener } from './store/scrubber';
 export type { RecordSource } from './store/range-repair';
 export { ReplicaLog } from './replica-log';
+export type { BorrowedBytes } from './log/commit-log';
 export { StoreError, type StoreErrorCode } from './errors';
 export { resolveOptions, type ResolvedOptions, type StoreOptions } from './options';
 export { PutResult, type BatchInput, type MessageInput, type PutStatus } from './put/messages';

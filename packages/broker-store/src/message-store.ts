@@ -206,7 +206,6 @@ export class MessageStore implements Lifecycle {
     const { end, confirmOffset, lastTimestamp } = recovered;
     await recoverLmqs({ ...common, isLiteTopic: this.options.isLiteTopic }, recovered.lmqFilesCompleteTo);
     index?.truncateAbove(end);
-    index?.flushEntries();
     this.dispatchService.beginAt(confirmOffset);
     await this.dispatchService.lowerCheckpoint(confirmOffset, Infinity);
     this.putService.flusher.flushed = end;

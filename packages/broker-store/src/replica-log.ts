@@ -2,7 +2,7 @@ import { FOUND, type RecordCheck, SYS_FLAG, takesQueueOffset } from '@batonmq/me
 import type { Dispatcher } from './dispatch/dispatcher';
 import { StoreError } from './errors';
 import { messagesIn } from './format/message-count';
-import type { CommitLog } from './log/commit-log';
+import type { BorrowedBytes, CommitLog } from './log/commit-log';
 import type { QueueTable } from './queue/queue-table';
 import { LogScanner } from './recovery/scan-log';
 
@@ -99,6 +99,11 @@ export class ReplicaLog {
    */
   read(offset: number, maxBytes: number): Buffer | undefined {
     return this.commitLog.read(offset, maxBytes);
+  }
+
+  /** Like `read`, but releasing the result lets the tail cache reuse its memory. For sending the log to slaves. */
+  borrow(offset: number, maxBytes: number): BorrowedBytes | undefined {
+    return this.commitLog.borrow(offset, maxBytes);
   }
 
   /**

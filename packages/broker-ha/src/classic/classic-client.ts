@@ -2,6 +2,7 @@ import { codeOf, parseAddress, textOf, type Cancel, type Connection, type Host }
 import { HaError } from '../errors';
 import type { ReplicaLog } from '../replica-log';
 import { Backoff } from '../replication/backoff';
+import { connectToMaster } from '../replication/connect-to-master';
 import { OncePerMinute } from '../replication/once-per-minute';
 import { InterruptibleSleep } from '../replication/interruptible-sleep';
 import type { LinkSecurity } from '../replication/plaintext-policy';
@@ -12,8 +13,6 @@ export interface ClassicClientOptions {
   readonly haSendHeartbeatInterval: number;
   readonly haHousekeepingInterval: number;
 }
-
-const CONNECT_TIMEOUT_MS = 3000;
 
 /** Slave side of classic replication: fetches from the local log end and reports the written offset once per tick. */
 export class ClassicClient {
@@ -90,7 +89,7 @@ export class ClassicClient {
     }
     await this.log.truncateIncompleteTail();
     const security = await this.securityFor(address);
-    const connection = await this.host.network.connect({ ...target, timeoutMs: CONNECT_TIMEOUT_MS, ...security });
+    const connection = await connectToMaster(this.host.network, target, security);
     if (this.stopped || address !== this.address) return connection.destroy();
     this.connection = connection;
     const reason = await this.follow(connection);

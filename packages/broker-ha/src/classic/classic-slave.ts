@@ -110,13 +110,14 @@ export class ClassicSlave {
 
   private sendChunk(end: number): number {
     const { log, batchBytes } = this.context;
-    const body = log.read(this.next, Math.min(end - this.next, batchBytes, MAX_CLASSIC_BODY));
+    const maxBytes = Math.min(end - this.next, batchBytes, MAX_CLASSIC_BODY);
+    const { bytes: body, release } = log.borrow(this.next, maxBytes) ?? {};
     if (body === undefined || body.length === 0) {
       this.close(new HaError('HA_PROTOCOL', `the log cannot be read at ${this.next}`));
       return 0;
     }
     this.write(encodeClassicHeader(this.next, body.length));
-    this.connection.write(body);
+    this.connection.write(body, release);
     this.next += body.length;
     this.rate.add(body.length);
     return body.length;

@@ -6,6 +6,7 @@ import type { ReplicaLog } from '../replica-log';
 import type { HandshakeResponse } from '../wire/ha-codec';
 import { alignWith } from './alignment';
 import { Backoff } from './backoff';
+import { connectToMaster } from './connect-to-master';
 import { MasterLink } from './master-link';
 import { OncePerMinute } from './once-per-minute';
 import { InterruptibleSleep } from './interruptible-sleep';
@@ -51,7 +52,6 @@ export interface HaClientPorts {
 
 const FIRST_RETRY_MS = 50;
 const MAX_RETRY_MS = 1000;
-const CONNECT_TIMEOUT_MS = 3000;
 /** How often an incomplete replica checks whether it may reconnect as a full member. */
 const COMPLETE_POLL_MS = 20;
 /** After this long, a master that lacks the assigned epoch is assumed not to record empty epochs. */
@@ -170,7 +170,7 @@ export class HaClient {
     if (generation !== this.generation) return;
     await this.truncateTail();
     if (generation !== this.generation) return;
-    const connection = await this.host.network.connect({ ...target, timeoutMs: CONNECT_TIMEOUT_MS, ...security });
+    const connection = await connectToMaster(this.host.network, target, security);
     if (generation !== this.generation) return connection.destroy();
     const link = new MasterLink(this.host, connection, this.log, this.epochs, {
       handshake: {

@@ -207,13 +207,13 @@ export class SlaveLink {
     const index = epochIndexAt(epochs, this.next);
     const epochEnd = epochs[index + 1]?.startOffset ?? end;
     const limit = Math.min(end, epochEnd) - this.next;
-    const body = log.read(this.next, Math.min(limit, batchBytes, MAX_BODY_BYTES));
+    const { bytes: body, release } = log.borrow(this.next, Math.min(limit, batchBytes, MAX_BODY_BYTES)) ?? {};
     if (body === undefined || body.length === 0) {
       this.close(new HaError('HA_PROTOCOL', `slave ${this.slaveId}: the log cannot be read at ${this.next}`));
       return 0;
     }
     this.writeHeader(this.next, body.length, epochs[Math.max(index, 0)] ?? NO_EPOCH);
-    this.connection.write(body);
+    this.connection.write(body, release);
     this.next += body.length;
     this.rate.add(body.length);
     this.context.sent(this, this.next);

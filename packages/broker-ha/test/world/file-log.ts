@@ -79,11 +79,13 @@ export class FileLog implements ReplicaLog {
     this.confirmFile.writeSync(bytes, 0, 8, 0);
   }
 
-  read(offset: number, maxBytes: number): Buffer | undefined {
+  borrow(offset: number, maxBytes: number): { bytes: Buffer; release(): void } | undefined {
     if (this.empty || offset < this.base || offset >= this.written) return undefined;
     const fileEnd = offset - (offset % this.fileSize) + this.fileSize;
     const end = Math.min(this.written, offset + maxBytes, fileEnd);
-    return Buffer.from(this.bytes.subarray(offset - this.base, end - this.base));
+    const bytes = Buffer.from(this.bytes.subarray(offset - this.base, end - this.base));
+    // A release before the bytes are sent corrupts the slave's log.
+    return { bytes, release: () => void bytes.fill(0xff) };
   }
 
   append(offset: number, bytes: Buffer): void {

@@ -38,11 +38,10 @@ export class DispatchService {
   /** Dispatches one tick's batch of records. */
   run(): void {
     const { state } = this;
-    const { dispatcher, index, host, options } = this.deps;
+    const { dispatcher, host, options } = this.deps;
     if (state.truncating) return;
     try {
       const more = dispatcher.run(this.confirmOffset(), DISPATCH_PER_TICK);
-      index?.flushEntries();
       state.queueFailure = undefined;
       if (more) this.tickScheduler.schedule();
     } catch (error) {

@@ -192,7 +192,7 @@ export class IndexFile {
   }
 
   /** Writes all buffered entries in a single write. */
-  writeEntries(): void {
+  private writeEntries(): void {
     const entries = this.count - this.pendingFrom;
     if (entries === 0) return;
     this.opened().writeSync(this.pending, 0, entries * ENTRY_BYTES, this.entryPosition(this.pendingFrom));

@@ -44,7 +44,6 @@ it.each([
         places,
       );
     }
-    service.flushEntries();
     service.tick();
   };
   const found = (service: IndexService, key: string): number[] => {

@@ -158,21 +158,12 @@ export class IndexService implements RecordIndexer {
     );
   }
 
-  /** Called after each batch of records. */
-  flushEntries(): void {
-    if (this.broken) return;
-    try {
-      this.list.at(-1)?.writeEntries();
-    } catch (error) {
-      this.fail(error);
-    }
-  }
-
   /** Whether indexing has failed, so that entries may be missing. */
   get isBroken(): boolean {
     return this.broken;
   }
 
+  /** Writes the buffered entries and the header. A restart ignores entries that the header does not count. */
   tick(): void {
     if (this.broken) return;
     try {

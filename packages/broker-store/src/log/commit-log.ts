@@ -16,6 +16,13 @@ export interface CommitLogOptions {
   readonly tailCacheBytes: number;
 }
 
+/** A slice of the log that is valid until it is released. */
+export interface BorrowedBytes {
+  readonly bytes: Buffer;
+  /** Allows the memory to be reused. Optional; call at most once, and do not access `bytes` afterwards. */
+  readonly release?: (() => void) | undefined;
+}
+
 /**
  * The commit log: contiguous records in fixed-size files. A record never spans files. Appends go to the tail cache, and
  * `writePending` writes them once per tick. Reads are limited to `writtenEnd`, and `writtenEnd <= end`.
@@ -240,19 +247,25 @@ export class CommitLog {
    * caller may retain the buffer.
    */
   read(offset: number, maxBytes: number): Buffer | undefined {
+    return this.borrow(offset, maxBytes)?.bytes;
+  }
+
+  /** Like `read`, for a caller that knows when it no longer needs the bytes. */
+  borrow(offset: number, maxBytes: number): BorrowedBytes | undefined {
     if (offset < 0 || offset >= this.written || maxBytes <= 0) return undefined;
     const segment = this.cache.find(offset);
     if (segment !== undefined) {
       const from = offset - segment.start;
-      segment.shared = true;
+      segment.readers++;
       // On a slave, a cache segment can span a file boundary, because replicated bytes are cached as a stream.
       const count = Math.min(maxBytes, segment.used - from, this.fileSize - (offset % this.fileSize));
-      return segment.buffer.subarray(from, Math.min(from + count, this.written - segment.start));
+      const bytes = segment.buffer.subarray(from, Math.min(from + count, this.written - segment.start));
+      return { bytes, release: segment.release };
     }
     const count = Math.min(maxBytes, this.written - offset, this.fileSize - (offset % this.fileSize));
     const bytes = Buffer.allocUnsafeSlow(count);
     const got = this.readInto(bytes, 0, count, offset);
-    return got === 0 ? undefined : bytes.subarray(0, got);
+    return got === 0 ? undefined : { bytes: bytes.subarray(0, got) };
   }
 
   /** Durably truncates to `offset`: zeroes the rest of that file and deletes later files. @throws HostError */

@@ -40,12 +40,13 @@ export class LogCursor {
         return true;
       }
     }
-    return this.seekInFile(offset, bytes);
+    // A range that starts in the cache spans two segments, as on slaves. What follows it is cached, so do not read ahead.
+    return this.seekInFile(offset, bytes, segment === undefined ? this.windowSize : 0);
   }
 
-  private seekInFile(offset: number, bytes: number): boolean {
+  private seekInFile(offset: number, bytes: number, readAheadBytes: number): boolean {
     if (offset < this.windowStart || offset + bytes > this.windowStart + this.windowBytes) {
-      if (!this.load(offset, bytes)) return false;
+      if (!this.load(offset, bytes, readAheadBytes)) return false;
     }
     this.buffer = this.window;
     this.at = offset - this.windowStart;
@@ -53,12 +54,12 @@ export class LogCursor {
     return true;
   }
 
-  private load(offset: number, bytes: number): boolean {
+  private load(offset: number, bytes: number, readAheadBytes: number): boolean {
     const { log } = this;
     const fileLeft = log.fileSize - (offset % log.fileSize);
     const left = Math.min(fileLeft, log.writtenEnd - offset);
     if (left < bytes || bytes <= 0) return false;
-    const length = Math.min(Math.max(this.windowSize, bytes), left);
+    const length = Math.min(Math.max(readAheadBytes, bytes), left);
     if (!this.reuse || this.window.length < length) {
       this.window = Buffer.allocUnsafeSlow(this.reuse ? Math.max(this.windowSize, length) : length);
     }

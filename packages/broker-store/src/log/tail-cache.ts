@@ -1,9 +1,11 @@
-/** A log range in memory. Once shared with a reader, the bytes below `used` are immutable. */
+/** A log range in memory. While it has readers, the bytes below `used` are immutable. */
 export class Segment {
   used = 0;
   readonly view: DataView;
-  /** A reader may hold a slice of this segment. */
-  shared = false;
+  /** Number of readers that may hold a slice. One that never releases it leaves the segment to the garbage collector. */
+  readers = 0;
+  /** Ends the use by one reader. */
+  readonly release = (): void => void this.readers--;
 
   constructor(
     readonly buffer: Buffer,
@@ -19,17 +21,18 @@ export class Segment {
 }
 
 const SEGMENT_BYTES = 1 << 20;
-/** Maximum evicted segments kept for reuse. */
-const MAX_SPARE = 8;
+/** Limit on the evicted segments kept for reuse, in multiples of the segment size. */
+const MAX_SPARE = 10;
 
 /**
  * Caches the end of the log. Serves as both the write buffer and the read cache for slaves and caught-up consumers. A
- * shared segment is never overwritten, so a slice stays valid while referenced (and retains the entire segment).
- * Unshared segments are recycled to reduce garbage collection.
+ * segment with readers is never overwritten, so a slice stays valid until released (and retains the entire segment).
+ * The others are recycled: each new one costs page faults, and every few dozen cause a full garbage collection.
  */
 export class TailCache {
   private readonly segments: Segment[] = [];
   private readonly spare: Segment[] = [];
+  private spareBytes = 0;
   private heldBytes = 0;
   /** The last lookup result, a fast path for sequential reads. */
   private found: Segment | undefined;
@@ -53,13 +56,34 @@ export class TailCache {
   }
 
   private add(offset: number, bytes: number): Segment {
-    const reused = bytes <= this.segmentBytes ? this.spare.pop() : undefined;
-    const segment = reused ?? new Segment(Buffer.allocUnsafeSlow(Math.max(this.segmentBytes, bytes)), offset);
+    const capacity = this.capacityFor(bytes);
+    const segment = this.takeSpare(capacity) ?? new Segment(Buffer.allocUnsafeSlow(capacity), offset);
     segment.start = offset;
     segment.used = 0;
     this.segments.push(segment);
     this.heldBytes += segment.buffer.length;
     return segment;
+  }
+
+  /** Rounds large sizes up, so that records of similar size can reuse each other's segments. */
+  private capacityFor(bytes: number): number {
+    const step = Math.ceil(this.segmentBytes / 8);
+    return bytes <= this.segmentBytes ? this.segmentBytes : Math.ceil(bytes / step) * step;
+  }
+
+  private takeSpare(capacity: number): Segment | undefined {
+    const index = this.spare.findIndex(({ buffer }) => buffer.length === capacity);
+    if (index < 0) return undefined;
+    this.spareBytes -= capacity;
+    return this.spare.splice(index, 1)[0];
+  }
+
+  /** At the limit the oldest are dropped, so that sizes no longer in use do not stay. */
+  private keepSpare(segment: Segment): void {
+    this.spare.push(segment);
+    this.spareBytes += segment.buffer.length;
+    while (this.spareBytes > MAX_SPARE * this.segmentBytes)
+      this.spareBytes -= (this.spare.shift() as Segment).buffer.length;
   }
 
   /** The segment that holds the byte at `offset`. */
@@ -90,8 +114,7 @@ export class TailCache {
       const oldest = this.segments[count] as Segment;
       if (oldest.end > written) break;
       this.heldBytes -= oldest.buffer.length;
-      if (!oldest.shared && this.spare.length < MAX_SPARE && oldest.buffer.length === this.segmentBytes)
-        this.spare.push(oldest);
+      if (oldest.readers === 0) this.keepSpare(oldest);
       count++;
     }
     if (count === 0) return;

@@ -25,6 +25,8 @@ export class RecordReader {
   private runStart = 0;
   private runEnd = 0;
   private slices: Buffer[] = [];
+  /** The tail cache segments that `slices` refer to. */
+  private borrowed: Segment[] = [];
   private scattered = false;
 
   constructor(private readonly log: CommitLog) {
@@ -40,6 +42,7 @@ export class RecordReader {
   begin(): void {
     this.runBuffer = undefined;
     this.slices = [];
+    if (this.borrowed.length > 0) this.borrowed = [];
     this.scattered = false;
     this.slabs.begin();
   }
@@ -118,7 +121,7 @@ export class RecordReader {
 
   /** Adds the current record to the result, merging adjacent records into one slice. */
   take(size: number): void {
-    if (this.segment !== undefined) this.segment.shared = true;
+    if (this.segment !== undefined) this.borrow(this.segment);
     else if (size <= MAX_COPIED_BYTES) this.keepInSlab(size);
     const { buffer, at } = this;
     if (this.runBuffer === buffer && this.runEnd === at) {
@@ -129,6 +132,12 @@ export class RecordReader {
     this.runBuffer = buffer;
     this.runStart = at;
     this.runEnd = at + size;
+  }
+
+  private borrow(segment: Segment): void {
+    if (this.borrowed.at(-1) === segment) return;
+    this.borrowed.push(segment);
+    segment.readers++;
   }
 
   private keepInSlab(size: number): void {
@@ -157,7 +166,14 @@ export class RecordReader {
 
   /** Call after `finish` to get the release function for the `GetResult`. */
   release(): (() => void) | undefined {
-    return this.slabs.finish();
+    const releaseSlabs = this.slabs.finish();
+    const { borrowed } = this;
+    if (borrowed.length === 0) return releaseSlabs;
+    this.borrowed = [];
+    return () => {
+      releaseSlabs?.();
+      for (const segment of borrowed) segment.release();
+    };
   }
 
   /** Invalidates cached data after a truncation or file deletion. */

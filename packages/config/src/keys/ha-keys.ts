@@ -16,7 +16,7 @@ export const haKeys = {
   haMasterAddress: asAddress(optionalText({ doc: "master's HA address, outside controller mode" })),
   haSendHeartbeatInterval: int(5000, { min: 1, unit: 'ms', doc: 'heartbeat interval on an idle HA connection' }),
   haHousekeepingInterval: int(20000, { min: 1, unit: 'ms', doc: 'idle timeout of an HA connection' }),
-  haTransferBatchSize: int(32768, { min: 1, unit: 'B', doc: 'log bytes in one HA frame' }),
+  haTransferBatchSize: int(1024 ** 2, { min: 1, unit: 'B', doc: 'most log bytes in one HA frame; RocketMQ has 32768' }),
   haMaxGapNotInSync: int(256 * 1024 ** 2, {
     ...controllerDecides,
     min: 0,

@@ -12,6 +12,13 @@ const TRUNCATED_CODES = new Map<number, number>(
 );
 
 const MAX_KEY_BYTES = 0x7fff;
+/**
+ * A map up to this size is converted to one string and then sliced, since each call into Node.js costs more than a short
+ * field. A retained field may keep that string alive, hence the limit.
+ */
+const MAX_SLICED_MAP_BYTES = 1024;
+/** Up to this length, a loop encodes ASCII faster than a call into Node.js. */
+const MAX_SHORT_TEXT = 64;
 
 /**
  *     0     2         3        5       9     13            17        17+r       21+r
@@ -45,6 +52,11 @@ export function readBinaryHeader(bytes: Buffer, body: Buffer | undefined): Remot
 
 function readMap(bytes: Buffer, start: number, end: number): ExtFields {
   const fields: ExtFields = {};
+  const latin1 = end - start <= MAX_SLICED_MAP_BYTES ? bytes.toString('latin1', start, end) : undefined;
+  const textOf = (from: number, to: number): string =>
+    latin1 !== undefined && isAscii(bytes, from, to)
+      ? latin1.slice(from - start, to - start)
+      : bytes.toString('utf8', from, to);
   let at = start;
   while (at < end) {
     if (end - at < 2) throw malformed('truncated entry');
@@ -53,11 +65,31 @@ function readMap(bytes: Buffer, start: number, end: number): ExtFields {
     if (keyBytes < 0 || end - valueAt < 4) throw malformed(`key of ${keyBytes} B`);
     const valueBytes = bytes.readInt32BE(valueAt);
     if (valueBytes < 0 || end - valueAt - 4 < valueBytes) throw malformed(`value of ${valueBytes} B`);
-    const name = bytes.toString('utf8', at + 2, valueAt);
-    fields[name] = valueBytes === 0 ? undefined : bytes.toString('utf8', valueAt + 4, valueAt + 4 + valueBytes);
+    const name = textOf(at + 2, valueAt);
+    fields[name] = valueBytes === 0 ? undefined : textOf(valueAt + 4, valueAt + 4 + valueBytes);
     at = valueAt + 4 + valueBytes;
   }
   return fields;
+}
+
+function isAscii(bytes: Buffer, start: number, end: number): boolean {
+  for (let at = start; at < end; at++) if ((bytes[at] as number) > 0x7f) return false;
+  return true;
+}
+
+function isShortAscii(text: string): boolean {
+  if (text.length > MAX_SHORT_TEXT) return false;
+  for (let i = 0; i < text.length; i++) if (text.charCodeAt(i) > 0x7f) return false;
+  return true;
+}
+
+const utf8Length = (text: string): number => (isShortAscii(text) ? text.length : Buffer.byteLength(text));
+
+/** @returns the number of bytes written */
+function writeUtf8(bytes: Buffer, text: string, at: number): number {
+  if (!isShortAscii(text)) return bytes.write(text, at, 'utf8');
+  for (let i = 0; i < text.length; i++) bytes[at + i] = text.charCodeAt(i);
+  return text.length;
 }
 
 /** @throws RemotingError HEADER_MALFORMED for a name of more than 32767 B */
@@ -70,12 +102,12 @@ export function binaryHeader(
   remark: string | undefined,
   fields: ExtFields | undefined,
 ): Buffer {
-  const remarkBytes = Buffer.byteLength(remark ?? '');
-  const entries = Object.entries(fields ?? {}).filter((entry): entry is [string, string] => entry[1] !== undefined);
-  const mapBytes = entries.reduce(
-    (sum, [name, value]) => sum + 6 + Buffer.byteLength(name) + Buffer.byteLength(value),
-    0,
-  );
+  const remarkBytes = utf8Length(remark ?? '');
+  let mapBytes = 0;
+  for (const name in fields) {
+    const value = fields[name];
+    if (value !== undefined) mapBytes += 6 + utf8Length(name) + utf8Length(value);
+  }
   const bytes = Buffer.allocUnsafe(21 + remarkBytes + mapBytes);
   const language8 = Math.max(0, (LANGUAGES as readonly string[]).indexOf(language));
   let at = bytes.writeInt16BE((code << 16) >> 16, 0);
@@ -84,14 +116,16 @@ export function binaryHeader(
   at = bytes.writeInt32BE(opaque, at);
   at = bytes.writeInt32BE(flag, at);
   at = bytes.writeInt32BE(remarkBytes, at);
-  at += bytes.write(remark ?? '', at, 'utf8');
+  at += writeUtf8(bytes, remark ?? '', at);
   at = bytes.writeInt32BE(mapBytes, at);
-  for (const [name, value] of entries) {
-    if (Buffer.byteLength(name) > MAX_KEY_BYTES) throw malformed(`key of ${Buffer.byteLength(name)} B to send`);
-    const keyBytes = bytes.write(name, at + 2, 'utf8');
+  for (const name in fields) {
+    const value = fields[name];
+    if (value === undefined) continue;
+    const keyBytes = writeUtf8(bytes, name, at + 2);
+    if (keyBytes > MAX_KEY_BYTES) throw malformed(`key of ${keyBytes} B to send`);
     bytes.writeInt16BE(keyBytes, at);
     at += 2 + keyBytes;
-    const valueBytes = bytes.write(value, at + 4, 'utf8');
+    const valueBytes = writeUtf8(bytes, value, at + 4);
     bytes.writeInt32BE(valueBytes, at);
     at += 4 + valueBytes;
   }

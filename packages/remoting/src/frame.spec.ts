@@ -269,6 +269,20 @@ describe('untrusted length fields', () => {
     expect(Math.max(...rooms)).toBeLessThanOrEqual(4_300_000);
   });
 
+  it('a frame gets its whole buffer at once only after one of similar size was received', () => {
+    let rooms: number[] = [];
+    const reader = new FrameReader(undefined, (bytes) => void rooms.push(bytes));
+    const receive = (bodyBytes: number): number[] => {
+      rooms = [];
+      const bytes = encoded({ code: 1, opaque: 1, flag: 0, body: Buffer.alloc(bodyBytes) });
+      for (let at = 0; at < bytes.length; at += 20_000) reader.push(bytes.subarray(at, at + 20_000), () => {});
+      return rooms.filter((room) => room > 0);
+    };
+    expect(receive(500_000)).toHaveLength(3);
+    expect(receive(600_000)).toHaveLength(1);
+    expect(receive(8_000_000)[0]).toBeLessThan(1_300_000);
+  });
+
   it('any frame is reassembled from any split, and its memory is released', () => {
     const body = Buffer.from(Array.from({ length: 300_000 }, (_, at) => at % 251));
     const bytes = Buffer.concat([

@@ -36,6 +36,8 @@ export class FrameReader {
   private partialBytes = 0;
   /** Length of the incomplete frame; 4 while its length field is incomplete. */
   private wantedBytes = 0;
+  /** Length of the largest frame that this connection has completed across reads. */
+  private largestBytes = 0;
 
   /** @param onCapacity called with the bytes allocated for the partial frame, or 0 on release; may throw */
   constructor(
@@ -96,11 +98,14 @@ export class FrameReader {
     return count;
   }
 
-  /** Grows by a factor of 4, so each byte is copied about 4/3 times. */
+  /**
+   * Grows by a factor of 4, so each byte is copied about 4/3 times. A peer that has completed a frame of similar size
+   * gets the whole buffer at once, and its bytes are copied once.
+   */
   private ensureCapacity(bytes: number): void {
     const { partial } = this;
     if (partial !== undefined && partial.length >= bytes) return;
-    const capacity = Math.min(this.wantedBytes, Math.max(INITIAL_CAPACITY_BYTES, bytes * 4));
+    const capacity = Math.min(this.wantedBytes, Math.max(INITIAL_CAPACITY_BYTES, bytes * 4, this.largestBytes * 2));
     this.onCapacity(capacity);
     this.partial = Buffer.allocUnsafe(capacity);
     partial?.copy(this.partial, 0, 0, this.partialBytes);
@@ -114,6 +119,7 @@ export class FrameReader {
       return undefined;
     }
     this.partial = undefined;
+    this.largestBytes = Math.max(this.largestBytes, partial.length);
     this.onCapacity(0);
     return partial;
   }

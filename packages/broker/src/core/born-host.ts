@@ -7,6 +7,15 @@ import type { Peer, RemotingCommand } from '@batonmq/remoting';
 export const bornHost = (address: string): MessageInput['bornHost'] =>
   parseAddress(address) ?? { host: '0.0.0.0', port: 0 };
 
+/** The last result for each connection, whose sends nearly always have the same address. */
+const lastOf = new WeakMap<Peer, { readonly address: string; readonly parsed: MessageInput['bornHost'] }>();
+
 /** The born host for the messages of a request. */
-export const bornHostOf = (request: RemotingCommand, peer: Peer): MessageInput['bornHost'] =>
-  bornHost(ForwardingHeader.field(request, 'bornAt') ?? peer.remote);
+export function bornHostOf(request: RemotingCommand, peer: Peer): MessageInput['bornHost'] {
+  const address = ForwardingHeader.field(request, 'bornAt') ?? peer.remote;
+  const last = lastOf.get(peer);
+  if (last?.address === address) return last.parsed;
+  const parsed = bornHost(address);
+  lastOf.set(peer, { address, parsed });
+  return parsed;
+}

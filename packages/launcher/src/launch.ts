@@ -12,6 +12,7 @@ import {
   type Lifecycle,
 } from '@batonmq/host';
 import { surviveHangup } from './hangup';
+import { keepHeapHeadroom } from './heap-headroom';
 import { supervise, type SupervisedProgram } from './supervisor/supervise';
 import { INSTANCE, connectionsFromSupervisor, isSupervised, reportFailure } from './supervisor/supervised';
 import { monitoringOf, type MonitoringOptions } from './monitoring/monitoring';
@@ -189,6 +190,7 @@ async function serve(
     process.channel.unref();
   }
   const stopListening = onStopRequest(log, () => requestStop('request'));
+  const stopObservingHeap = keepHeapHeadroom();
   const keepAlive = setInterval(() => {}, 2 ** 30);
   try {
     const starting = startAll(components, log);
@@ -213,6 +215,7 @@ async function serve(
   } finally {
     for (const signal of SIGNALS) process.off(signal, requestStop).off(signal, endNow);
     stopListening();
+    stopObservingHeap();
     clearInterval(keepAlive);
   }
 }

@@ -1,0 +1,13 @@
+import { FullCollections } from './heap-headroom';
+
+const MIB = 2 ** 20;
+
+it.each<[string, number, number, (number | undefined)[]]>([
+  ['frequent collections of a small heap allow it 64 MiB more', 200, 16 * MIB, [400, 400]],
+  ['a large heap is not held to 64 MiB', 200, 1024 * MIB, [30, 30]],
+  ['one collection per second changes nothing', 1000, 16 * MIB, []],
+])('%s', (_, periodMs, heapBytes, expected) => {
+  const collections = new FullCollections();
+  const percents = Array.from({ length: 10 }, (_, index) => collections.record(index * periodMs, heapBytes));
+  expect(percents.filter((percent) => percent !== undefined)).toEqual(expected);
+});

@@ -1,4 +1,5 @@
-import { FullCollections } from './heap-headroom';
+import { spawnSync } from 'node:child_process';
+import { FullCollections, childExecArgv } from './heap-headroom';
 
 const MIB = 2 ** 20;
 
@@ -10,4 +11,10 @@ it.each<[string, number, number, (number | undefined)[]]>([
   const collections = new FullCollections();
   const percents = Array.from({ length: 10 }, (_, index) => collections.record(index * periodMs, heapBytes));
   expect(percents.filter((percent) => percent !== undefined)).toEqual(expected);
+});
+
+it('passes a child only flags that its V8 knows', () => {
+  expect(childExecArgv(['--trace-gc'], '11.3.244.8')).toEqual(['--trace-gc']);
+  expect(childExecArgv(['--trace-gc'], '13.6.233.10')).toEqual([expect.stringContaining('external'), '--trace-gc']);
+  expect(spawnSync(process.execPath, [...childExecArgv([]), '--eval', '']).status).toBe(0);
 });

@@ -50,3 +50,15 @@ export function keepHeapHeadroom(): () => void {
   observer.observe({ entryTypes: ['gc'] });
   return () => observer.disconnect();
 }
+
+/**
+ * The `node` arguments for a supervised child. V8 13.6 (Node.js 24) starts a full collection for every 64 MiB of new
+ * buffers, whatever the heap limit, unless this flag is set. Other versions may not know it, and would refuse to start.
+ * @param execArgv the supervisor's own arguments, which take precedence
+ */
+export function childExecArgv(execArgv = process.execArgv, v8Version = process.versions.v8): string[] {
+  // `fork` removes a script from the arguments only if they are `process.execArgv` itself.
+  const hasScript = execArgv.some((arg) => /^(-[ep]+$|--eval|--print)/.test(arg));
+  if (hasScript || !v8Version.startsWith('13.6.')) return execArgv;
+  return ['--external-memory-accounted-in-global-limit', ...execArgv];
+}

@@ -1,6 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { BatonError, HostError, textOf, type Lifecycle, type Logger } from '@batonmq/host';
+import { childExecArgv } from '../heap-headroom';
 import { requestStop } from '../shutdown/stop-request';
 import { SupervisedConnections } from './passed-sockets';
 import { INSTANCE, SUPERVISED_PORTS, type SupervisorMessage } from './supervised';
@@ -102,6 +103,7 @@ export class RestartingChild implements Lifecycle {
     const startedMs = performance.now();
     const child = fork(program, args, {
       env: { ...process.env, ...env, [SUPERVISED_PORTS]: ports.join(','), [INSTANCE]: instance },
+      execArgv: childExecArgv(),
       stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
       serialization: 'advanced',
     });

@@ -18,6 +18,8 @@ const MAX_BYTES_PER_SECOND = 400 << 20;
 const BACKLOG_PER_QUEUE = 8000;
 const BATCH = 32;
 const REQUEST_LIMIT_MS = 30_000;
+/** Longer than the row takes, so that no side revives checkpoints during its rounds. */
+const INVISIBLE_MS = 1_800_000;
 const NEXT_OFFSET = Buffer.from('"nextBeginOffset":');
 /** Pull flag: the subscription comes with the request. */
 const WITH_SUBSCRIPTION = 4;
@@ -122,7 +124,7 @@ export async function popLoad(cluster, topic) {
     return laneOf(async () => {
       const consumerGroup = `${topic}-${Math.floor(popped / BACKLOG_PER_QUEUE)}`;
       const header = Requests.PopMessage.header.encode({
-        ...{ consumerGroup, topic, queueId, maxMsgNums: BATCH, invisibleTime: 60_000, pollTime: 0 },
+        ...{ consumerGroup, topic, queueId, maxMsgNums: BATCH, invisibleTime: INVISIBLE_MS, pollTime: 0 },
         ...{ bornTime: Date.now(), initMode: 0, order: false },
       });
       const response = await invoke(RequestCode.POP_MESSAGE, header);

@@ -45,13 +45,13 @@ export const CONFIGURATIONS = [
       isPaced: true,
       open: javaClientLoad('remoting', 'paced', 1000),
     },
-    // Last, because its checkpoints cause work a minute later.
+    // Last, because its checkpoints delay retention.
     { id: 'pop', title: 'pop and acknowledge', paths: ['pop'], open: popLoad },
   ]),
   configuration('one', 'one replica with a proxy', { replicas: 1, proxy: true }, [
     ...SENDS.map(withCeiling),
     { id: 'grpc-send', title: 'gRPC, Java client: send', paths: ['grpcSend'], open: javaClientLoad('grpc', 'send') },
-    { id: 'grpc-node-send', title: 'gRPC, Node.js client: send', paths: ['grpcSend'], open: nodeClientLoad },
+    { id: 'grpc-node-send', title: 'gRPC, Node.js client: send', paths: ['grpcSend', 'client'], open: nodeClientLoad },
     {
       id: 'grpc-consume',
       title: 'gRPC, Java client: send and consume',

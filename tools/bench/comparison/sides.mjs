@@ -39,6 +39,8 @@ async function rocketmq() {
     // A request that times out during a suspension would close the connection to the controller, and cause a failover.
     clientCloseSocketIfTimeout: false,
     deleteCommitLogFilesInterval: 0,
+    // BatonMQ's default. RocketMQ's is 32 KiB.
+    haTransferBatchSize: 1 << 20,
   };
   return {
     name: 'RocketMQ 5.5.0',

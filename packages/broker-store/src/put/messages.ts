@@ -64,9 +64,9 @@ export class PutResult {
   /** Offset message ids, joined with `,`. */
   get messageIds(): string {
     if (this.status !== 'PUT_OK') return '';
-    this.ids ??= (this.offsets ?? [this.physicalOffset])
-      .map((offset) => offsetMessageId(this.idPrefix, offset))
-      .join(',');
+    this.ids ??=
+      this.offsets?.map((offset) => offsetMessageId(this.idPrefix, offset)).join(',') ??
+      offsetMessageId(this.idPrefix, this.physicalOffset);
     return this.ids;
   }
 }

@@ -7,6 +7,12 @@ describe('message ids', () => {
     expect(id).toBe('C0A8000A00002A9F0000000040001000');
     expect(parseOffsetMessageId(id)).toEqual({ host: '192.168.0.10', port: 10911, physicalOffset: 0x40001000 });
   });
+  it.each([0, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 0xabcdef012345, Number.MAX_SAFE_INTEGER])(
+    'hold the offset %d',
+    (offset) => {
+      expect(offsetMessageId('', offset)).toBe(offset.toString(16).toUpperCase().padStart(16, '0'));
+    },
+  );
   it('are rejected if malformed', () => {
     expect(() => parseOffsetMessageId('C0A8')).toThrow(expect.objectContaining({ code: 'BAD_MESSAGE_ID' }));
   });

@@ -6,12 +6,18 @@ export function messageIdPrefix(ip: Buffer, port: number): string {
   return (ip.toString('hex') + (port >>> 0).toString(16).padStart(8, '0')).toUpperCase();
 }
 
+const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).toUpperCase().padStart(2, '0'));
+
+/** Several times faster than `toString(16)`, which converts numbers above 2^31 as floating point. */
+const hex32 = (value: number): string =>
+  `${HEX[value >>> 24]}${HEX[(value >>> 16) & 255]}${HEX[(value >>> 8) & 255]}${HEX[value & 255]}`;
+
 /**
  * Builds an offset message id: store host and physical offset, as 32 (IPv4) or 56 (IPv6) hex digits.
  * @source MessageDecoder.createMessageId
  */
 export function offsetMessageId(prefix: string, physicalOffset: number): string {
-  return prefix + physicalOffset.toString(16).toUpperCase().padStart(16, '0');
+  return prefix + hex32(physicalOffset / 2 ** 32) + hex32(physicalOffset);
 }
 
 /** Decodes an offset message id. @throws MessageError BAD_MESSAGE_ID unless it is 32 or 56 hex digits */

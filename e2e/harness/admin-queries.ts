@@ -110,7 +110,7 @@ export class AdminQueries {
       const response = await this.client
         .invoke(controller, { code: RequestCode.CONTROLLER_GET_METADATA_INFO }, TIMEOUT_MS)
         .catch(() => undefined);
-      const leader = response?.extFields['controllerLeaderAddress'];
+      const leader = response?.extFields['controllerLeaderAddress']?.toString();
       if (leader !== undefined && leader !== '') return leader;
     }
     throw new Error('no controller names a leader');

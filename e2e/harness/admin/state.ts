@@ -55,7 +55,7 @@ async function sendOrders(cluster: Cluster, count: number): Promise<{ message: s
         LIMIT_MS,
       );
       if (code !== 0) throw new Error(`order ${n} was rejected with code ${code}: ${remark}`);
-      if (n === 0) found.logStart = String(parseOffsetMessageId(extFields['msgId'] ?? '').physicalOffset);
+      if (n === 0) found.logStart = String(parseOffsetMessageId(String(extFields['msgId'])).physicalOffset);
       if (n === 7) found.message = id;
     }
   } finally {

@@ -8,6 +8,7 @@ import {
   RequestCode,
   decodeReply,
   signWith,
+  type ExtFields,
   type OutgoingRequest,
   type RemotingCommand,
 } from '@batonmq/remoting';
@@ -40,7 +41,7 @@ it('the README capability holds messages across a failover and releases them on 
   await cluster.start();
   await cluster.createTopic('Orders', 1);
   const client = new RemotingClient(cluster.client('shop'));
-  const invokeMaster = async (code: number, header: Record<string, string | undefined>, body = ''): Promise<number> => {
+  const invokeMaster = async (code: number, header: ExtFields, body = ''): Promise<number> => {
     let responded: number | undefined;
     const request = { code, header, ...(body === '' ? {} : { body: Buffer.from(body) }) };
     client.invoke(cluster.master?.address ?? '', request, TIMEOUT_MS).then(

@@ -62,7 +62,7 @@ describe('a send that is retried at the next master', () => {
     const commit = client.invoke(RequestCode.END_TRANSACTION, {
       producerGroup: 'shop',
       tranStateTableOffset: retry['queueOffset'],
-      commitLogOffset: String(parseOffsetMessageId(retry['msgId'] ?? '').physicalOffset),
+      commitLogOffset: String(parseOffsetMessageId(String(retry['msgId'])).physicalOffset),
       commitOrRollback: '8',
       msgId: 'reused',
     });

@@ -92,7 +92,7 @@ describe.each([
       const commit = client.invoke(RequestCode.END_TRANSACTION, {
         producerGroup: 'shop',
         tranStateTableOffset: queueOffset,
-        commitLogOffset: String(parseOffsetMessageId(msgId).physicalOffset),
+        commitLogOffset: String(parseOffsetMessageId(String(msgId)).physicalOffset),
         commitOrRollback: '8',
         msgId: 'reused',
       });

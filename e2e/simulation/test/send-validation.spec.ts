@@ -18,8 +18,8 @@ it.each<[string, ExtFields, number]>([
 
 it('a message whose properties are at the size limit becomes a dead letter', async () => {
   const group = await start();
-  const { msgId = '' } = await group.send('Orders', 1, { P: 'x'.repeat(32_680) });
-  const offset = String(parseOffsetMessageId(msgId).physicalOffset);
+  const { msgId } = await group.send('Orders', 1, { P: 'x'.repeat(32_680) });
+  const offset = String(parseOffsetMessageId(String(msgId)).physicalOffset);
   const header = { group: 'billing', offset, delayLevel: '-1', unitMode: 'false' };
   expect(await group.invoke(RequestCode.CONSUMER_SEND_MSG_BACK, header)).toMatchObject({ code: 0 });
   await group.cluster.world.run(100);

@@ -13,7 +13,7 @@ async function start(properties: Record<string, string> = {}): Promise<void> {
   client = new RawClient(cluster);
 }
 const sendTimer = async (body: string, seconds: number): Promise<string | undefined> =>
-  (await client.send(body, pair('TIMER_DELAY_SEC', String(seconds))))['recallHandle'];
+  (await client.send(body, pair('TIMER_DELAY_SEC', String(seconds))))['recallHandle']?.toString();
 const recall = (recallHandle: string | undefined) =>
   client.invoke(RequestCode.RECALL_MESSAGE, { topic: 'Orders', recallHandle });
 const shiftClock = (ms: number): void => cluster.master?.machine.shiftWallClock(ms);

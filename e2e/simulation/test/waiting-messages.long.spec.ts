@@ -20,7 +20,7 @@ const commit = ({ msgId = '', queueOffset }: ExtFields): Promise<number> =>
   codeOf(RequestCode.END_TRANSACTION, {
     producerGroup: 'shop',
     tranStateTableOffset: queueOffset,
-    commitLogOffset: String(parseOffsetMessageId(msgId).physicalOffset),
+    commitLogOffset: String(parseOffsetMessageId(String(msgId)).physicalOffset),
     commitOrRollback: '8',
     msgId: 'reused',
   });

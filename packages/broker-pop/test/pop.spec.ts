@@ -222,7 +222,8 @@ describe('pop', () => {
   it('handles notification, polling info and peek', async () => {
     const { notifications } = work.pop;
     const place = { consumerGroup: 'g', topic: 't', queueId: '-1' };
-    const hasMsg = (response: unknown): string | undefined => (response as Response | undefined)?.header?.['hasMsg'];
+    const hasMsg = (response: unknown): string | undefined =>
+      (response as Response | undefined)?.header?.['hasMsg']?.toString();
     await work.send('t', 0);
     const told: Response[] = [];
     const listen = { ...place, pollTime: '5000', bornTime: '0' };
@@ -243,7 +244,7 @@ describe('pop', () => {
         maxMsgNums: '5',
       },
     ) as Response;
-    expect([peek.code, peek.header?.['restNum']]).toEqual([0, '1']);
+    expect([peek.code, peek.header?.['restNum']]).toEqual([0, 1]);
     expect(work.bodies()).toEqual(['a']);
     expect(work.popNow({ pollTime: '5000' })).toBeUndefined();
     const info = work.invoke(

@@ -4,7 +4,7 @@ import { brokerConfig, readConfig, remotingServerConfig } from '@batonmq/config'
 import { freePorts, nodeHost, silentLog } from '@batonmq/host';
 import { prometheusText } from '@batonmq/metrics';
 import { Requests } from '@batonmq/protocol';
-import { RemotingClient, RequestCode, type RemotingCommand } from '@batonmq/remoting';
+import { RemotingClient, RequestCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
 import { Broker, accessControl, delayLevels, recall, repair, timers, transactions, type Capability } from '../src';
 
 const TIMEOUT_MS = 30_000;
@@ -69,11 +69,11 @@ export class BrokerFixture {
     rmSync(this.directory, { recursive: true });
   }
 
-  invoke(code: number, header: Record<string, string | undefined> = {}, body?: Buffer): Promise<RemotingCommand> {
+  invoke(code: number, header: ExtFields = {}, body?: Buffer): Promise<RemotingCommand> {
     return this.askPort(this.listenPort, code, header, body);
   }
 
-  askFastPort(code: number, header: Record<string, string | undefined> = {}): Promise<RemotingCommand> {
+  askFastPort(code: number, header: ExtFields = {}): Promise<RemotingCommand> {
     return this.askPort(this.listenPort - 2, code, header);
   }
 
@@ -145,12 +145,7 @@ export class BrokerFixture {
     return response as RemotingCommand;
   }
 
-  private askPort(
-    port: number,
-    code: number,
-    header: Record<string, string | undefined>,
-    body?: Buffer,
-  ): Promise<RemotingCommand> {
+  private askPort(port: number, code: number, header: ExtFields, body?: Buffer): Promise<RemotingCommand> {
     const request = body === undefined ? { code, header } : { code, header, body };
     return this.client.invoke(`127.0.0.1:${port}`, request, TIMEOUT_MS);
   }

@@ -72,7 +72,7 @@ describe('a broker without a controller', () => {
       [0, 0, 0].map((code) => ({ code, remark: undefined })),
     );
     expect([first, second, third].map((response) => response.extFields['queueOffset'])).toEqual(['0', '1', '2']);
-    expect(third.extFields['msgId']?.split(',')).toHaveLength(2);
+    expect(String(third.extFields['msgId']).split(',')).toHaveLength(2);
     expect(first.extFields).toMatchObject({ queueId: '1', MSG_REGION: 'DefaultRegion', TRACE_ON: 'true' });
 
     const all = await broker.pull('Orders', 0, { queueId: 1 });

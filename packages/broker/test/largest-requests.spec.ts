@@ -32,7 +32,7 @@ describe('an oversized request', () => {
     const refused = await broker.send('many', batch(7576), { batch: true });
     expect(refused).toMatchObject({ code: 13, remark: expect.stringContaining('more than 7575 messages') });
     const taken = await broker.send('many', batch(7575), { batch: true });
-    expect([taken.code, taken.extFields['queueOffset'], taken.extFields['msgId']?.split(',').length]).toEqual([
+    expect([taken.code, taken.extFields['queueOffset'], String(taken.extFields['msgId']).split(',').length]).toEqual([
       0,
       '0',
       7575,

@@ -33,8 +33,8 @@ describe('system properties', () => {
   });
 
   it('identify the origin of a dead letter by its offset id', async () => {
-    const { msgId = '' } = (await broker.send('Failing', 'x')).extFields;
-    const offset = String(parseOffsetMessageId(msgId).physicalOffset);
+    const { msgId } = (await broker.send('Failing', 'x')).extFields;
+    const offset = String(parseOffsetMessageId(String(msgId)).physicalOffset);
     await broker.invoke(RequestCode.CONSUMER_SEND_MSG_BACK, {
       group: 'g',
       offset,

@@ -38,7 +38,11 @@ describe('transactions', () => {
     const response = await broker.send(topic, body, { queueId: 1, properties });
     expect([response.code, response.extFields['transactionId']]).toEqual([0, `key-${body}`]);
     const { msgId = '', queueOffset = '', queueId = '' } = response.extFields;
-    return { offset: queueOffset, queueId, physical: String(parseOffsetMessageId(msgId).physicalOffset) };
+    return {
+      offset: String(queueOffset),
+      queueId: String(queueId),
+      physical: String(parseOffsetMessageId(String(msgId)).physicalOffset),
+    };
   };
   const heartbeat = (): Promise<RemotingCommand> =>
     broker.invoke(
@@ -54,7 +58,8 @@ describe('transactions', () => {
       asked.push(request);
       const verdict = decide(request);
       const { tranStateTableOffset: offset = '', commitLogOffset: physical = '' } = request.extFields;
-      if (verdict !== undefined) void end({ offset, physical, queueId: '' }, verdict, GROUP, true);
+      if (verdict !== undefined)
+        void end({ offset: String(offset), physical: String(physical), queueId: '' }, verdict, GROUP, true);
       return undefined;
     });
   });
@@ -106,7 +111,7 @@ describe('transactions', () => {
 
   it('rejects a commit of a normal message', async () => {
     const response = await broker.send('Plain', 'x', { properties: pair('PGROUP', GROUP) });
-    const physical = String(parseOffsetMessageId(response.extFields['msgId'] ?? '').physicalOffset);
+    const physical = String(parseOffsetMessageId(String(response.extFields['msgId'])).physicalOffset);
     const plain = { offset: '0', physical, queueId: '0' };
     expect((await end(plain, COMMIT)).code).toBe(ResponseCode.SYSTEM_ERROR);
   });

@@ -59,7 +59,7 @@ it.each(['VIEW_MESSAGE_BY_ID', 'QUERY_MESSAGE'] as const)(
     await work.start();
     try {
       const sent = await work.send('Orders', 'x'.repeat(1_000_000), { properties: 'KEYS\u0001k\u0002' });
-      const offset = String(parseOffsetMessageId(sent.extFields['msgId'] ?? '').physicalOffset);
+      const offset = String(parseOffsetMessageId(String(sent.extFields['msgId'])).physicalOffset);
       const connection = await work.host.network.connect({ host: '127.0.0.1', port: work.port, timeoutMs: 10_000 });
       const codes: number[] = [];
       const reader = new FrameReader();

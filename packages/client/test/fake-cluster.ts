@@ -45,7 +45,7 @@ export class FakeCluster {
       return { code: ResponseCode.SUCCESS };
     });
     server.handle(RequestCode.UNREGISTER_CLIENT, (request) => {
-      this.members.delete(request.extFields['clientID'] ?? '');
+      this.members.delete(String(request.extFields['clientID']));
       return { code: ResponseCode.SUCCESS };
     });
     server.handle(RequestCode.CONSUMER_SEND_MSG_BACK, (request) => {

@@ -1,4 +1,4 @@
-import { RequestCode, ResponseCode } from '@batonmq/remoting';
+import { RequestCode, ResponseCode, type ExtFields } from '@batonmq/remoting';
 import { decodeMessages } from '@batonmq/message';
 import { ClientError, Producer, type ProducerOptions } from '../src';
 import { FakeCluster } from './fake-cluster';
@@ -57,7 +57,7 @@ describe('Producer', () => {
   });
 
   it('responds to a transaction check without a broker name (RocketMQ 4)', async () => {
-    const told = new Promise<Record<string, string | undefined>>((resolve) =>
+    const told = new Promise<ExtFields>((resolve) =>
       cluster.server.handle(RequestCode.END_TRANSACTION, ({ extFields }) => {
         resolve(extFields);
         return { code: ResponseCode.SUCCESS };

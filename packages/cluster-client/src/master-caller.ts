@@ -13,6 +13,7 @@ import {
   RemotingError,
   ResponseCode,
   SIGNATURE,
+  type ExtFields,
   type OutgoingRequest,
   type RemotingClient,
   type RemotingCommand,
@@ -165,11 +166,7 @@ export class MasterCaller {
         // A request that is already signed must not change: the signature covers all header fields.
         if (header[SIGNATURE] === undefined) {
           // Not a spread: V8 is slow to add properties to the result of one.
-          const fields: Record<string, string | undefined> = Object.assign(
-            {},
-            header,
-            remainingPollTime(type, header, nowMs - begunMs),
-          );
+          const fields: ExtFields = Object.assign({}, header, remainingPollTime(type, header, nowMs - begunMs));
           sendId ??= this.sendIds.nextFor(code);
           if (sendId !== undefined) fields[SEND_ID] = sendId;
           // Even a rejecting broker may have forwarded the request with an unknown outcome.

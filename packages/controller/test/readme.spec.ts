@@ -18,7 +18,7 @@ export async function example(port: number, directory: string): Promise<string |
   const response = await client.invoke(`127.0.0.1:${port}`, request, 3000);
   await client.stop();
   await controller.stop();
-  return response.extFields['peers']; // n0:127.0.0.1:<port>;
+  return response.extFields['peers']?.toString(); // n0:127.0.0.1:<port>;
 }
 
 const functionIn = (text: string): string => /export async function example[\s\S]*?\n}\n/.exec(text)?.[0] ?? 'none';

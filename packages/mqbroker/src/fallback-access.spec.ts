@@ -25,7 +25,7 @@ function setup(keys: Record<string, string>, { nameServerChecks = false } = {}) 
     nameServerChecks && extFields[ACCESS_KEY] !== 'inner' ? { code: 16 } : { code: 0, body },
   );
   router.handleDefault(({ extFields }) => {
-    signers.push(extFields[ACCESS_KEY]);
+    signers.push(extFields[ACCESS_KEY]?.toString());
     return { code: 0 };
   });
   void new RemotingServer(others.boot(), { host: '0.0.0.0', port: 9876 }, router).start();

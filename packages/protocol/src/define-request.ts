@@ -130,8 +130,7 @@ export function defineRequest<
         : permissions.map((one) => ({ ...one, source: wireName(one.source), retryOf: wireName(one.retryOf) })),
     longPollField: wireName(longPollField),
     brokerNameOf: (request) =>
-      request.extFields[bname] ??
-      request.extFields['bname'] ??
+      (request.extFields[bname] ?? request.extFields['bname'])?.toString() ??
       (request.body && brokerNameInBody?.(requestBody.of(request))),
     request: (values, body) =>
       frame(code, definition.header || values.bname ? requestHeader.encode(values) : undefined, requestBody, body),

@@ -78,7 +78,7 @@ export const updateCluster: RequiredPermission<never> = { on: 'Cluster', oneOf: 
  */
 export function resourceNames(request: RemotingCommand, source: string, split?: string): string[] {
   if (source.startsWith('body.')) return namesIn(jsonOf(request.body), source.split('.').slice(1));
-  const value = request.extFields[source];
+  const value = request.extFields[source]?.toString();
   if (!value) return [];
   return split === undefined ? [value] : value.split(split).filter((name) => name !== '');
 }

@@ -109,8 +109,9 @@ describe('a declaration', () => {
       const type = standardRequests.get(recorded.code)!;
       const again = commandOf(type.request(type.header.of(recorded), type.body.of(recorded)));
       expect(type.body.of(again)).toEqual(type.body.of(recorded));
-      expect({ ...recorded.extFields, ...again.extFields }).toMatchObject(recorded.extFields);
-      if (type === Requests.SendMessageV2) expect(again.extFields).toEqual(recorded.extFields);
+      const written = Object.fromEntries(Object.entries(again.extFields).map(([name, value]) => [name, String(value)]));
+      expect({ ...recorded.extFields, ...written }).toMatchObject(recorded.extFields);
+      if (type === Requests.SendMessageV2) expect(written).toEqual(recorded.extFields);
     }
   });
 });

@@ -106,7 +106,7 @@ export function binaryHeader(
   let mapBytes = 0;
   for (const name in fields) {
     const value = fields[name];
-    if (value !== undefined) mapBytes += 6 + utf8Length(name) + utf8Length(value);
+    if (value !== undefined) mapBytes += 6 + utf8Length(name) + utf8Length(String(value));
   }
   const bytes = Buffer.allocUnsafe(21 + remarkBytes + mapBytes);
   const language8 = Math.max(0, (LANGUAGES as readonly string[]).indexOf(language));
@@ -125,7 +125,7 @@ export function binaryHeader(
     if (keyBytes > MAX_KEY_BYTES) throw malformed(`key of ${keyBytes} B to send`);
     bytes.writeInt16BE(keyBytes, at);
     at += 2 + keyBytes;
-    const valueBytes = writeUtf8(bytes, value, at + 4);
+    const valueBytes = writeUtf8(bytes, String(value), at + 4);
     bytes.writeInt32BE(valueBytes, at);
     at += 4 + valueBytes;
   }

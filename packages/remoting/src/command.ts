@@ -1,5 +1,11 @@
-/** Text fields of a header; absent and undefined mean the same (RemotingCommand.extFields). */
-export type ExtFields = Record<string, string | undefined>;
+/**
+ * The value of a header field. On the wire it is text, so a command from a socket has only strings. A local connection
+ * delivers numbers and booleans as they are. `HeaderCodec` reads both forms.
+ */
+export type FieldValue = string | number | boolean;
+
+/** Header fields by wire name; absent and undefined mean the same (RemotingCommand.extFields). */
+export type ExtFields = Record<string, FieldValue | undefined>;
 
 /** Header encoding: JSON, or RocketMQ's binary format. */
 export type SerializeType = 'JSON' | 'ROCKETMQ';
@@ -29,7 +35,7 @@ export interface RemotingCommand {
   wasSuspended?: boolean | undefined;
 }
 
-/** A request to send: a `RequestCode`, encoded header fields and an optional body. */
+/** A request to send: a `RequestCode`, header fields and an optional body. */
 export interface OutgoingRequest {
   readonly code: number;
   readonly header?: ExtFields;

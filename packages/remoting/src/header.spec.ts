@@ -1,3 +1,5 @@
+import type { ExtFields, SerializeType } from './command';
+import { decodeFrame, encodeFrame } from './frame';
 import { flag, header, int32, int64, optional, orElse, text, timeBound, type HeaderOf } from './header';
 
 const All = header('All', {
@@ -18,14 +20,7 @@ describe('a declared header', () => {
   it('has a type, a reader and a writer', () => {
     const value: HeaderOf<typeof All> = { name: 'n', count: 1, offset: 2 ** 52, isOn: true, wasOn: false, tries: 3 };
     const fields = All.encode(value);
-    expect(fields).toEqual({
-      name: 'n',
-      count: '1',
-      offset: '4503599627370496',
-      isOn: 'true',
-      wasOn: 'false',
-      tries: '3',
-    });
+    expect(fields).toEqual(value);
     expect(All.decode(fields)).toEqual(value);
   });
 
@@ -58,6 +53,26 @@ describe('a declared header', () => {
     const given = Object.keys(fields).length === 0 ? { ...required, [missing]: undefined } : { ...required, ...fields };
     expect(() => All.decode(given)).toThrow(expect.objectContaining({ code: 'FIELD_MISSING', message }));
   });
+});
+
+describe.each<SerializeType>(['JSON', 'ROCKETMQ'])('typed values and their text in a %s frame', (serializeType) => {
+  function onTheWire(header: ExtFields): ExtFields {
+    let fields: ExtFields = {};
+    encodeFrame({ code: 1, opaque: 1, flag: 0, header, serializeType }, (bytes) => {
+      fields = decodeFrame(bytes, 0, bytes.length).extFields;
+    });
+    return fields;
+  }
+
+  it.each([0, -1, 2 ** 31 - 1, 2 ** 31, -(2 ** 31) - 1, 2 ** 53, 2 ** 64, 1e21, 0.5, NaN, Infinity, true, false])(
+    'are accepted and rejected alike: %s',
+    (value) => {
+      const written = onTheWire({ value })['value'];
+      expect(written).toBe(String(value));
+      for (const { read } of [text(), int32(), int64(), timeBound(), flag(true)])
+        expect(read(value)).toBe(read(written));
+    },
+  );
 });
 
 it.each([

@@ -1,11 +1,10 @@
-import type { ExtFields } from './command';
+import type { ExtFields, FieldValue } from './command';
 import { RemotingError } from './errors';
 
-/** Converts one header field to and from its wire string (remoting.md 4.1). */
+/** Validates one header field and converts it to its type (remoting.md 4.1). */
 export interface Field<T> {
-  /** @returns undefined if the text is absent or, as in RocketMQ, does not parse */
-  read(text: string | undefined): T | undefined;
-  write(value: T): string;
+  /** @returns undefined if the value is absent or, as in RocketMQ, invalid */
+  read(value: FieldValue | undefined): T | undefined;
   readonly optional: boolean;
   /** Default: its key in the header. */
   readonly wireName?: string;
@@ -13,51 +12,43 @@ export interface Field<T> {
 
 /** A required string field. */
 export function text(): Field<string> {
-  return { optional: false, read: (value) => value, write: (value) => value };
+  return { optional: false, read: (value) => value?.toString() };
 }
 
 const INTEGER = /^[+-]?\d+$/;
 
-/** A required signed 32-bit integer field, in decimal. Out-of-range values are invalid. */
-export function int32(): Field<number> {
-  return {
-    optional: false,
-    read: (value) => {
-      if (value === undefined || !INTEGER.test(value)) return undefined;
-      const number = Number(value);
-      return number >= -0x80000000 && number <= 0x7fffffff ? number : undefined;
-    },
-    write: String,
-  };
+/** @returns NaN unless it is an integer, or one in decimal */
+function integerOf(value: FieldValue | undefined): number {
+  if (typeof value === 'string') return INTEGER.test(value) ? Number(value) : NaN;
+  return Number.isInteger(value) ? (value as number) : NaN;
 }
 
+const integerField = (min: number, max: number): Field<number> => ({
+  optional: false,
+  read(value) {
+    const number = integerOf(value);
+    return number >= min && number <= max ? number : undefined;
+  },
+});
+
+/** A required signed 32-bit integer field, in decimal. Out-of-range values are invalid. */
+export const int32 = (): Field<number> => integerField(-0x80000000, 0x7fffffff);
+
 /** A required integer field for offsets, sizes and times. Values outside the safe range (2^53) are invalid. */
-export function int64(): Field<number> {
-  return {
-    optional: false,
-    read: (value) => {
-      if (value === undefined || !INTEGER.test(value)) return undefined;
-      const number = Number(value);
-      return Number.isSafeInteger(number) ? number : undefined;
-    },
-    write: String,
-  };
-}
+export const int64 = (): Field<number> => integerField(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
 
 /**
  * A bound of a time range, in epoch ms. Clamped to the safe integer range, because clients send Long.MAX_VALUE for
  * "unbounded".
  */
 export function timeBound(): Field<number> {
+  const long = integerField(-(2 ** 63), 2 ** 63);
   return {
     optional: false,
-    read: (value) => {
-      if (value === undefined || !INTEGER.test(value)) return undefined;
-      const number = Number(value);
-      if (Math.abs(number) > 2 ** 63) return undefined;
-      return Math.min(Math.max(number, Number.MIN_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);
+    read(value) {
+      const number = long.read(value);
+      return number && Math.min(Math.max(number, Number.MIN_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);
     },
-    write: String,
   };
 }
 
@@ -65,8 +56,7 @@ export function timeBound(): Field<number> {
 export function flag(absent: boolean): Field<boolean> {
   return {
     optional: false,
-    read: (value) => (value === undefined ? absent : value.toLowerCase() === 'true'),
-    write: String,
+    read: (value = absent) => (typeof value === 'string' ? value.toLowerCase() === 'true' : value === true),
   };
 }
 
@@ -119,6 +109,7 @@ export interface HeaderCodec<T> {
   field<K extends keyof T>(command: HasFields, key: K): T[K] | undefined;
   /** Whether a field is present, even if its value is invalid. */
   has(command: HasFields, key: keyof T): boolean;
+  /** Gives the fields their wire names. Their values become text only when a frame is written. */
   encode(value: T): ExtFields;
   /** Encodes some of the fields, to override those of another header. An explicit undefined removes the field. */
   encodeSome(value: Partial<T>): ExtFields;
@@ -134,11 +125,10 @@ export type HeaderOf<C> = C extends HeaderCodec<infer T> ? T : never;
  * @example const Greeting = header('Greeting', { name: text(), times: optional(int32()) });
  */
 export function header<S extends HeaderShape>(name: string, shape: S): HeaderCodec<HeaderValues<S>> {
-  const fields = Object.entries<Field<unknown>>(shape).map(([key, { read, write, optional, wireName = key }]) => ({
+  const fields = Object.entries<Field<unknown>>(shape).map(([key, { read, optional, wireName = key }]) => ({
     key,
     wireName,
     read,
-    write,
     optional,
   }));
   const byKey = new Map<PropertyKey, (typeof fields)[number]>(fields.map((field) => [field.key, field]));
@@ -147,7 +137,7 @@ export function header<S extends HeaderShape>(name: string, shape: S): HeaderCod
     for (const { key, wireName, read, optional } of fields) {
       const value = read(ext[wireName]);
       if (value === undefined && !optional) {
-        const found = ext[wireName] === undefined ? 'is missing' : `cannot be ${JSON.stringify(ext[wireName])}`;
+        const found = ext[wireName] === undefined ? 'is missing' : `cannot be ${JSON.stringify(String(ext[wireName]))}`;
         throw new RemotingError('FIELD_MISSING', `${name}: field ${wireName} ${found}`);
       }
       out[key] = value;
@@ -156,9 +146,9 @@ export function header<S extends HeaderShape>(name: string, shape: S): HeaderCod
   };
   const encode = (values: Record<string, unknown>): ExtFields => {
     const out: ExtFields = {};
-    for (const { key, wireName, write } of fields) {
+    for (const { key, wireName } of fields) {
       const item = values[key];
-      if (item !== undefined) out[wireName] = write(item);
+      if (item !== undefined) out[wireName] = item as FieldValue;
     }
     return out;
   };

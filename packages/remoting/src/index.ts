@@ -5,6 +5,7 @@ export {
   PROTOCOL_VERSION,
   isOneway,
   type ExtFields,
+  type FieldValue,
   type OutgoingRequest,
   type RemotingCommand,
   type Response,

@@ -82,7 +82,8 @@ export function jsonHeaderText(
   let ext = '';
   for (const name in fields) {
     const value = fields[name];
-    if (value !== undefined) ext += `${ext === '' ? '' : ','}${quote(name)}:${quote(value)}`;
+    if (value === undefined) continue;
+    ext += `${ext === '' ? '' : ','}${quote(name)}:${typeof value === 'string' ? quote(value) : `"${value}"`}`;
   }
   const extPart = fields === undefined ? '' : `"extFields":{${ext}},`;
   const remarkPart = remark === undefined ? '' : `"remark":${quote(remark)},`;

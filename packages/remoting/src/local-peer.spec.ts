@@ -1,5 +1,5 @@
 import { World } from '@batonmq/simulator';
-import { RemotingClient, RequestRejected, RequestRouter, ResponseCode, type Peer } from '.';
+import { RemotingClient, RequestRejected, RequestRouter, ResponseCode, flag, header, int64, type Peer } from '.';
 
 const ADDRESS = 'broker:10911';
 
@@ -24,6 +24,16 @@ describe('a server in the same process', () => {
     const { code, remark, extFields, body } = await invoke(1, { header: { say: 'hello' }, body: Buffer.from('this') });
     expect([code, remark, extFields, String(body)]).toEqual([0, 'here', { said: 'hello' }, 'you sent this']);
     expect([...router.counts.entries()]).toEqual([expect.objectContaining({ requestCode: 1, responseCode: 0 })]);
+  });
+
+  it('passes typed header fields and the body without encoding them', async () => {
+    const { router, invoke } = setUp();
+    const Fields = header('Fields', { offset: int64(), isLast: flag(false) });
+    router.handle(1, ({ extFields, body }) => ({ code: ResponseCode.SUCCESS, header: extFields, body: body ?? [] }));
+    const body = Buffer.from('this');
+    const echo = await invoke(1, { header: Fields.encode({ offset: 7, isLast: true }), body });
+    expect(echo.extFields).toEqual({ offset: 7, isLast: true });
+    expect(echo.body).toBe(body);
   });
 
   it('rejects, fails and times out like a remote server', async () => {

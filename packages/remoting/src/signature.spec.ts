@@ -33,6 +33,11 @@ describe('RequestSigner', () => {
     });
   });
 
+  it('signs a typed value as its text', () => {
+    const { header } = signer.sign(credentials, { code: 1, header: { a: 1, b: 2, c: false } });
+    expect(signer.expected(secret, received(1, { ...header, a: '1', b: '2', c: 'false' }))).toBe(header['Signature']);
+  });
+
   it('verifies exactly what was signed, in any field order', () => {
     const { header } = signer.sign(credentials, send);
     const turned = Object.fromEntries(Object.entries(header).reverse());

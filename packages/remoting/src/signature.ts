@@ -99,7 +99,7 @@ function hasNames(fields: ExtFields, names: readonly string[]): boolean {
 }
 
 /** The user that a request claims to come from; not verified. */
-export const accessKeyOf = ({ extFields }: RemotingCommand): string | undefined => extFields[ACCESS_KEY];
+export const accessKeyOf = ({ extFields }: RemotingCommand): string | undefined => extFields[ACCESS_KEY]?.toString();
 
 /** Undefined if the request is not signed. */
-export const signatureOf = ({ extFields }: RemotingCommand): string | undefined => extFields[SIGNATURE];
+export const signatureOf = ({ extFields }: RemotingCommand): string | undefined => extFields[SIGNATURE]?.toString();

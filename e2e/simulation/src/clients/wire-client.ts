@@ -6,6 +6,7 @@ import {
   ResponseCode,
   signWith,
   type Credentials,
+  type ExtFields,
   type RemotingCommand,
 } from '@batonmq/remoting';
 
@@ -16,7 +17,7 @@ export interface Reply {
   /** -1 if there was no response. */
   readonly code: number;
   readonly remark: string;
-  readonly fields: Readonly<Record<string, string | undefined>>;
+  readonly fields: Readonly<ExtFields>;
   readonly body: Buffer;
 }
 

@@ -19,7 +19,7 @@ export const repair: Workload = {
     context.produce(600, async () => {
       const message = topic.model.add('repairable');
       const { ok, fields } = await topic.send(message);
-      if (ok) stored.push({ body: message.body, offset: parseOffsetMessageId(fields['msgId'] ?? '').physicalOffset });
+      if (ok) stored.push({ body: message.body, offset: parseOffsetMessageId(String(fields['msgId'])).physicalOffset });
       return ok;
     });
     context.verify(async () => {

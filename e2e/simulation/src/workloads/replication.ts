@@ -39,7 +39,7 @@ export const replication: Workload = {
       context.produce(pauseMs, async () => {
         const number = history.nextNumber();
         const { ok, fields } = await pinned.send(topic, bodyOf(number), {}, { queueId: number % created.queues });
-        if (ok) record(number, fields['msgId'] ?? '', Number(fields['queueId']), Number(fields['queueOffset']));
+        if (ok) record(number, String(fields['msgId']), Number(fields['queueId']), Number(fields['queueOffset']));
         return ok;
       });
     }

@@ -46,7 +46,7 @@ export const tiered: Workload = {
       const message = topic.model.add();
       const { ok, fields } = await topic.send(message, { KEYS: message.body, PADDING });
       if (!ok) return false;
-      const logOffset = parseOffsetMessageId(fields['msgId'] ?? '').physicalOffset;
+      const logOffset = parseOffsetMessageId(String(fields['msgId'])).physicalOffset;
       sent.push({
         body: message.body,
         queueId: Number(fields['queueId']),

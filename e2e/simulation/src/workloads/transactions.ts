@@ -57,7 +57,7 @@ export const transactions: Workload = {
       const ended = await producer.call(RequestCode.END_TRANSACTION, {
         ...{ topic: topic.name, producerGroup, msgId: transactionId, transactionId, fromTransactionCheck: false },
         tranStateTableOffset: queueOffset,
-        commitLogOffset: parseOffsetMessageId(msgId).physicalOffset,
+        commitLogOffset: parseOffsetMessageId(String(msgId)).physicalOffset,
         commitOrRollback: decide(message.body),
       });
       return ended.ok;

@@ -1,5 +1,5 @@
 import { Requests } from '@batonmq/protocol';
-import { RemotingClient, RequestCode } from '@batonmq/remoting';
+import { RemotingClient, RequestCode, type ExtFields } from '@batonmq/remoting';
 import { decodeMessages } from '@batonmq/message';
 import { OneBroker, pair } from '../timer/timed-runs';
 
@@ -16,7 +16,7 @@ describe('SQL filters', () => {
   };
   afterEach(() => one.stop());
 
-  const invoke = async (code: number, header: Record<string, string | undefined>): Promise<[number, string]> => {
+  const invoke = async (code: number, header: ExtFields): Promise<[number, string]> => {
     const client = new RemotingClient(one.world.machine('reader').boot());
     const address = `${one.world.machine('broker').address}:10911`;
     const { code: responded, remark, body } = await one.wait(client.invoke(address, { code, header }, 30_000));

@@ -59,7 +59,7 @@ export class MalformedRequests {
   }
 
   private change(fields: ExtFields): ExtFields {
-    const changed: Record<string, string | undefined> = { ...fields };
+    const changed: ExtFields = { ...fields };
     const names = Object.keys(changed);
     for (let left = this.prng.int(3); left > 0 && names.length > 0; left -= 1) {
       const name = this.any(names);
@@ -67,7 +67,7 @@ export class MalformedRequests {
       if (this.prng.int(4) === 0) delete changed[name];
       else changed[name] = this.prng.int(3) === 0 ? (others[name] ?? this.any(names)) : this.any(VALUES);
     }
-    return changed as ExtFields;
+    return changed;
   }
 
   private any<T>(list: readonly T[]): T {

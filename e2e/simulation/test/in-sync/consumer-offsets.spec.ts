@@ -29,7 +29,7 @@ describe('a consumer keeps its offset', () => {
   it('at a slave that cannot read one of the messages', async () => {
     const group = await start();
     const { cluster, slave } = group;
-    const { physicalOffset } = parseOffsetMessageId((await group.send('Orders'))['msgId'] ?? '');
+    const { physicalOffset } = parseOffsetMessageId(String((await group.send('Orders'))['msgId']));
     await group.send('Orders', 2);
     await group.fill();
     // The restart empties the tail cache.

@@ -35,7 +35,7 @@ describe('a replica with syncFromLastFile', () => {
   it('commits an open transaction', async () => {
     const { group, sent } = await failOverAfter({ TRAN_MSG: 'true', PGROUP: 'shop' }, 4);
     const { msgId = '', queueOffset = '', transactionId = '' } = sent;
-    const commitLogOffset = String(parseInt(msgId.slice(-16), 16));
+    const commitLogOffset = String(parseInt(String(msgId).slice(-16), 16));
     const header = {
       topic: 'Orders',
       producerGroup: 'shop',

@@ -68,7 +68,7 @@ it('a consumer of the deleted topic cannot commit its old offset to the new one'
   const commit = async (commitOffset: string): Promise<string | undefined> => {
     await group.invoke(RequestCode.UPDATE_CONSUMER_OFFSET, { ...queue, commitOffset });
     await group.invoke(RequestCode.PULL_MESSAGE, { ...queue, ...pull, commitOffset });
-    return (await group.invoke(RequestCode.QUERY_CONSUMER_OFFSET, queue)).extFields['offset'];
+    return (await group.invoke(RequestCode.QUERY_CONSUMER_OFFSET, queue)).extFields['offset']?.toString();
   };
   expect([await commit('5'), await commit('2')]).toEqual(['0', '2']);
 });

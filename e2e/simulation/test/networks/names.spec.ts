@@ -28,7 +28,7 @@ it('advertises a host name in brokerIP1, and puts its current IP address in mess
   const { cluster, masterAt } = await start({ brokerIP1: 'broker.test' }, [0]);
   await cluster.createTopic('Orders', 1);
   const client = new RawClient(cluster);
-  const storeHost = async () => parseOffsetMessageId((await client.send('order'))['msgId']!).host;
+  const storeHost = async () => parseOffsetMessageId(String((await client.send('order'))['msgId'])).host;
   expect(await masterAt(0)).toBe('broker.test:10911');
   expect(await storeHost()).toBe(cluster.master!.machine.address);
   cluster.world.setDnsRecords('broker.test', ['fd00::7']);

@@ -1,6 +1,13 @@
 import type { Broker, Capability } from '@batonmq/broker';
 import { Requests } from '@batonmq/protocol';
-import { RemotingClient, RequestCode, readJson, writeJson, type RemotingCommand } from '@batonmq/remoting';
+import {
+  RemotingClient,
+  RequestCode,
+  readJson,
+  writeJson,
+  type ExtFields,
+  type RemotingCommand,
+} from '@batonmq/remoting';
 import { SimulatedCluster, type SimulatedNode } from '@batonmq/testing';
 import { settle } from '../switches/traffic';
 
@@ -53,7 +60,7 @@ export class TwoGroups {
     return (this.master(brokerName) as unknown) !== undefined;
   }
 
-  invoke(brokerName: string, code: number, header: Record<string, string | undefined>, body?: Buffer) {
+  invoke(brokerName: string, code: number, header: ExtFields, body?: Buffer) {
     const { address } = this.master(brokerName);
     const request = { code, header, ...(body === undefined ? {} : { body }) };
     return settle(this.cluster, this.client.invoke(address, request, 10_000));

@@ -21,7 +21,7 @@ async function archived(properties: (index: number) => ExtFields = () => ({}), k
   }
   await group.expireLog();
   expect(group.store.minOffsetInQueue('Orders', 0)).toBe(60);
-  const logOffsets = sent.map(({ msgId = '' }) => String(parseOffsetMessageId(msgId).physicalOffset));
+  const logOffsets = sent.map(({ msgId }) => String(parseOffsetMessageId(String(msgId)).physicalOffset));
   return { tiered, group, logOffsets };
 }
 

@@ -38,7 +38,7 @@ class TransactionProducer {
     this.client = new RemotingClient(host);
     this.client.handle(RequestCode.CHECK_TRANSACTION_STATE, ({ extFields }) => {
       // Without an acknowledgement there was no local transaction.
-      this.end(extFields, this.wanted.get(extFields['msgId'] ?? '') ?? ROLLBACK, true);
+      this.end(extFields, this.wanted.get(String(extFields['msgId'])) ?? ROLLBACK, true);
       return undefined;
     });
   }
@@ -76,8 +76,8 @@ class TransactionProducer {
     const verdict = this.chance(3) > 0 ? COMMIT : ROLLBACK;
     this.wanted.set(key, verdict);
     if (this.chance(4) === 0) return;
-    const { queueOffset, msgId = '' } = response.extFields;
-    const commitLogOffset = String(parseOffsetMessageId(msgId).physicalOffset);
+    const { queueOffset, msgId } = response.extFields;
+    const commitLogOffset = String(parseOffsetMessageId(String(msgId)).physicalOffset);
     this.end({ tranStateTableOffset: queueOffset, commitLogOffset, msgId: key }, verdict, false);
   }
 
@@ -180,8 +180,8 @@ export async function runHalfWrittenCommit(): Promise<string[]> {
   const one = new OneBroker(1);
   await one.start();
   const properties = pair('TRAN_MSG', 'true') + pair('PGROUP', GROUP) + pair('UNIQ_KEY', 'key');
-  const { queueOffset, msgId = '' } = await one.send(TOPIC, 'paid', properties);
-  const { physicalOffset } = parseOffsetMessageId(msgId);
+  const { queueOffset, msgId } = await one.send(TOPIC, 'paid', properties);
+  const { physicalOffset } = parseOffsetMessageId(String(msgId));
   const { store } = one.broker as Broker;
   const half = decodeMessage(store.messageAt(physicalOffset) as Buffer);
   const real = { topic: TOPIC, queueId: 0, sysFlag: COMMIT, preparedTransactionOffset: physicalOffset };
@@ -210,7 +210,7 @@ export async function runLargeChecks(count: number, bytes: number): Promise<numb
   });
   await one.start();
   const asked = new Set<string | undefined>();
-  one.onRequest(RequestCode.CHECK_TRANSACTION_STATE, ({ msgId }) => asked.add(msgId));
+  one.onRequest(RequestCode.CHECK_TRANSACTION_STATE, ({ msgId }) => asked.add(msgId?.toString()));
   const body = writeJson({ clientID: 'teller', producerDataSet: [{ groupName: GROUP }], consumerDataSet: [] });
   await one.invoke(RequestCode.HEART_BEAT, {}, body);
   for (let i = 0; i < count; i++) {
@@ -259,9 +259,9 @@ export async function runPowerLoss(seed: number): Promise<string[]> {
   const one = new OneBroker(seed, { flushDiskType: 'ASYNC_FLUSH' });
   await one.start();
   const properties = pair('TRAN_MSG', 'true') + pair('PGROUP', GROUP) + pair('UNIQ_KEY', 'key');
-  const { queueOffset, msgId = '' } = await one.send(TOPIC, 'paid', properties);
+  const { queueOffset, msgId } = await one.send(TOPIC, 'paid', properties);
   await one.world.run(11_000); // flushCommitLogThoroughInterval
-  const commitLogOffset = String(parseOffsetMessageId(msgId).physicalOffset);
+  const commitLogOffset = String(parseOffsetMessageId(String(msgId)).physicalOffset);
   const end = { producerGroup: GROUP, tranStateTableOffset: queueOffset, commitLogOffset };
   const commit = () => one.invoke(RequestCode.END_TRANSACTION, { ...end, commitOrRollback: String(COMMIT) });
   await commit();

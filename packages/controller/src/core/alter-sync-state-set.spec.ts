@@ -47,7 +47,7 @@ const rows: [string, BrokerSet | undefined, Partial<AlterSyncStateSetCommand>, n
 test.each(rows)('%s', (_name, set, change, code) => {
   const { outcome, events } = alterSyncStateSet(set, command(change));
   expect([outcome.code, events.length]).toEqual([code, code === 0 ? 1 : 0]);
-  if (code !== 0) expect(outcome.header).toEqual({ newSyncStateSetEpoch: '0' });
+  if (code !== 0) expect(outcome.header).toEqual({ newSyncStateSetEpoch: 0 });
 });
 
 test.each([
@@ -70,7 +70,7 @@ test('a proposal with only ineligible additions is rejected unfiltered', () => {
 
 test('the response has the new epoch and the sorted set', () => {
   const { outcome, events } = alterSyncStateSet(brokerSet(), command({ syncStateSet: [3, 1, 2] }));
-  expect(outcome.header).toEqual({ newSyncStateSetEpoch: '5' });
+  expect(outcome.header).toEqual({ newSyncStateSetEpoch: 5 });
   expect(outcome.body).toEqual({ syncStateSet: [1, 2, 3], syncStateSetEpoch: 5 });
   expect(events).toEqual([{ kind: 'syncStateSetAltered', brokerName: NAME, syncStateSet: [1, 2, 3] }]);
 });

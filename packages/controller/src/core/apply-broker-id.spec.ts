@@ -58,7 +58,7 @@ test('the address is the check code up to the first semicolon', () => {
 
 describe('next id is the highest ever + 1 (controller.md 15.22)', () => {
   const nextOf = (set: BrokerSet | undefined): string | undefined =>
-    nextBrokerId(set, CLUSTER, NAME).header?.['nextBrokerId'];
+    nextBrokerId(set, CLUSTER, NAME).header?.['nextBrokerId']?.toString();
   const apply = (set: BrokerSet | undefined, id: number): BrokerSet | undefined =>
     applyBrokerId(set, command(id)).events.reduce(applyEvent, set);
 

@@ -27,10 +27,10 @@ describe('5.1: step by step', () => {
     const { code, header, after } = elect(fresh, { brokerId: 2, live: liveView([1, { id: 2, epoch: -1 }]) });
     expect([code, after?.masterBrokerId, after?.syncStateSet]).toEqual([0, 2, [2]]);
     expect(header).toEqual({
-      masterBrokerId: '2',
+      masterBrokerId: 2,
       masterAddress: addressOf(2),
-      masterEpoch: '3',
-      syncStateSetEpoch: '1',
+      masterEpoch: 3,
+      syncStateSetEpoch: 1,
     });
   });
   test('2 epoch 1 when no broker knows of any', () => {
@@ -53,20 +53,20 @@ describe('5.1: step by step', () => {
     const { body, header } = elect(brokerSet(), { live: liveView([2]) });
     expect(body).toEqual({ brokerMemberGroup: group, syncStateSet: [2], ...group });
     expect(header).toEqual({
-      masterBrokerId: '2',
+      masterBrokerId: 2,
       masterAddress: addressOf(2),
-      masterEpoch: '3',
-      syncStateSetEpoch: '5',
+      masterEpoch: 3,
+      syncStateSetEpoch: 5,
     });
   });
   test('4 2011 has the present values and no member group', () => {
     const { code, header, body } = elect(brokerSet(), { brokerId: 3, live: liveView([1, 3]) });
     expect(code).toBe(2011);
     expect(header).toEqual({
-      masterBrokerId: '1',
+      masterBrokerId: 1,
       masterAddress: addressOf(1),
-      masterEpoch: '2',
-      syncStateSetEpoch: '4',
+      masterEpoch: 2,
+      syncStateSetEpoch: 4,
     });
     expect(body).toEqual({ syncStateSet: [1, 2] });
   });

@@ -68,7 +68,7 @@ describe('an election is provisional until the winner confirms', () => {
     const story = threeInSync();
     story.elect(-1, [2, 3]);
     const { outcome, events } = story.elect(2, [2, 3]);
-    expect(outcome).toMatchObject({ code: 2011, header: { masterBrokerId: '2', masterEpoch: '3' } });
+    expect(outcome).toMatchObject({ code: 2011, header: { masterBrokerId: 2, masterEpoch: 3 } });
     expect(events).toEqual([{ kind: 'masterConfirmed', brokerName: NAME }]);
     expect(story.elect(2, [2, 3]).events).toEqual([]);
     expect(story.elect(-1, [3]).outcome.code).toBe(2004);

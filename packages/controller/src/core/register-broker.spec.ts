@@ -17,7 +17,7 @@ const register = (
   return { ...outcome, events, after: events.reduce(applyEvent, set) };
 };
 const echoed = { clusterName: CLUSTER, brokerName: NAME };
-const named = { masterBrokerId: '1', masterAddress: addressOf(1), masterEpoch: '2', syncStateSetEpoch: '4' };
+const named = { masterBrokerId: 1, masterAddress: addressOf(1), masterEpoch: 2, syncStateSetEpoch: 4 };
 
 describe('3.4: checks in order', () => {
   test('set unknown', () => {
@@ -58,7 +58,7 @@ describe('a restarted master registers', () => {
     const { header, after, body } = register(brokerSet(), 1, liveView([2, 3]), '10.9.9.9:10911');
     expect(after).toMatchObject({ masterBrokerId: 2, masterEpoch: 3, syncStateSet: [2], syncStateSetEpoch: 5 });
     expect(after?.members.get(1)?.address).toBe('10.9.9.9:10911');
-    expect(header).toMatchObject({ masterBrokerId: '2', masterEpoch: '3' });
+    expect(header).toMatchObject({ masterBrokerId: 2, masterEpoch: 3 });
     expect(body).toEqual({ syncStateSet: [2], syncStateSetEpoch: 5 });
   });
   test('without another candidate it loses the role, and may regain it in a new epoch', () => {
@@ -76,12 +76,12 @@ describe('1004', () => {
   test('names the recorded master, dead or alive', () => {
     expect(replicaInfo(brokerSet())).toEqual({
       code: 0,
-      header: { masterBrokerId: '1', masterAddress: addressOf(1), masterEpoch: '2' },
+      header: { masterBrokerId: 1, masterAddress: addressOf(1), masterEpoch: 2 },
       body: { syncStateSet: [1, 2], syncStateSetEpoch: 4 },
     });
   });
   test('without a master only the epoch', () => {
-    expect(replicaInfo(brokerSet({ masterBrokerId: undefined })).header).toEqual({ masterEpoch: '2' });
+    expect(replicaInfo(brokerSet({ masterBrokerId: undefined })).header).toEqual({ masterEpoch: 2 });
   });
   test('set unknown', () => {
     expect(replicaInfo(undefined)).toEqual({ code: 2008, remark: 'Broker metadata is not existed' });

@@ -7,7 +7,7 @@ import {
 } from '@batonmq/cluster-client';
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import { RequestCode, ResponseCode, type RemotingCommand } from '@batonmq/remoting';
+import { RequestCode, ResponseCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
 import { DEFAULT_TOPIC, encodeProperties } from '@batonmq/message';
 import { withDeadline, type CallContext } from '../access/call-context';
 import type { Call } from '../call';
@@ -139,7 +139,7 @@ export class SendMessage {
 const nameOf = (type: number): string =>
   Object.entries(MessageType).find(([, value]) => value === type)?.[0] ?? String(type);
 
-function headerOf(message: OutgoingMessage, brokerName: string, queueId: number): Record<string, string | undefined> {
+function headerOf(message: OutgoingMessage, brokerName: string, queueId: number): ExtFields {
   return Requests.SendMessageV2.header.encode({
     producerGroup: message.topic,
     topic: message.topic,

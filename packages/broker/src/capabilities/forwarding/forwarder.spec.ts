@@ -33,7 +33,7 @@ class Group implements MasterWatch {
     {
       invoke: async (address, { code, header }) => {
         this.headers.push(header ?? {});
-        this.again.push(header?.['batonAgain'] ?? 'no');
+        this.again.push(String(header?.['batonAgain'] ?? 'no'));
         this.asked.push(`${address} ${code} hop ${header?.[HOP]} ${header?.['a']}`);
         const response = this.responses.shift() ?? responseOf(0);
         if (response instanceof Error) throw response;
@@ -165,7 +165,7 @@ describe('Forwarder', () => {
     const passed = group.forwarder.forward(send);
     group.now = 'self';
     expect(await passed).toBeUndefined();
-    expect(send.extFields).toMatchObject({ [SEND_ID]: group.headers[0]?.[SEND_ID], [RESEND_FLAG]: 'true' });
+    expect(send.extFields).toMatchObject({ [SEND_ID]: group.headers[0]?.[SEND_ID], [RESEND_FLAG]: true });
   });
 
   it.each([

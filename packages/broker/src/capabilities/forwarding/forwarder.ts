@@ -135,7 +135,7 @@ export class Forwarder {
     const begunMs = clock.monotonicMs();
     const deadline = begunMs + this.options.forwardTimeout + Math.min(MAX_POLL_MS, pollMs);
     const isVerbatim = this.isVerbatim(original);
-    const sendId = fields[SEND_ID] ?? this.sendIds.nextFor(code);
+    const sendId = fields[SEND_ID]?.toString() ?? this.sendIds.nextFor(code);
     // A proxy that set the id may have retried at the master itself in the meantime.
     let again = fields[SEND_ID] !== undefined;
     for (let reason = 'there is no master'; ;) {

@@ -46,7 +46,7 @@ class BatonNameServer extends NameServer {
     const { [TOPICS_SINCE]: since, [TOPICS_UP_TO]: upTo } = header;
     if (since === NO_TOPICS || since === this.at) {
       for (const [name, row] of rows) if (row !== null) this.topics.set(name, row);
-      this.at = upTo ?? '';
+      this.at = String(upTo ?? '');
     }
     return { [TOPICS_UP_TO]: this.at };
   }

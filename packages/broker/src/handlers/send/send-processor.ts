@@ -85,7 +85,7 @@ export class SendProcessor {
   /** Fields of every response, including errors. The Java producer's message trace depends on them. */
   private always(): ExtFields {
     const { regionId, traceOn } = this.deps.config;
-    return { MSG_REGION: regionId, TRACE_ON: traceOn ? 'true' : 'false' };
+    return { MSG_REGION: regionId, TRACE_ON: traceOn };
   }
 
   private refused(rejection: Rejection | Response): Response {
@@ -241,8 +241,8 @@ export class SendProcessor {
       this.deps.traffic.deadLettered.add(propertyOf(properties, 'RETRY_TOPIC') ?? '', deadLetterGroup, count, size);
     const header: ExtFields = {
       msgId: result.messageIds,
-      queueId: String(queueId),
-      queueOffset: String(result.queueOffset),
+      queueId,
+      queueOffset: result.queueOffset,
       transactionId: propertyOf(properties, 'UNIQ_KEY'),
       ...more,
       ...this.always(),
@@ -256,8 +256,8 @@ export class SendProcessor {
     const isRedirected = stored.topic !== target.topic;
     return this.respondWhenSafe(request, peer, physicalOffset + stored.totalSize, properties, {
       msgId: offsetIdOf(stored.storeHost, physicalOffset),
-      queueId: isRedirected ? (propertyOf(properties, 'REAL_QID') ?? String(target.queueId)) : String(stored.queueId),
-      queueOffset: String(stored.queueOffset),
+      queueId: isRedirected ? (propertyOf(properties, 'REAL_QID') ?? target.queueId) : stored.queueId,
+      queueOffset: stored.queueOffset,
       transactionId: propertyOf(properties, 'UNIQ_KEY'),
       ...(isRedirected ? this.deps.putHooks.responseFieldsFor(stored) : undefined),
       ...this.always(),

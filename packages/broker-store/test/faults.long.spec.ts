@@ -141,6 +141,29 @@ describe('a file system that fails', () => {
     await next.f.store.stop();
   });
 
+  it('a lagging dispatch does not take a discarded record for the one that replaced it', async () => {
+    const { f, disk } = await open(tempRoot(), { enableControllerMode: true, tailCacheBytes: FILE });
+    const { store } = f;
+    // Each record fills a file and a cache segment, so the third reuses the segment that dispatch read last.
+    const filling = (topic: string, name: string) => message(topic, 0, name.padEnd(3000));
+    const confirm = (end: number): Promise<void> => {
+      store.log.setConfirmOffset(end);
+      return store.whenDispatched(end);
+    };
+    await confirm(await f.put(filling('T', 'first')));
+    await f.put(filling('T', 'second'));
+    const { endOffset } = store.put(filling('U', 'discarded'));
+    disk.failWrites('DISK_FULL', inLog);
+    await expect(store.whenDurable(endOffset)).rejects.toMatchObject({ code: 'STORE_FAILED' });
+    disk.heal();
+    await until('writable', () => store.writable);
+    await confirm(await f.put(filling('T', 'third')));
+
+    const found = ['T', 'U'].map((topic) => bodiesOf(store, topic, 0).map((body) => body.trim()));
+    await store.stop();
+    expect(found).toEqual([['first', 'second', 'third'], []]);
+  });
+
   it('messages acknowledged just before a disk failure remain readable', async () => {
     const world = await running({ flushDiskType: 'SYNC_FLUSH' });
     const { f, disk } = world;

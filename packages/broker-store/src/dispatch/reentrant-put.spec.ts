@@ -21,3 +21,19 @@ it('indexes the right record if an arrival listener puts a message after a topic
   expect(bodiesOf(store.queryByKey('T', 'k', 9, 0, Number.MAX_SAFE_INTEGER).records)).toEqual(['plain']);
   await store.stop();
 });
+
+it('indexes the right record if the puts of an arrival listener evict it from the tail cache', async () => {
+  const { store } = await Fixture.open(tempRoot(), { mappedFileSizeCommitLog: 4096, tailCacheBytes: 4096 });
+  const cancel = store.onArrival(() => {
+    cancel();
+    // Each of these starts a file and a cache segment.
+    for (let i = 0; i < 3; i++) store.put(message('U', 0, Buffer.alloc(3900)));
+  });
+  await store.whenDispatched(
+    store.put(message('T', 0, Buffer.alloc(500), { properties: pair('KEYS', 'k') })).endOffset,
+  );
+
+  const { records } = store.queryByKey('T', 'k', 9, 0, Number.MAX_SAFE_INTEGER);
+  await store.stop();
+  expect(records).toHaveLength(1);
+});

@@ -33,7 +33,7 @@ export class LogCursor {
     if (segment !== undefined) {
       const end = Math.min(segment.end, log.writtenEnd);
       if (offset + bytes <= end) {
-        this.segment = segment;
+        if (segment !== this.segment) this.hold(segment);
         this.buffer = segment.buffer;
         this.at = offset - segment.start;
         this.available = end - offset;
@@ -42,6 +42,16 @@ export class LogCursor {
     }
     // A range that starts in the cache spans two segments, as on slaves. What follows it is cached, so do not read ahead.
     return this.seekInFile(offset, bytes, segment === undefined ? this.windowSize : 0);
+  }
+
+  /**
+   * Counts as a reader of the segment, so that it is not reused. Otherwise a put could overwrite the current record, and a
+   * failed write could leave discarded records in the segment for a later `seek` to find.
+   */
+  private hold(segment: Segment | undefined): void {
+    this.segment?.release();
+    this.segment = segment;
+    if (segment !== undefined) segment.readers++;
   }
 
   private seekInFile(offset: number, bytes: number, readAheadBytes: number): boolean {
@@ -71,7 +81,7 @@ export class LogCursor {
 
   /** Invalidates cached data after a truncation. */
   reset(): void {
-    this.segment = undefined;
+    this.hold(undefined);
     this.window = this.buffer = Buffer.alloc(0);
     this.windowBytes = 0;
     this.available = 0;

@@ -209,7 +209,7 @@ export class Harness {
     this.faulty = this.hadFault = true;
     this.indexComplete = false;
     this.counts['faults']!++;
-    const kind = prng.int(3);
+    const kind = this.runConfig.faults === 'sync' ? 2 : prng.int(3);
     this.note(`disk fails: ${['full', 'write', 'sync'][kind]}`);
     if (kind === 0) machine.disk.failWrites('DISK_FULL');
     else if (kind === 1) machine.disk.failWrites('FILE_IO');

@@ -86,10 +86,15 @@ const bugs: readonly Bug[] = [
     find: '    log.series.write(bytes, 0, bytes.length, at);',
     replace: '',
     caughtBy: /acknowledged messages survive|consumed messages survive/,
-    // Later writes to the same page would mask the bug, so use files larger than one page.
+    // Later writes to the same page would mask the bug, so use files larger than one page. It takes a failed sync of a full
+    // page, a repair and a power loss, in this order: long runs with no other faults have that in about one seed of seven.
     runConfig: {
       role: 'alone',
-      faults: true,
+      faults: 'sync',
+      damage: false,
+      steps: 100,
+      writeBackRate: 0,
+      targets: { topics: 1, queues: 1 },
       powerLosses: 1,
       options: { enableControllerMode: false, flushDiskType: 'SYNC_FLUSH', mappedFileSizeCommitLog: 65_536 },
     },

@@ -13,7 +13,8 @@ export interface RunConfig {
   readonly powerLosses: number;
   readonly deletions: boolean;
   readonly targets: QueueTargets;
-  readonly faults: boolean;
+  /** Whether the disk fails at times. `'sync'` selects failed syncs only. */
+  readonly faults: boolean | 'sync';
   readonly damage: boolean;
 }
 

@@ -13,7 +13,7 @@ const noCosts = () => ({
   fileBytesRead: 0,
   checksummedBytes: 0,
   socketWrites: 0,
-  /** By `Buffer.copy`. */
+  /** By `Buffer.copy`, `Buffer.concat` and `Buffer.from`. */
   copiedBytes: 0,
   /** By `Buffer.allocUnsafeSlow`, which the store uses. */
   allocatedBytes: 0,
@@ -52,10 +52,17 @@ function countCalls(host: Host, costs: Costs): void {
 
 /** Counts the buffer operations of all brokers. The simulator's own stand for those of the kernel. */
 function countBuffers(costs: Costs): () => void {
-  const isByBroker = (): boolean => !/simulator|client/.test(new Error().stack?.split('\n')[4] ?? '');
+  const isByBroker = (): boolean =>
+    !/packages.(simulator|client).(src|dist)/.test(new Error().stack?.split('\n')[4] ?? '');
   const restores = [
     after(Buffer.prototype as Buffer, 'copy', (count) => {
       if (count >= LARGE_BYTES && isByBroker()) costs.copiedBytes += count;
+    }),
+    after(Buffer, 'concat', ({ length }) => {
+      if (length >= LARGE_BYTES && isByBroker()) costs.copiedBytes += length;
+    }),
+    after(Buffer, 'from', ({ length }, source: unknown) => {
+      if (length >= LARGE_BYTES && ArrayBuffer.isView(source) && isByBroker()) costs.copiedBytes += length;
     }),
     after(Buffer, 'allocUnsafeSlow', ({ length }) => {
       if (length >= LARGE_BYTES && isByBroker()) costs.allocatedBytes += length;
@@ -116,6 +123,8 @@ async function costsOfSends(bodyBytes: number, count: number): Promise<Costs> {
  * segments of its cache.
  */
 const LIMITS = { checksummedBytes: 1.01, copiedBytes: 4.05, allocatedBytes: 0.05 };
+/** No send can cost less, so a lower count means that the test has missed calls. */
+const MINIMUMS: Partial<Costs> = { fileWrites: 3, socketWrites: 5, checksummedBytes: 1, copiedBytes: 3 };
 
 it.each<[string, number, number, Costs]>([
   // The record's header and the producer's own copy are significant at this size.
@@ -129,6 +138,7 @@ it.each<[string, number, number, Costs]>([
   ['1 MiB', MIB, 6, { ...LIMITS, fileWrites: 48, socketWrites: 21, fileBytesRead: 2.01 }],
 ])('a replicated send of %s stays within its costs', async (_, bodyBytes, count, limits) => {
   const costs = await costsOfSends(bodyBytes, count);
-  const exceeded = Object.entries(costs).filter(([name, value]) => value > limits[name as keyof Costs]);
-  expect(Object.fromEntries(exceeded)).toEqual({});
+  const isOutside = (name: keyof Costs): boolean => costs[name] > limits[name] || costs[name] < (MINIMUMS[name] ?? 0);
+  const outside = Object.entries(costs).filter(([name]) => isOutside(name as keyof Costs));
+  expect(Object.fromEntries(outside)).toEqual({});
 });

@@ -1,6 +1,8 @@
 /** More undelivered messages than this fail the run, which bounds the checker's memory. */
 const MAX_OPEN = 50_000;
 const MAX_VIOLATIONS = 20;
+/** Failovers cause some duplicates. More than this means that acknowledgements or consumer offsets have no effect. */
+const MAX_DUPLICATES_PER_MESSAGE = 0.5;
 
 /**
  * Checks the deliveries of one stream of numbered messages. It remembers a message only until it has been both
@@ -56,10 +58,12 @@ export class DeliveryChecker {
   /** Call when consumers have had time to catch up. */
   problems() {
     const lost = this.missing();
+    const { acknowledged, failed, duplicates } = this.counts;
     return [
       ...this.#violations,
       ...(lost.length > 0 ? [`${lost.length} acknowledged messages were lost: ${lost.slice(0, 10).join(', ')}`] : []),
-      ...(this.counts.acknowledged > this.counts.failed ? [] : ['most sends failed, or there were none']),
+      ...(acknowledged > failed ? [] : ['most sends failed, or there were none']),
+      ...(duplicates > MAX_DUPLICATES_PER_MESSAGE * acknowledged ? [`${duplicates} deliveries were duplicates`] : []),
     ];
   }
 }

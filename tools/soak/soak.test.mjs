@@ -21,6 +21,10 @@ test('early deliveries, duplicates and failed sends are not problems', () => {
   assert.deepEqual(checker.counts, { acknowledged: 2, failed: 1, duplicates: 1 });
 });
 
+test('a feature whose messages all come again fails', () => {
+  assert.deepEqual(checkerAfter('s0 a0 d0 s1 a1 d1 d0 d1').problems(), ['2 deliveries were duplicates']);
+});
+
 test('order is checked within a lane, except for failed sends', () => {
   assert.deepEqual(checkerAfter('s0 a0 s2 a2 d2 d0', 2).problems(), ['0 was delivered after 2']);
   assert.deepEqual(checkerAfter('s0 a0 s1 a1 d1 d0', 2).problems(), []);

@@ -97,7 +97,8 @@ export async function pullLoad(cluster, topic) {
         expressionType: 'TAG',
       },
     });
-    const [before, after] = JSON.stringify(header).split('"queueOffset":"-1"');
+    const json = JSON.stringify(header, (key, value) => (key === '' ? value : String(value)));
+    const [before, after] = json.split('"queueOffset":"-1"');
     let offset = 0;
     return (done) =>
       socket.request(RequestCode.PULL_MESSAGE, `${before}"queueOffset":"${offset}"${after}`, (code, head) => {

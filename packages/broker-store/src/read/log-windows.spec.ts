@@ -65,7 +65,8 @@ class FakeLog {
 }
 
 const bytesOf = (parts: readonly Part[]): number => parts.reduce((total, { from, to }) => total + to - from, 0);
-const windowsOf = (log: FakeLog): LogWindows => new LogWindows(log as unknown as CommitLog);
+const windowsOf = (log: FakeLog, monotonicMs = () => 0): LogWindows =>
+  new LogWindows(log as unknown as CommitLog, { monotonicMs });
 
 class Reader {
   constructor(
@@ -149,6 +150,19 @@ describe('LogWindows', () => {
       buffers.mockRestore();
     },
   );
+
+  it.each([
+    ['shares the read-ahead of a reader that has just passed', 1000, 1],
+    ['prefetches a range again that may have left the page cache', 60_000, 2],
+  ])('%s', async (_, laterMs, times) => {
+    const log = new FakeLog(FILE_BYTES);
+    let nowMs = 0;
+    const windows = windowsOf(log, () => nowMs);
+    await readRoundRobin(log, [new Reader(windows, 0)], FILE_BYTES);
+    nowMs = laterMs;
+    await readRoundRobin(log, [new Reader(windows, 0)], FILE_BYTES);
+    expect(bytesOf(log.background)).toBe(times * (FILE_BYTES - 256 * KiB));
+  });
 
   it('idle streams do not reduce the read-ahead of an active one', async () => {
     const log = new FakeLog(100 * FILE_BYTES);

@@ -1,3 +1,4 @@
+import type { Clock } from '@batonmq/host';
 import type { CommitLog } from '../log/commit-log';
 import { ReadAhead } from './read-ahead';
 
@@ -40,9 +41,12 @@ export class LogWindows {
   private readonly windowBytes: number;
   readonly ahead: ReadAhead;
 
-  constructor(private readonly log: CommitLog) {
+  constructor(
+    private readonly log: CommitLog,
+    clock: Pick<Clock, 'monotonicMs'>,
+  ) {
     this.windowBytes = Math.min(WINDOW_BYTES, log.fileSize);
-    this.ahead = new ReadAhead(log);
+    this.ahead = new ReadAhead(log, clock);
   }
 
   /** Fast path of `find` that checks only the most recently used window. */

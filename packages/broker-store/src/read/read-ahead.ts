@@ -1,4 +1,6 @@
+import type { Clock } from '@batonmq/host';
 import type { CommitLog } from '../log/commit-log';
+import { RecentRanges } from './recent-ranges';
 
 /** Read-ahead is 4 × the bytes read sequentially, from 2 to 16 MiB. */
 const DEPTH_FACTOR = 4;
@@ -34,11 +36,18 @@ export class ReadAhead {
   /** Keyed by the next expected offset, least recently used first. */
   private readonly streams = new Map<number, Stream>();
   private readonly scratch: Buffer[] = [];
+  /** The readers of a topic's queues pass over the same log ranges, which only the first of them prefetches. */
+  private readonly recent: RecentRanges;
   private inFlight = 0;
   private readSeq = 0;
   isOn = true;
 
-  constructor(private readonly log: CommitLog) {}
+  constructor(
+    private readonly log: CommitLog,
+    clock: Pick<Clock, 'monotonicMs'>,
+  ) {
+    this.recent = new RecentRanges(clock, MAX_TOTAL);
+  }
 
   /** Records a read of [start, end). @param forward whether the preceding range was read recently */
   onRead(start: number, end: number, forward: boolean): void {
@@ -68,9 +77,9 @@ export class ReadAhead {
     const part = Math.floor(depth / CHUNKS);
     stream.prefetchedTo = Math.max(stream.prefetchedTo, at);
     while (stream.prefetchedTo + part <= at + depth && this.inFlight < MAX_IN_FLIGHT) {
-      const bytes = this.load(stream.prefetchedTo, part);
-      if (bytes === 0) return;
-      stream.prefetchedTo += bytes;
+      const start = stream.prefetchedTo;
+      stream.prefetchedTo = this.recent.endOf(start) ?? start + this.load(start, part);
+      if (stream.prefetchedTo === start) return;
     }
   }
 
@@ -84,6 +93,7 @@ export class ReadAhead {
     const rest = bytes % SCRATCH_BYTES;
     if (rest > 0) targets[targets.length - 1] = scratch.subarray(0, rest);
     this.inFlight++;
+    this.recent.add(start, start + bytes);
     void log
       .readAsync(targets, start)
       .catch(() => 0) // The foreground read will report the error.
@@ -97,5 +107,6 @@ export class ReadAhead {
   /** Drops all streams after a truncation or file deletion. */
   reset(): void {
     this.streams.clear();
+    this.recent.clear();
   }
 }

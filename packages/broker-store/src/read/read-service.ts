@@ -24,7 +24,7 @@ export class ReadService {
 
   constructor(private readonly deps: StoreComponents) {
     const { commitLog } = deps;
-    this.reader = new RecordReader(commitLog);
+    this.reader = new RecordReader(commitLog, deps.host.clock);
     this.limits = limitsOf(deps);
     this.getter = new MessageGetter(commitLog, this.reader, this.limits, deps.extUnits);
     this.timeSearch = new TimeSearch(commitLog);

@@ -1,3 +1,4 @@
+import type { Clock } from '@batonmq/host';
 import { readInt32, RecordHeader } from '@batonmq/message';
 import type { CommitLog } from '../log/commit-log';
 import type { Segment } from '../log/tail-cache';
@@ -29,8 +30,11 @@ export class RecordReader {
   private borrowed: Segment[] = [];
   private scattered = false;
 
-  constructor(private readonly log: CommitLog) {
-    this.windows = new LogWindows(log);
+  constructor(
+    private readonly log: CommitLog,
+    clock: Pick<Clock, 'monotonicMs'>,
+  ) {
+    this.windows = new LogWindows(log, clock);
   }
 
   /** Enables or disables read-ahead. */

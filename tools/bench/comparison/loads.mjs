@@ -6,10 +6,8 @@ import { numberAt } from '../pull-load.mjs';
 import { Connection } from './connection.mjs';
 
 const require = createRequire(import.meta.url);
-const { nodeHost, silentLog } = require('@batonmq/host');
-const { decodeMessages } = require('@batonmq/message');
-const { Requests, batchAcksOf, encodeBatchAcks, withHandles } = require('@batonmq/protocol');
-const { RemotingClient, RequestCode, ResponseCode } = require('@batonmq/remoting');
+const { Requests, encodeBatchAcks } = require('@batonmq/protocol');
+const { RequestCode } = require('@batonmq/remoting');
 
 export const QUEUES = 8;
 export const BROKER_NAME = 'broker-a';
@@ -17,7 +15,6 @@ export const BROKER_NAME = 'broker-a';
 const MAX_BYTES_PER_SECOND = 400 << 20;
 const BACKLOG_PER_QUEUE = 8000;
 const BATCH = 32;
-const REQUEST_LIMIT_MS = 30_000;
 /** Longer than the row takes, so that no side revives checkpoints during its rounds. */
 const INVISIBLE_MS = 1_800_000;
 const NEXT_OFFSET = Buffer.from('"nextBeginOffset":');
@@ -52,6 +49,8 @@ export function closedLoop(lanes, ms, maxOperations = Infinity) {
 
 /** A lane for an async function that resolves to the number of messages. */
 export const laneOf = (operation) => (done) => operation().then((count) => done(undefined, count), done);
+
+const jsonOf = (header) => JSON.stringify(header, (key, value) => (key === '' ? value : String(value)));
 
 const connect = (cluster, count) => Promise.all(Array.from({ length: count }, () => Connection.open(cluster.master)));
 
@@ -97,8 +96,7 @@ export async function pullLoad(cluster, topic) {
         expressionType: 'TAG',
       },
     });
-    const json = JSON.stringify(header, (key, value) => (key === '' ? value : String(value)));
-    const [before, after] = json.split('"queueOffset":"-1"');
+    const [before, after] = jsonOf(header).split('"queueOffset":"-1"');
     let offset = 0;
     return (done) =>
       socket.request(RequestCode.PULL_MESSAGE, `${before}"queueOffset":"${offset}"${after}`, (code, head) => {
@@ -111,31 +109,39 @@ export async function pullLoad(cluster, topic) {
   return { run: (ms) => closedLoop(lanes, ms), close: () => sockets.forEach((socket) => socket.close()) };
 }
 
-/** One reader per queue pops a batch of a backlog and acknowledges it. At the end of the queue it joins a new group. */
+/** One connection per queue pops a batch of a backlog and acknowledges it. At the end of the queue it joins a new group. */
 export async function popLoad(cluster, topic) {
   await fillBacklog(cluster, topic);
-  const client = new RemotingClient(nodeHost(silentLog));
-  const invoke = async (code, header, body) => {
-    const response = await client.invoke(cluster.master, { code, header, ...(body && { body }) }, REQUEST_LIMIT_MS);
-    if (response.code !== ResponseCode.SUCCESS) throw new Error(`request ${code}: ${response.code} ${response.remark}`);
-    return response;
-  };
-  const lanes = Array.from({ length: QUEUES }, (_, queueId) => {
+  const sockets = await connect(cluster, QUEUES);
+  const lanes = sockets.map((socket, queueId) => {
+    const invoke = (code, header, body) =>
+      new Promise((resolve, reject) => {
+        const onResponse = (result, head) =>
+          result === 0 ? resolve(JSON.parse(head).extFields) : reject(new Error(`request ${code} failed: ${head}`));
+        socket.request(code, jsonOf(header), onResponse, body);
+      });
     let popped = 0;
     return laneOf(async () => {
-      const consumerGroup = `${topic}-${Math.floor(popped / BACKLOG_PER_QUEUE)}`;
+      const group = `${topic}-${Math.floor(popped / BACKLOG_PER_QUEUE)}`;
       const header = Requests.PopMessage.header.encode({
-        ...{ consumerGroup, topic, queueId, maxMsgNums: BATCH, invisibleTime: INVISIBLE_MS, pollTime: 0 },
+        ...{ consumerGroup: group, topic, queueId, maxMsgNums: BATCH, invisibleTime: INVISIBLE_MS, pollTime: 0 },
         ...{ bornTime: Date.now(), initMode: 0, order: false },
       });
-      const response = await invoke(RequestCode.POP_MESSAGE, header);
-      const fields = Requests.PopMessage.response.header.of(response);
-      const handles = withHandles(decodeMessages(response.body), fields, BROKER_NAME).map(({ handle }) => handle);
-      const acks = batchAcksOf(topic, consumerGroup, handles);
-      await invoke(RequestCode.BATCH_ACK_MESSAGE, {}, encodeBatchAcks({ brokerName: BROKER_NAME, acks }));
-      popped += handles.length;
-      return handles.length;
+      const ack = ackOf(await invoke(RequestCode.POP_MESSAGE, header));
+      const body = encodeBatchAcks({ brokerName: BROKER_NAME, acks: [{ group, topic, queueId, ...ack }] });
+      await invoke(RequestCode.BATCH_ACK_MESSAGE, {}, body);
+      popped += ack.offsets.length;
+      return ack.offsets.length;
     });
   });
-  return { run: (ms) => closedLoop(lanes, ms), close: () => client.stop() };
+  return { run: (ms) => closedLoop(lanes, ms), close: () => sockets.forEach((socket) => socket.close()) };
+}
+
+/** Uses only the header of the response: decoding the messages would take more CPU time than the broker needs for them. */
+function ackOf(fields) {
+  const { popTime, invisibleTime, reviveQid, startOffsetInfo, msgOffsetInfo } =
+    Requests.PopMessage.response.header.decode(fields);
+  const [retry, , startOffset] = startOffsetInfo.split(' ');
+  const offsets = msgOffsetInfo.split(' ')[2].split(',').map(Number);
+  return { retry, startOffset: Number(startOffset), reviveQueueId: reviveQid, popTime, invisibleTime, offsets };
 }

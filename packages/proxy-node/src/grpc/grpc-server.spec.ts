@@ -178,6 +178,22 @@ describe('deadlines and cancellation', () => {
     },
   );
 
+  it('cancelled calls whose methods still run limit further large requests', async () => {
+    const { begin, release } = await setUp();
+    const large = frame([Buffer.alloc(MAX_BYTES)]);
+    // The memory budget is 256 MB and one request.
+    for (let left = 66; left > 0; left -= 1) {
+      const stream = begin('/wait').resume();
+      await new Promise<void>((resolve) => stream.end(large, resolve));
+      await statusOf(begin('/echo').end(HELLO));
+      stream.close(constants.NGHTTP2_CANCEL);
+    }
+    expect(await statusOf(begin('/echo').end(large))).toBe(status.RESOURCE_EXHAUSTED);
+    expect(await statusOf(begin('/echo').end(HELLO))).toBe(status.OK);
+    release();
+    expect(await statusOf(begin('/echo').end(large))).toBe(status.OK);
+  });
+
   it('a disconnect cancels the call', async () => {
     const { server, raw, begin, entered } = await setUp({ grpcShutdownTimeSeconds: 3600 });
     begin('/wait').end(HELLO);

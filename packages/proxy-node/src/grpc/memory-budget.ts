@@ -16,11 +16,18 @@ export class MemoryBudget {
   /** Connections above their allowance. */
   private readonly large = new Set<ConnectionUsage>();
   private total = 0;
+  /** Memory that methods still hold for calls that have closed. Closing a connection would not release it. */
+  abandonedBytes = 0;
 
   constructor(
     private readonly log: Logger,
     private readonly maxBytes: number,
   ) {}
+
+  /** Whether large requests must be rejected until the methods of closed calls have returned. */
+  get isExhausted(): boolean {
+    return this.abandonedBytes > this.maxBytes;
+  }
 
   /** @param bytes negative to release memory */
   add(holder: ConnectionUsage, bytes: number): void {

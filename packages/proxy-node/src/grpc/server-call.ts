@@ -26,7 +26,7 @@ export interface IncomingCall {
 }
 
 /** Approximate per-call overhead in Node.js, excluding headers and messages. */
-const CALL_BYTES = 8 * 1024;
+export const CALL_BYTES = 8 * 1024;
 const RESPONSE_HEADERS = { ':status': 200, 'content-type': CONTENT_TYPE };
 const WITH_TRAILERS = { waitForTrailers: true, sendDate: false };
 const WITHOUT_MESSAGES = { endStream: true, sendDate: false };

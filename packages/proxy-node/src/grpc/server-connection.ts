@@ -113,7 +113,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
 
   /** @throws GrpcError */
   private callOf(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, headerBytes: number): ServerCall {
-    const { host, methods } = this.deps;
+    const { host, methods, budget } = this.deps;
     const path = headers[':path'] ?? '';
     const method = methods.get(path);
     if (method === undefined) throw new GrpcError('UNIMPLEMENTED', `there is no method ${path}`);
@@ -122,7 +122,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     const deadlineMs = host.clock.monotonicMs() + timeoutMs;
     const incoming = { stream, headers, headerBytes, deadlineMs };
     if (method.requestStream) return new BidirectionalCall(this, incoming, method);
-    const call = new SingleRequestCall(this, incoming, method);
+    const call = new SingleRequestCall(this, incoming, method, budget);
     call.expireAfter(host.timers, timeoutMs);
     return call;
   }

@@ -1,20 +1,27 @@
 import type { Cancel, Timers } from '@batonmq/host';
 import { GrpcStatus, type GrpcMethod } from '@batonmq/proxy';
 import { GrpcError } from './framing';
-import { ServerCall, type CallOwner, type IncomingCall } from './server-call';
+import type { MemoryBudget } from './memory-budget';
+import { CALL_BYTES, ServerCall, type CallOwner, type IncomingCall } from './server-call';
 
 /** A unary or server-streaming call. The method runs only once the request is complete. */
 export class SingleRequestCall extends ServerCall {
   protected requestBytes = 0;
   private request: Buffer | undefined = undefined;
   private cancelTimer: Cancel | undefined = undefined;
+  private readonly headerBytes: number;
+  /** Memory that the running method holds; 0 for a small request, whose number the method limits itself. */
+  private methodBytes = 0;
+  private isClosed = false;
 
   constructor(
     owner: CallOwner,
     incoming: IncomingCall,
     private readonly method: GrpcMethod & { readonly requestStream: false },
+    private readonly budget: Pick<MemoryBudget, 'abandonedBytes' | 'isExhausted'>,
   ) {
     super(owner, incoming);
+    this.headerBytes = incoming.headerBytes;
   }
 
   /** Ends the call with DEADLINE_EXCEEDED after `timeoutMs`. */
@@ -34,6 +41,12 @@ export class SingleRequestCall extends ServerCall {
     const { request } = this;
     if (request === undefined) throw new GrpcError('UNIMPLEMENTED', 'expected one request message, found none');
     this.request = undefined;
+    const bytes = this.headerBytes + request.length;
+    if (bytes > CALL_BYTES) {
+      if (this.budget.isExhausted)
+        throw new GrpcError('RESOURCE_EXHAUSTED', 'cancelled calls hold too much memory', { hint: 'retry later' });
+      this.methodBytes = bytes;
+    }
     void this.respond(request);
   }
 
@@ -43,10 +56,14 @@ export class SingleRequestCall extends ServerCall {
     } catch (error) {
       this.fail(error);
     }
+    if (this.isClosed) this.budget.abandonedBytes -= this.methodBytes;
+    this.methodBytes = 0;
   }
 
   protected override closed(): void {
     this.cancelTimer?.();
+    this.isClosed = true;
+    this.budget.abandonedBytes += this.methodBytes;
     super.closed();
   }
 }

@@ -53,11 +53,13 @@ interface ReceiveParams {
 /** Handles ReceiveMessage by pop with long polling. */
 export class ReceiveMessage {
   private readonly suspended = new Set<() => void>();
+  private isStopped = false;
 
   constructor(private readonly deps: ReceiveDeps) {}
 
-  /** Ends all long polls with an empty result. Messages that arrive later are released for redelivery. */
+  /** Ends all long polls, and later ones, with an empty result. Messages that arrive later are released for redelivery. */
   stop(): void {
+    this.isStopped = true;
     for (const wake of this.suspended) wake();
   }
 
@@ -78,6 +80,7 @@ export class ReceiveMessage {
   private async receive(request: ReceiveMessageRequest, call: Call, write: (element: object) => void): Promise<void> {
     const params = await this.read(request);
     const brokerName = await this.brokerFor(params.topic, request.messageQueue?.broker?.name);
+    if (this.isStopped) throw noMessageError(params);
     const popper = this.deps.popperFor(call.clientId, params.group, params.settings);
     const popping = this.pop(popper, params, brokerName, request, call);
     const response = await this.unlessStopped(popping);

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { freePorts } from 'batonmq';
 import type { Admin } from '@batonmq/admin';
@@ -162,6 +162,38 @@ it('with access control, serves only signed requests and shows no secret', async
   await expect(signed.containers.addBroker(secured.address, missing)).rejects.toThrow(/CONFIG_NOT_FOUND/);
   expect([...(await signed.brokers.config(secured.address))].join()).not.toContain(credentials.secretKey);
   await secured.kill();
+});
+
+it("checks a broker with that broker's TLS settings", async () => {
+  const [own = 0, shared = 0] = await freePorts(2);
+  const keys = { 'tls.enable': true, 'tls.server.mode': 'enforcing', operatorPort: own };
+  const secured = await container([await brokerFile('broker-t', keys)], { operatorPort: shared });
+  await secured.start();
+  const risksAt = async (port: number) => (await fetch(`http://127.0.0.1:${port}/isSafeToStop`)).text();
+  await eventually(LIMIT_MS, 'the same risks', async () => {
+    expect(await risksAt(own)).toContain('broker-t');
+    expect(await risksAt(shared)).toBe(await risksAt(own));
+    return true;
+  });
+  await secured.kill('SIGTERM');
+});
+
+it('responds to a request that takes longer than serverChannelMaxIdleTimeSeconds', async () => {
+  const slow = await brokerFile('broker-s', { enableControllerMode: false });
+  const impatient = await container([slow], { serverChannelMaxIdleTimeSeconds: 1 });
+  await impatient.start();
+  const pid = await pidOf(impatient, slow);
+  process.kill(pid, 'SIGSTOP');
+  const identity = { brokerClusterName: 'DefaultCluster', brokerName: 'broker-s', brokerId: 0 };
+  const removal = Promise.allSettled([admin.containers.removeBroker(impatient.address, identity)]);
+  // Later connections time out in the meantime.
+  for (let left = 2; left > 0; left -= 1) {
+    const idle = connect(impatient.port, '127.0.0.1').on('error', () => {});
+    await new Promise((resolve) => idle.resume().once('close', resolve).write(Buffer.alloc(1)));
+  }
+  process.kill(pid, 'SIGCONT');
+  expect(await removal).toMatchObject([{ status: 'fulfilled' }]);
+  await impatient.kill();
 });
 
 it.each<[string, () => Promise<ServerProcess>, RegExp]>([

@@ -67,12 +67,15 @@ export class ContainedBroker {
     const command = { program, args: ['-c', file], env, instance, killAfterMs: KILL_AFTER_MS };
     this.supervised = supervise(supervisor, { ...host, log }, properties, addresses, command);
     this.claims = claimsOf(file, config);
-    this.isSafeToStop = isSafeToStop(host, {
-      addresses: [brokerAddresses(config).address],
-      nameServers: config.namesrvAddr,
-      controllers: config.controllerAddr,
-      access: config,
-    });
+    this.isSafeToStop = isSafeToStop(
+      { ...host, network: this.supervised.network },
+      {
+        addresses: [brokerAddresses(config).address],
+        nameServers: config.namesrvAddr,
+        controllers: config.controllerAddr,
+        access: config,
+      },
+    );
   }
 
   /** False while the broker's process is down or starting. */

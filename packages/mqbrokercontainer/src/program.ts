@@ -37,11 +37,11 @@ function compose(host: Host, { map, source, file, machine }: Properties): Compos
   const addresses = [config.listenPort, config.listenPort - 2].map((port) => ({ host: config.bindAddress, port }));
   const own = { owner: 'the container', ports: [...addresses, ...monitoringPorts(config)], paths: [] };
   const container = new BrokerContainer(host, config, own);
-  const router = containerRouter(host, container, config, file);
+  const { router, isWaiting } = containerRouter(host, container, config, file);
   const access = NodeAccess.of(host, config, config);
   if (access !== undefined) router.intercept(access.interceptor);
   const idleMs = config.serverChannelMaxIdleTimeSeconds * 1000;
-  const servers = addresses.map((address) => new RemotingServer(host, { ...address, idleMs }, router));
+  const servers = addresses.map((address) => new RemotingServer(host, { ...address, idleMs, isWaiting }, router));
   const nameServers = config.namesrvAddr === undefined ? '' : ` and name server is ${config.namesrvAddr}`;
   return {
     // The ports open first, so that a second copy of the container fails before it touches a store.

@@ -17,6 +17,7 @@ const RESPONSE_CODES: Readonly<Record<string, number>> = {
 /**
  * Routes the four requests of a container.
  * @param file the container's configuration file, if it has one
+ * @returns also `isWaiting`, for the servers: a broker's start can take longer than their idle timeout
  * @source BrokerContainerProcessor
  */
 export function containerRouter(
@@ -24,7 +25,7 @@ export function containerRouter(
   container: BrokerContainer,
   config: ContainerConfig,
   file: string | undefined,
-): RequestRouter {
+): { router: RequestRouter; isWaiting: (peer: Peer) => boolean } {
   const listed = pathsOf(config.brokerConfigPaths);
   const directories =
     config.brokerConfigDirs === undefined
@@ -39,8 +40,17 @@ export function containerRouter(
   });
   const dataVersion = { counter: 0, stateVersion: 0, timestamp: host.clock.wallMs() };
 
+  const running = new Set<{ readonly peerId: number }>();
+
   /** Logs each change with its sender. @param change returns the remark for the operator */
-  const audited = async (what: string, about: object, { remote }: Peer, change: () => Promise<string | undefined>) => {
+  const audited = async (
+    what: string,
+    about: object,
+    { id, remote }: Peer,
+    change: () => Promise<string | undefined>,
+  ) => {
+    const request = { peerId: id };
+    running.add(request);
     try {
       const remark = await change();
       host.log.info({ ...about, remote }, `${what} completed`);
@@ -49,6 +59,8 @@ export function containerRouter(
       const code = codeOf(error) ?? 'UNEXPECTED';
       host.log.warn({ ...about, remote, code, error: textOf(error) }, `${what} failed`);
       return { code: RESPONSE_CODES[code] ?? ResponseCode.SYSTEM_ERROR, remark: `${textOf(error)} [${code}]` };
+    } finally {
+      running.delete(request);
     }
   };
 
@@ -74,5 +86,5 @@ export function containerRouter(
   router.handle(Requests.GetBrokerConfig, ({ reply }) =>
     reply({ version: String(writeJson(dataVersion)) }, live.text()),
   );
-  return router;
+  return { router, isWaiting: ({ id }) => [...running].some(({ peerId }) => peerId === id) };
 }

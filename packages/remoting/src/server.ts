@@ -28,6 +28,8 @@ export interface RemotingServerOptions extends PeerOptions {
   readonly port: number;
   /** Closes connections without traffic for this long (serverChannelMaxIdleTimeSeconds). Default 120,000. */
   readonly idleMs?: number;
+  /** Exempts a connection from `idleMs`, while a request that may take longer is running. */
+  readonly isWaiting?: (peer: Peer) => boolean;
   /** Default: the host's TLS configuration. */
   readonly tls?: ListenAddress['tls'];
   readonly protocolDetector?: ProtocolDetector;
@@ -179,7 +181,8 @@ export class RemotingServer implements Lifecycle {
   private closeIdle(): void {
     const limit = this.host.clock.monotonicMs() - this.idleMs;
     const idle = (): Error => new RemotingError('CONNECTION_CLOSED', `idle for ${this.idleMs} ms`);
-    for (const peer of [...this.peers.values()]) if (peer.lastActiveMs < limit) peer.close(idle());
+    for (const peer of [...this.peers.values()])
+      if (peer.lastActiveMs < limit && this.options.isWaiting?.(peer) !== true) peer.close(idle());
     for (const [connection, sinceMs] of [...this.undetected]) if (sinceMs < limit) connection.destroy(idle());
   }
 }

@@ -25,7 +25,7 @@ export function ownCommand(): ChildCommand {
 /**
  * Makes this process the supervisor of a program that runs as its child (docs/decisions/0012-forwarding-and-supervisor.md).
  * @param command by default, that of this process
- * @returns the components to start; `isReady` is false while the child is down or starting
+ * @returns the components to start; `isReady` is false while the child is down or starting; `network` has the child's TLS settings
  */
 export function supervise(
   supervised: SupervisedProgram,
@@ -33,10 +33,11 @@ export function supervise(
   properties: Properties,
   addresses: SupervisedAddresses,
   command = ownCommand(),
-): Composition & { isReady(): boolean } {
+): Composition & Pick<Host, 'network'> & { isReady(): boolean } {
   const fallbackSockets = new PassedSockets(addresses.ports);
-  const fallback = supervised.fallback({ ...host, network: networkFor(host, properties, fallbackSockets) }, properties);
+  const network = networkFor(host, properties, fallbackSockets);
+  const fallback = supervised.fallback({ ...host, network }, properties);
   const options = { ...addresses, ...command };
   const supervisor = new Supervisor(host.log, options, fallbackSockets, (byChild) => fallback.brokerServes(byChild));
-  return { components: [fallback, supervisor], ready: () => [], isReady: () => supervisor.isReady };
+  return { components: [fallback, supervisor], ready: () => [], network, isReady: () => supervisor.isReady };
 }

@@ -170,11 +170,44 @@ describe('mqproxy with proxyWorkers=2', () => {
     await metricIs('batonmq_worker_up', 1, 1);
   });
 
+  it('gives no connections to a worker that is stopping on its own', async () => {
+    allowErrorLogs(/child process exited; restarting/);
+    const [stopping] = await workerPids(proxy);
+    await metricIs('batonmq_worker_connections', 0, 0);
+    // An incomplete call keeps the first worker running.
+    const session = connectHttp2(`http://${proxy.address}`).on('error', () => {});
+    const path = '/apache.rocketmq.v2.MessagingService/QueryRoute';
+    session.request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' }).on('error', () => {});
+    await once(session, 'connect');
+    await new Promise((resolve) => session.ping(resolve));
+    await metricIs('batonmq_worker_connections', 1, 0);
+    process.kill(stopping, 'SIGTERM');
+    await once(session, 'goaway');
+    expect(await Promise.all([1, 2, 3, 4].map(() => queryRoute()))).toEqual([20000, 20000, 20000, 20000]);
+    session.destroy();
+    await metricIs('batonmq_worker_restarts_total', 2, 0);
+    await metricIs('batonmq_worker_up', 1, 1);
+  });
+
   it('stops its workers gracefully on SIGTERM', async () => {
     const pids = await workerPids(proxy);
+    const stops = () => proxy.output.match(/"msg":"stopped"/g)?.length ?? 0;
+    const before = stops();
     await proxy.kill('SIGTERM');
     expect(pids.filter(isRunning)).toEqual([]);
-    await eventually(LIMIT_MS, 'three clean stops', () => proxy.output.match(/"msg":"stopped"/g)?.length === 3);
+    await eventually(LIMIT_MS, 'three clean stops', () => stops() === before + 3);
+  });
+
+  it('kills a frozen worker when grpcShutdownTimeSeconds has passed', async () => {
+    allowErrorLogs(/child process does not respond/);
+    const brief = await addProxy({ grpcShutdownTimeSeconds: 0 });
+    await brief.start();
+    const [frozen] = await workerPids(brief);
+    process.kill(frozen, 'SIGSTOP');
+    await brief.kill('SIGTERM');
+    const isLeft = isRunning(frozen);
+    if (isLeft) process.kill(frozen, 'SIGKILL');
+    expect(isLeft).toBe(false);
   });
 
   it('applies maxConnections to all workers together, and leaves no worker behind when it is killed', async () => {

@@ -31,6 +31,8 @@ export interface Composition {
   readonly ready: () => readonly string[];
   /** Metrics and health checks. */
   readonly monitoring?: MonitoringOptions;
+  /** Overrides the program's `stopLimitMs`, if that depends on the configuration. */
+  readonly stopLimitMs?: number;
 }
 
 /** Describes a server program for `launch`: its flags, configuration schemas and components. */
@@ -120,13 +122,14 @@ async function run(program: Program, flags: Flags): Promise<number> {
     for (const line of warnings) output.fileLog.warn({}, line);
     const base = nodeHost(output.log);
     const host = { ...base, machine: { ...base.machine, homeDir } };
+    const { stopLimitMs = STOP_LIMIT_MS } = program;
     const composition =
       supervisor !== undefined && addresses !== undefined
         ? supervise(supervisor, host, properties, addresses)
         : workers !== undefined
-          ? superviseWorkers(host, properties, workers, program.compose(host, properties).monitoring)
+          ? superviseWorkers(host, properties, workers, { stopLimitMs, ...program.compose(host, properties) })
           : composeProgram(program, host, properties, connectionsFromSupervisor());
-    return await serve(output, composition, program.stopLimitMs);
+    return await serve(output, composition, composition.stopLimitMs ?? stopLimitMs);
   } catch (error) {
     const code = codeOf(error);
     // The supervised child has already printed the error.
@@ -176,7 +179,7 @@ const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 async function serve(
   { log, fileLog }: ProgramLog,
   { components, ready }: Composition,
-  stopLimitMs = STOP_LIMIT_MS,
+  stopLimitMs: number,
 ): Promise<number> {
   let requestStop: (signal: string) => void = () => {};
   const stopRequested = new Promise<string>((resolve) => (requestStop = resolve));

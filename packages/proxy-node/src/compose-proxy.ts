@@ -10,6 +10,9 @@ const modeKeys = schema('proxy mode', {
   proxyWorkers: int(1, { min: 1, max: 64, doc: 'processes that share the ports of a standalone proxy' }),
 });
 
+/** After its calls have ended, a stopping proxy releases the messages that it was renewing. */
+const RELEASE_MS = 5000;
+
 /** All keys of `rmq-proxy.json`. */
 export const proxySchemas = [proxyConfig, modeKeys, unusedProxyConfig] as const;
 
@@ -61,6 +64,7 @@ export function composeProxy(
   const proxy = new NodeProxy(host, config, options);
   return {
     components: [proxy],
+    stopLimitMs: config.grpcShutdownTimeSeconds * 1000 + RELEASE_MS,
     monitoring: {
       metrics: proxy.metrics,
       labels: {

@@ -27,6 +27,7 @@ spec:
     metadata: {{ include "batonmq.podMetadata" $part | nindent 6 }}
     spec:
       {{- include "batonmq.pod" $part | nindent 6 }}
+      terminationGracePeriodSeconds: 45
       containers:
         - name: proxy
           {{- include "batonmq.container" . | nindent 10 }}

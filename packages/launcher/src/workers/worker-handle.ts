@@ -18,6 +18,8 @@ export class WorkerHandle {
   readonly process: RestartingChild;
   /** From the latest poll; empty while the worker is down. */
   metrics: readonly MetricSnapshot[] = [];
+  /** The worker is finishing its requests, and would close any new connection. */
+  isStopping = false;
   private calls: Calls | undefined;
   private missedPolls = 0;
 
@@ -25,7 +27,7 @@ export class WorkerHandle {
     log: Logger,
     readonly index: number,
     command: ChildCommand & { readonly ports: readonly number[] },
-    private readonly pool: PoolMethods,
+    private readonly pool: Omit<PoolMethods, 'stopping'>,
     returned: (port: number, socket: Socket) => void,
   ) {
     const instance = `worker${index}`;
@@ -37,9 +39,14 @@ export class WorkerHandle {
     );
   }
 
-  /** Whether the worker is running and has responded to the latest poll. */
+  /** Whether the worker has started and is not stopping. */
+  get isServing(): boolean {
+    return this.process.isReady && !this.isStopping;
+  }
+
+  /** Whether the worker is serving and has responded to the latest poll. */
   get isUp(): boolean {
-    return this.process.isReady && this.missedPolls === 0;
+    return this.isServing && this.missedPolls === 0;
   }
 
   /** @throws BatonError WORKER_CALL_FAILED */
@@ -49,7 +56,10 @@ export class WorkerHandle {
       : Promise.reject(new BatonError('WORKER_CALL_FAILED', `worker ${this.index} does not respond`));
 
   private watch(child: ChildProcess): void {
-    const calls = (this.calls = new IpcCalls<WorkerMethods, PoolMethods>(child, this.pool));
+    const stopping = (): void => {
+      if (this.calls === calls) this.isStopping = true;
+    };
+    const calls: Calls = (this.calls = new IpcCalls<WorkerMethods, PoolMethods>(child, { ...this.pool, stopping }));
     let timer: NodeJS.Timeout | undefined;
     const poll = async (): Promise<void> => {
       const metrics = await calls.call('metrics', undefined, POLL_TIMEOUT_MS).catch(() => undefined);
@@ -65,6 +75,7 @@ export class WorkerHandle {
       this.calls = undefined;
       this.metrics = [];
       this.missedPolls = 0;
+      this.isStopping = false;
       calls.close();
     });
   }

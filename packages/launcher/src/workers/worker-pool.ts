@@ -2,13 +2,16 @@ import type { Socket } from 'node:net';
 import { Admission, textOf, type Host, type Lifecycle } from '@batonmq/host';
 import type { Metric } from '@batonmq/metrics';
 import type { Composition, Properties } from '../launch';
-import { monitoringOf, type MonitoringOptions } from '../monitoring/monitoring';
+import { monitoringOf } from '../monitoring/monitoring';
 import { admissionFor } from '../network';
 import { Listeners, type SupervisedAddresses } from '../supervisor/listeners';
 import { ownCommand } from '../supervisor/supervise';
 import { SLOW_CALL_MS } from './worker';
 import { POLL_TIMEOUT_MS, WorkerHandle } from './worker-handle';
 import { mergeSnapshots, snapshotOf } from './worker-metrics';
+
+/** A worker exits by itself when its graceful stop times out, unless its event loop is blocked. */
+const KILL_MARGIN_MS = 2000;
 
 /** How many copies of a program to run, and the ports that they share. */
 export interface WorkerOptions extends SupervisedAddresses {
@@ -17,23 +20,24 @@ export interface WorkerOptions extends SupervisedAddresses {
 
 /**
  * Makes this process the supervisor of several copies of the program (docs/decisions/0031-a-process-per-core.md).
- * @param monitoring the program's labels and additional checks. Metrics and readiness come from the workers
+ * @param worker the stop timeout, labels and additional checks of a worker. Metrics and readiness come from the workers
  */
 export function superviseWorkers(
   host: Host,
   properties: Properties,
   options: WorkerOptions,
-  monitoring: MonitoringOptions | undefined,
+  worker: Pick<Composition, 'monitoring'> & { readonly stopLimitMs: number },
 ): Composition {
-  const pool = new WorkerPool(host, properties, options);
+  const killAfterMs = worker.stopLimitMs + KILL_MARGIN_MS;
+  const pool = new WorkerPool(host, properties, options, killAfterMs);
   const components = monitoringOf(host, properties, [pool], {
     labels: {},
-    ...monitoring,
+    ...worker.monitoring,
     metrics: pool.metrics,
     notReady: () => pool.notReady(),
     extendMetrics: (own) => mergeSnapshots([...snapshotOf(own), ...pool.workers.flatMap(({ metrics }) => metrics)]),
   });
-  return { components, ready: () => pool.readyLines };
+  return { components, ready: () => pool.readyLines, stopLimitMs: killAfterMs + KILL_MARGIN_MS };
 }
 
 /** Holds the listening sockets and passes each connection to the worker that has the fewest. */
@@ -58,7 +62,7 @@ class WorkerPool implements Lifecycle {
     },
   ];
 
-  constructor(host: Host, properties: Properties, options: WorkerOptions) {
+  constructor(host: Host, properties: Properties, options: WorkerOptions, killAfterMs: number) {
     const limits = admissionFor(host, properties);
     const admission = new Admission(limits, host.log);
     // Only a worker reads the PROXY header, which has the client's address.
@@ -66,7 +70,7 @@ class WorkerPool implements Lifecycle {
     this.listeners = new Listeners(host.log, options, (port, socket) => {
       if (admission.admit(socket, defersAddressLimit)) this.assign(port, socket);
     });
-    const command = { ...ownCommand(), ports: options.ports };
+    const command = { ...ownCommand(), ports: options.ports, killAfterMs };
     // Functions cannot be sent to another process, and `machine` includes those of the host.
     const plain = { ...properties, machine: JSON.parse(JSON.stringify(properties.machine)) as Properties['machine'] };
     this.workers = Array.from({ length: options.count }, (_, index) => {
@@ -106,15 +110,15 @@ class WorkerPool implements Lifecycle {
 
   private assign(port: number, socket: Socket): void {
     // A worker that has missed a poll may only be busy, so it is still better than none.
-    const candidates = [...this.workers].sort(
-      (a, b) => Number(b.isUp) - Number(a.isUp) || a.process.connections - b.process.connections,
-    );
+    const candidates = this.workers
+      .filter(({ isStopping }) => !isStopping)
+      .sort((a, b) => Number(b.isUp) - Number(a.isUp) || a.process.connections - b.process.connections);
     if (this.stopping || !candidates.some(({ process }) => process.give(port, socket))) socket.destroy();
   }
 
-  /** Workers that are down have no clients, so a result without them is complete. */
+  /** Workers that are down or stopping have no clients, so a result without them is complete. */
   private relay(from: number, request: unknown): Promise<unknown[]> {
-    const others = this.workers.filter(({ index, process }) => index !== from && process.isReady);
+    const others = this.workers.filter(({ index, isServing }) => index !== from && isServing);
     return Promise.all(others.map((worker) => worker.call('fromSibling', request, SLOW_CALL_MS)));
   }
 

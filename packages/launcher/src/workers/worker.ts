@@ -10,6 +10,8 @@ export const WORKER_INDEX = 'BATONMQ_WORKER';
 /** Timeout of the calls that may wait for a third party or a starting process. */
 export const SLOW_CALL_MS = 30_000;
 
+const STOPPING_CALL_MS = 1000;
+
 /** What a worker serves to its supervisor. */
 export interface WorkerMethods {
   metrics(): MetricSnapshot[];
@@ -23,6 +25,8 @@ export interface PoolMethods {
   /** The configuration as read at startup, so that a restarted worker does not differ from the others. */
   properties(): Properties;
   toSiblings(request: unknown): Promise<unknown[]>;
+  /** The worker gets no connections after this has returned. */
+  stopping(): void;
 }
 
 /** Requests between the workers of one program. Requests and responses must support the structured clone. */
@@ -58,12 +62,18 @@ class Worker {
   }
 
   /** Leaves the monitoring ports and the startup message to the supervisor. */
-  report(host: Host, { components, ready, monitoring }: Composition): Composition {
+  report(host: Host, composition: Composition): Composition {
+    const { components, ready, monitoring } = composition;
     const own = processMetrics(host);
     this.methods.metrics = () => snapshotOf([...(monitoring?.metrics ?? []), ...own.metrics], { worker: this.index });
     this.methods.notReady = () => monitoring?.notReady();
     this.methods.readyLines = ready;
-    return { components: [own, ...components], ready: () => [] };
+    // A worker can be stopped on its own, while the supervisor keeps accepting connections.
+    const announcement = {
+      start: async () => {},
+      stop: () => this.calls.call('stopping', undefined, STOPPING_CALL_MS).catch(() => {}),
+    };
+    return { ...composition, components: [own, ...components, announcement], ready: () => [] };
   }
 }
 

@@ -11,7 +11,7 @@ const TOO_MANY_MB = 300;
 
 async function setUp(which: 'grpc' | 'remoting' = 'grpc') {
   const closed: unknown[] = [];
-  const log = { ...silentLog, warn: (fields: object) => void closed.push((fields as { remote?: string }).remote) };
+  const log = { ...silentLog, warn: (fields: object) => void ('remote' in fields && closed.push(fields.remote)) };
   const host = { ...nodeHost(log), network: nodeNetwork(silentLog, { trustedProxies: ['127.0.0.1'] }) };
   const port = (await standaloneProxy(host, { grpcMaxInboundMessageSize: 4 * MB }))[which];
   const socket = connect(port, '127.0.0.1');

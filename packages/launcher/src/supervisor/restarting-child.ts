@@ -142,7 +142,12 @@ export class RestartingChild implements Lifecycle {
     this.log.error({ ...exit, pauseMs }, 'child process exited; restarting');
     this.restartTimer = setTimeout(() => {
       this.restarts += 1;
-      this.run(() => this.log.info({}, 'child process restarted'));
+      try {
+        this.run(() => this.log.info({}, 'child process restarted'));
+      } catch (error) {
+        // `fork` throws some errors, such as ENOMEM. They must not end this process and its other children.
+        this.restart({ code: null, signal: null, error: textOf(error) }, 0);
+      }
     }, pauseMs);
   }
 }

@@ -52,6 +52,29 @@ describe('the supervisor', () => {
     }
   });
 
+  it('tries again if a restart fails to create a process', async () => {
+    const [port = 0] = await freePorts(nodeHost(silentLog), 1);
+    const args: string[] = [];
+    const log = { ...silentLog, error: (fields: object) => void ('error' in fields && args.pop()) };
+    let onServing = (): void => {};
+    const options = { host: '127.0.0.1', ports: [port], program, args };
+    const supervisor = new Supervisor(log, options, new PassedSockets([port]), (byChild) => byChild && onServing());
+    await supervisor.start();
+    try {
+      const { pid } = await call(port);
+      // This makes `fork` throw, as a lack of memory does.
+      args.push('\0');
+      await new Promise<void>((resolve) => {
+        onServing = resolve;
+        process.kill(pid, 'SIGKILL');
+      });
+      expect(args).toEqual([]);
+      expect((await call(port)).pid).not.toBe(pid);
+    } finally {
+      await supervisor.stop();
+    }
+  });
+
   it('releases sockets that the child closes', async () => {
     const [supervisor, caller] = await started();
     try {

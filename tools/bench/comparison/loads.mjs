@@ -7,7 +7,7 @@ import { Connection } from './connection.mjs';
 
 const require = createRequire(import.meta.url);
 const { Requests, encodeBatchAcks } = require('@batonmq/protocol');
-const { RequestCode } = require('@batonmq/remoting');
+const { RequestCode, ResponseCode } = require('@batonmq/remoting');
 
 export const QUEUES = 8;
 export const BROKER_NAME = 'broker-a';
@@ -17,6 +17,7 @@ const BACKLOG_PER_QUEUE = 8000;
 const BATCH = 32;
 /** Longer than the row takes, so that no side revives checkpoints during its rounds. */
 const INVISIBLE_MS = 1_800_000;
+const MAX_POP_ATTEMPTS = 1000;
 const NEXT_OFFSET = Buffer.from('"nextBeginOffset":');
 /** Pull flag: the subscription comes with the request. */
 const WITH_SUBSCRIPTION = 4;
@@ -117,8 +118,16 @@ export async function popLoad(cluster, topic) {
     const invoke = (code, header, body) =>
       new Promise((resolve, reject) => {
         const onResponse = (result, head) =>
-          result === 0 ? resolve(JSON.parse(head).extFields) : reject(new Error(`request ${code} failed: ${head}`));
+          result === 0
+            ? resolve(JSON.parse(head).extFields)
+            : reject(new Error(`request ${code} failed: ${head}`, { cause: result }));
         socket.request(code, jsonOf(header), onResponse, body);
+      });
+    // RocketMQ can respond before it has unlocked the queue, and then returns nothing to the next pop.
+    const pop = (header, attempt = 1) =>
+      invoke(RequestCode.POP_MESSAGE, header).catch((error) => {
+        if (error.cause !== ResponseCode.POLLING_TIMEOUT || attempt === MAX_POP_ATTEMPTS) throw error;
+        return pop(header, attempt + 1);
       });
     let popped = 0;
     return laneOf(async () => {
@@ -127,7 +136,7 @@ export async function popLoad(cluster, topic) {
         ...{ consumerGroup: group, topic, queueId, maxMsgNums: BATCH, invisibleTime: INVISIBLE_MS, pollTime: 0 },
         ...{ bornTime: Date.now(), initMode: 0, order: false },
       });
-      const ack = ackOf(await invoke(RequestCode.POP_MESSAGE, header));
+      const ack = ackOf(await pop(header));
       const body = encodeBatchAcks({ brokerName: BROKER_NAME, acks: [{ group, topic, queueId, ...ack }] });
       await invoke(RequestCode.BATCH_ACK_MESSAGE, {}, body);
       popped += ack.offsets.length;

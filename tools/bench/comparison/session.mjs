@@ -19,7 +19,7 @@ const WARM_SECONDS = { first: 4.5, others: 2.4 };
 /** V8 needs much less time than the JVM. The first side also warms up the client. */
 const OTHERS_SHARE = 0.25;
 /** A warm-up has at least six rounds, and gives up after `maxFactor` times its least duration. */
-const WARM_UP = { maxRoundMs: 3000, maxFactor: 1.45 };
+const WARM_UP = { maxRoundMs: 3000, maxFactor: 3 };
 const CEILING_ROUNDS = 3;
 const TURN_LIMIT_MS = 360_000;
 const MIN_FREE_GB = 16;

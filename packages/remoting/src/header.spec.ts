@@ -64,6 +64,11 @@ describe.each<SerializeType>(['JSON', 'ROCKETMQ'])('typed values and their text 
     return fields;
   }
 
+  it('cannot inject fields, whatever a JavaScript caller passes', () => {
+    const text = '0","topic":"other';
+    expect(onTheWire({ queueId: [text] as never })).toEqual({ queueId: text });
+  });
+
   it.each([0, -1, 2 ** 31 - 1, 2 ** 31, -(2 ** 31) - 1, 2 ** 53, 2 ** 64, 1e21, 0.5, NaN, Infinity, true, false])(
     'are accepted and rejected alike: %s',
     (value) => {

@@ -82,8 +82,7 @@ export function jsonHeaderText(
   let ext = '';
   for (const name in fields) {
     const value = fields[name];
-    if (value === undefined) continue;
-    ext += `${ext === '' ? '' : ','}${quote(name)}:${typeof value === 'string' ? quote(value) : `"${value}"`}`;
+    if (value !== undefined) ext += `${ext === '' ? '' : ','}${quote(name)}:${quote(String(value))}`;
   }
   const extPart = fields === undefined ? '' : `"extFields":{${ext}},`;
   const remarkPart = remark === undefined ? '' : `"remark":${quote(remark)},`;

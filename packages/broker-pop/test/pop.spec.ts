@@ -251,7 +251,7 @@ describe('pop', () => {
       (request, peer) => notifications.pollingInfo(decodeRequest(Requests.PollingInfo, request, peer)),
       place,
     ) as Response;
-    expect(info.header?.['pollingNum']).toBe('1');
+    expect(info.header?.['pollingNum']).toBe(1);
   });
 
   it.each([

@@ -109,7 +109,7 @@ export const pop = capability(declaration, (core, settings) => {
   core.topics.onDeleted((topic) => service.topicDeleted(topic));
   core.groups.onDeleted((group) => service.groupDeleted(group));
   core.offsets.onReset((reset) => service.offsetReset(reset));
-  core.checkpointer.add((safeEnd) => orderInfo.save(safeEnd, (json) => orderFile.write(json)));
+  core.checkpointer.add((safeEnd) => orderInfo.save(safeEnd));
   core.runtimeInfo.add(() => ({
     popParked: String(service.suspended.size),
     popReviveLagMs: String(service.reviveLagMs),
@@ -117,7 +117,7 @@ export const pop = capability(declaration, (core, settings) => {
   }));
   return {
     start: () => {
-      orderInfo.start(orderFile.read());
+      orderInfo.start(orderFile.read(), (json) => orderFile.write(json));
     },
     lead: () => {
       retention.reset();

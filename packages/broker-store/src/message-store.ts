@@ -6,6 +6,7 @@ import { rejectUnsupportedStores } from './unsupported-stores';
 import { type ResolvedOptions, type StoreOptions, resolveOptions, DYNAMIC_STORE_OPTIONS } from './options';
 import type { BatchInput, MessageInput, PutResult } from './put/messages';
 import { PutService } from './put/put-service';
+import { NO_TRANSFER_LIMITS } from './read/get-messages';
 import type { GetResult, MessageFilter } from './read/get-result';
 import type { KeyKind, KeyQueryResult } from './read/query-by-key';
 import { ReadService } from './read/read-service';
@@ -76,6 +77,7 @@ export class MessageStore implements Lifecycle {
   private readonly rangeRepair: RangeRepair;
   private stopScrubber = (): void => {};
   private readonly truncateListeners: Listeners<[offset: number]>;
+  private readonly rewinders = new Set<(offset: number) => void | Promise<void>>();
   private hasDeletedQueues = false;
   private bootTimestamp = 0;
 
@@ -381,6 +383,21 @@ export class MessageStore implements Lifecycle {
 
   // ---- truncation ----
 
+  /** True from before the `beforeTruncate` listeners are called until after the `onTruncate` listeners. */
+  get isTruncating(): boolean {
+    return this.state.truncating;
+  }
+
+  /**
+   * Subscribes to truncations that are about to happen. The listener must durably rewind whatever it has saved about the
+   * log from `offset` on: after a crash, that would describe other records. If it fails, the log is not truncated.
+   * @returns a function that unsubscribes
+   */
+  beforeTruncate(rewind: (offset: number) => void | Promise<void>): () => void {
+    this.rewinders.add(rewind);
+    return () => this.rewinders.delete(rewind);
+  }
+
   /**
    * Subscribes to log truncations, including the loss of buffered appends to a failed write. Called before any new append.
    * @returns a function that unsubscribes
@@ -395,6 +412,7 @@ export class MessageStore implements Lifecycle {
     state.truncating = true;
     try {
       await this.settle();
+      for (const rewind of this.rewinders) await rewind(offset);
       // Lower the checkpoint first, or a power loss could leave it covering different records.
       await this.dispatchService.lowerCheckpoint(offset, this.log.timestampBelow(offset));
       // If the truncation is interrupted, the next process cannot tell what was synced and must not trust the mark.
@@ -425,7 +443,7 @@ export class MessageStore implements Lifecycle {
   // ---- reading ----
 
   /**
-   * Reads visible messages of a queue, starting at queue offset `offset`. The `maxTransfer*` options also limit the
+   * Reads visible messages of a queue for a consumer, starting at queue offset `offset`. The `maxTransfer*` options also limit the
    * result. The first message is returned even if it exceeds `maxBytes`.
    * @throws HostError if a read fails
    */
@@ -438,6 +456,18 @@ export class MessageStore implements Lifecycle {
     filter?: MessageFilter,
   ): GetResult {
     return this.readService.getMessages(topic, queueId, offset, maxCount, maxBytes, filter);
+  }
+
+  /** Like `getMessages`, for the broker's own readers: the consumers' `maxTransfer*` limits do not apply. */
+  scan(
+    topic: string,
+    queueId: number,
+    offset: number,
+    maxCount: number,
+    maxBytes: number,
+    filter?: MessageFilter,
+  ): GetResult {
+    return this.readService.getMessages(topic, queueId, offset, maxCount, maxBytes, filter, NO_TRANSFER_LIMITS);
   }
 
   /** Enables or disables read-ahead for sequential reads of cold data. Enabled by default. */
@@ -458,6 +488,24 @@ export class MessageStore implements Lifecycle {
   /** Commit log offset of the first retained message at or after a queue offset; Infinity if there is none. */
   logOffsetOf(topic: string, queueId: number, offset: number): number {
     return this.readService.logOffsetOf(topic, queueId, offset);
+  }
+
+  /** Queue offset of the first visible message at or after a commit log offset; `maxOffsetInQueue` if there is none. */
+  queueOffsetAt(topic: string, queueId: number, logOffset: number): number {
+    let [low, high] = [this.minOffsetInQueue(topic, queueId), this.maxOffsetInQueue(topic, queueId)];
+    while (low < high) {
+      const middle = Math.floor((low + high) / 2);
+      if (this.logOffsetOf(topic, queueId, middle) < logOffset) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** Like `maxOffsetInQueue`, but also counts the records that recovery found and that are not visible yet. */
+  recoveredEndOfQueue(topic: string, queueId: number): number {
+    const { table } = this.deps;
+    const queue = table.find(topic, queueId) ?? table.batch.find(topic, queueId);
+    return Math.max(queue?.nextOffset ?? 0, this.maxOffsetInQueue(topic, queueId));
   }
 
   /** Applies new values of {@link DYNAMIC_STORE_OPTIONS}. Omitted options keep their values. */

@@ -17,7 +17,7 @@ export class RecentCheckpoints {
   private marks: { readonly queueOffset: number; readonly logOffset: number }[] = [];
 
   constructor(
-    private readonly store: Pick<MessageStore, 'getMessages' | 'maxOffsetInQueue' | 'dispatchedOffset'>,
+    private readonly store: Pick<MessageStore, 'scan' | 'maxOffsetInQueue' | 'dispatchedOffset'>,
     private readonly reviveTopic: string,
     private readonly history: History,
   ) {}
@@ -43,7 +43,7 @@ export class RecentCheckpoints {
     if (since === undefined) return;
     let at = Math.max(since.queueOffset, end - MAX_RECORDS);
     while (at < end) {
-      const read = this.store.getMessages(TIMER_TOPIC, 0, at, AT_ONCE, AT_ONCE_BYTES, onlyPoints);
+      const read = this.store.scan(TIMER_TOPIC, 0, at, AT_ONCE, AT_ONCE_BYTES, onlyPoints);
       for (const bytes of read.messages)
         for (const { at: start, size } of recordsOf(bytes)) {
           const { body, properties } = decodeMessage(bytes.subarray(start, start + size));

@@ -45,13 +45,23 @@ export class OrderInfo implements BatchLog {
     );
   }
 
-  /** @param json the content of the snapshot file; malformed rows are ignored */
-  start(json: unknown): void {
+  /**
+   * @param json the content of the snapshot file; malformed rows are ignored
+   * @param write durably replaces that content
+   */
+  start(json: unknown, write: (json: OrderInfoJson) => void): void {
     const { table, batonPosition } = (json ?? {}) as Partial<OrderInfoJson>;
     const rows = Object.entries(table ?? {}).flatMap(([key, queues]) =>
       Object.entries(queues ?? {}).map(([queueId, row]) => [`${key}@${queueId}`, row] as const),
     );
-    this.journal.start({ position: nonNegativeInteger(batonPosition) ?? 0, rows });
+    this.journal.start({ position: nonNegativeInteger(batonPosition) ?? 0, rows }, (snapshot) => {
+      const table: OrderInfoJson['table'] = {};
+      for (const [key, row] of snapshot.rows) {
+        const { topic, group, queueId } = queueOf(key);
+        (table[`${topic}@${group}`] ??= {})[queueId] = row;
+      }
+      write({ table, batonPosition: snapshot.position });
+    });
   }
 
   stop(): void {
@@ -96,16 +106,9 @@ export class OrderInfo implements BatchLog {
     return lowest;
   }
 
-  save(safeEnd: number, write: (json: OrderInfoJson) => void): void {
+  save(safeEnd: number): void {
     this.prune(false);
-    this.journal.save(safeEnd, ({ position, rows }) => {
-      const table: OrderInfoJson['table'] = {};
-      for (const [key, row] of rows) {
-        const { topic, group, queueId } = queueOf(key);
-        (table[`${topic}@${group}`] ??= {})[queueId] = row;
-      }
-      write({ table, batonPosition: position });
-    });
+    this.journal.save(safeEnd);
   }
 
   /**

@@ -28,11 +28,7 @@ export class CheckpointScanner {
   skipTo(logOffset: number): void {
     const { store, topic, queueId } = this;
     this.needs = this.needs.filter(({ writtenAt }) => writtenAt >= logOffset);
-    for (let high = store.maxOffsetInQueue(topic, queueId); this.position < high;) {
-      const middle = Math.floor((this.position + high) / 2);
-      if (store.logOffsetOf(topic, queueId, middle) < logOffset) this.position = middle + 1;
-      else high = middle;
-    }
+    this.position = Math.max(this.position, store.queueOffsetAt(topic, queueId, logOffset));
   }
 
   /** Reads one batch. @returns whether the end of the queue was reached */
@@ -40,7 +36,7 @@ export class CheckpointScanner {
     const { store, topic, queueId } = this;
     const end = store.maxOffsetInQueue(topic, queueId);
     if (this.position >= end) return true;
-    const found = store.getMessages(topic, queueId, this.position, READ_RECORDS, READ_BYTES, onlyPoints);
+    const found = store.scan(topic, queueId, this.position, READ_RECORDS, READ_BYTES, onlyPoints);
     for (const bytes of found.messages) for (const { at } of recordsOf(bytes)) this.take(decodeMessage(bytes, at));
     this.position = Math.max(this.position + 1, found.nextBeginOffset);
     return this.position >= end;

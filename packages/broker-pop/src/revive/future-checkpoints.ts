@@ -14,7 +14,7 @@ const MAX_OPEN = 200_000;
 
 interface Deps {
   readonly clock: Clock;
-  readonly store: Pick<MessageStore, 'getMessages' | 'maxOffsetInQueue' | 'offsetByTime' | 'queryByKey'>;
+  readonly store: Pick<MessageStore, 'scan' | 'maxOffsetInQueue' | 'offsetByTime' | 'queryByKey'>;
   readonly points: CheckpointWriter;
   readonly redelivery: Redelivery;
 }
@@ -58,7 +58,7 @@ export class FutureCheckpoints {
       this.position = Math.min(this.position ?? Infinity, store.offsetByTime(TIMER_TOPIC, 0, futureMs, 'LOWER'));
     this.lastWallMs = now;
     if (this.position === undefined) return false;
-    const found = store.getMessages(TIMER_TOPIC, 0, this.position, PER_TICK, READ_BYTES);
+    const found = store.scan(TIMER_TOPIC, 0, this.position, PER_TICK, READ_BYTES);
     this.position = Math.max(this.position, found.nextBeginOffset);
     for (const bytes of found.messages)
       for (const { at } of recordsOf(bytes)) this.take(decodeMessage(bytes, at), futureMs);

@@ -11,7 +11,7 @@ import { ReviveTracker } from './revive-tracker';
 
 export interface ReviverDeps {
   readonly host: Pick<Host, 'clock' | 'timers' | 'log'>;
-  readonly store: Pick<MessageStore, 'getMessages' | 'maxOffsetInQueue' | 'minOffsetInQueue'>;
+  readonly store: Pick<MessageStore, 'scan' | 'maxOffsetInQueue' | 'minOffsetInQueue'>;
   readonly offsets: GroupOffsets;
   readonly points: CheckpointWriter;
   readonly counts: PopCounts;
@@ -109,7 +109,7 @@ export class Reviver {
     for (let count = 0; count < most;) {
       const from = tracker.next;
       if (from >= store.maxOffsetInQueue(topic, queueId)) return 'all';
-      const found = store.getMessages(topic, queueId, from, Math.min(BATCH, most - count), BATCH_BYTES);
+      const found = store.scan(topic, queueId, from, Math.min(BATCH, most - count), BATCH_BYTES);
       for (const bytes of found.messages) {
         for (let at = 0; at < bytes.length; count++) {
           const message = decodeMessage(bytes, at);

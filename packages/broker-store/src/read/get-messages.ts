@@ -18,6 +18,16 @@ export interface TransferLimits {
   readonly memoryBytes: number;
 }
 
+/** Leaves only the caller's count and byte limits. */
+export const NO_TRANSFER_LIMITS: TransferLimits = {
+  maxTransferBytesOnMessageInMemory: Infinity,
+  maxTransferCountOnMessageInMemory: Infinity,
+  maxTransferBytesOnMessageInDisk: Infinity,
+  maxTransferCountOnMessageInDisk: Infinity,
+  maxFilterMessageSize: 16_000,
+  memoryBytes: Infinity,
+};
+
 const MAX_BYTES = 128 << 20;
 const LEAST_BYTES = 100;
 
@@ -35,21 +45,23 @@ export class MessageGetter {
   private skipped: GetStatus = 'NO_MATCHED_MESSAGE';
   private hasGap = false;
   private bitTest: BitTest | undefined;
+  private limits = NO_TRANSFER_LIMITS;
 
   constructor(
     private readonly log: CommitLog,
     private readonly reader: RecordReader,
-    private readonly limits: TransferLimits,
     private readonly extUnits: ExtUnits,
   ) {}
 
   get(
+    limits: TransferLimits,
     queue: ReadableQueue | undefined,
     offset: number,
     maxCount: number,
     maxBytes: number,
     filter?: MessageFilter,
   ): GetResult {
+    this.limits = limits;
     this.reader.begin();
     this.count = this.bytes = this.lastPhy = 0;
     this.hasGap = false;

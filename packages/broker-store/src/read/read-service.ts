@@ -26,7 +26,7 @@ export class ReadService {
     const { commitLog } = deps;
     this.reader = new RecordReader(commitLog, deps.host.clock);
     this.limits = limitsOf(deps);
-    this.getter = new MessageGetter(commitLog, this.reader, this.limits, deps.extUnits);
+    this.getter = new MessageGetter(commitLog, this.reader, deps.extUnits);
     this.timeSearch = new TimeSearch(commitLog);
     this.unindexedKeys = new UnindexedKeys(commitLog);
   }
@@ -47,14 +47,15 @@ export class ReadService {
     maxCount: number,
     maxBytes: number,
     filter?: MessageFilter,
+    limits = this.limits,
   ): GetResult {
     const { table, commitLog } = this.deps;
     const queue = table.readable(topic, queueId);
     const batch = queue === undefined ? table.batch.find(topic, queueId) : undefined;
     const result =
       batch === undefined
-        ? this.getter.get(queue, offset, maxCount, maxBytes, filter)
-        : getBatches(commitLog, this.reader, this.limits, batch, offset, maxCount, maxBytes, filter);
+        ? this.getter.get(limits, queue, offset, maxCount, maxBytes, filter)
+        : getBatches(commitLog, this.reader, limits, batch, offset, maxCount, maxBytes, filter);
     this.getCount++;
     if (result.count > 0) {
       this.getFoundCount++;

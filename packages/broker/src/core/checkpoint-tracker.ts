@@ -45,6 +45,11 @@ export class CheckpointTracker<M extends Checkpoint> {
     return kept.at(-1);
   }
 
+  /** Replaces every checkpoint. `change` must keep its `logEnd`. */
+  revise(change: (checkpoint: M) => M): void {
+    this.checkpoints = this.checkpoints.map(change);
+  }
+
   /** Resumes from an external checkpoint, keeping the earlier ones that satisfy `agrees`. */
   resumeFrom(checkpoint: M, agrees: (former: M) => boolean): void {
     this.checkpoints = [...this.checkpoints.filter(agrees).slice(-MAX_CHECKPOINTS / 2), checkpoint];

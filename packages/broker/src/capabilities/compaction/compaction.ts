@@ -47,7 +47,9 @@ export const compaction = capability(keys, (core, settings) => {
       ? { code: ResponseCode.MESSAGE_ILLEGAL, remark: `the topic ${message.topic} is compacted: a message needs KEYS` }
       : undefined,
   );
-  store.onTruncate(() => feeder.truncate());
+  store.beforeTruncate((offset) => feeder.truncate(offset));
+  // A read during the truncation copies the messages again.
+  store.onTruncate((offset) => feeder.truncate(offset));
   checkpointer.add((safeEnd) => marks.save(safeEnd, store.dispatchedOffset(), feeder.all()));
 
   const neededFrom = ([topic, id]: readonly [string, number]): number =>
@@ -62,14 +64,19 @@ export const compaction = capability(keys, (core, settings) => {
     return transferCompacted({ store, feeder, marks }, feeds, master);
   });
 
-  const feedAll = (): void => queueIds().forEach((id) => feeder.catchUp(...id));
+  /** @returns whether a backlog remains */
+  const feedAll = (): boolean => queueIds().filter((id) => feeder.catchUp(...id)).length > 0;
+  let cancelFeed = (): void => {};
+  const keepFeeding = (): void => {
+    cancelFeed = host.timers.after(feedAll() ? 0 : FEED_MS, keepFeeding);
+  };
   const stops: (() => void)[] = [];
   return {
     start: () => {
       marks.load();
-      feedAll();
+      keepFeeding();
       stops.push(
-        host.timers.every(FEED_MS, feedAll),
+        () => cancelFeed(),
         host.timers.every(settings.compactionScheduleInternal, () => void compactor.run()),
       );
     },

@@ -1,6 +1,7 @@
-import type { CompactedQueue, CompactedQueues, MessageStore } from '@batonmq/broker-store';
+import type { CompactedQueues, MessageStore } from '@batonmq/broker-store';
 import { textOf, type Host } from '@batonmq/host';
 import type { Admission } from '../../core/admission/admission';
+import type { QueueSource } from '../../core/queues';
 import type { CompactionCheckpoint, FedQueue } from './compaction-checkpoint';
 
 const READ_BYTES = 1 << 20;
@@ -10,7 +11,10 @@ const MAX_READS = 8;
 
 export interface FeederDeps {
   readonly host: Pick<Host, 'log'>;
-  readonly store: Pick<MessageStore, 'getMessages' | 'minOffsetInQueue' | 'maxOffsetInQueue'>;
+  readonly store: Pick<
+    MessageStore,
+    'scan' | 'getMessages' | 'queueOffsetAt' | 'minOffsetInQueue' | 'maxOffsetInQueue'
+  >;
   readonly admission: Pick<Admission, 'needsTransfer'>;
   readonly files: CompactedQueues;
   readonly marks: CompactionCheckpoint;
@@ -59,40 +63,52 @@ export class Feeder {
     return Math.min(end, synced ?? store.minOffsetInQueue(topic, queueId));
   }
 
-  /** The queue, after copying new messages to it. @throws HostError if it cannot be loaded */
-  caughtUpQueue(topic: string, queueId: number): CompactedQueue {
-    this.catchUp(topic, queueId);
-    return this.open(topic, queueId).queue;
+  /**
+   * The queue, after copying new messages to it. Those that are still not copied are read from the log.
+   * @throws HostError if it cannot be loaded
+   */
+  caughtUpQueue(topic: string, queueId: number): QueueSource {
+    const { store } = this.deps;
+    const hasBacklog = this.catchUp(topic, queueId);
+    const { queue, position } = this.open(topic, queueId);
+    if (!hasBacklog) return queue;
+    return {
+      minOffset: queue.minOffset,
+      get: (offset, ...limits) =>
+        offset < position ? queue.get(offset, ...limits) : store.getMessages(topic, queueId, offset, ...limits),
+    };
   }
 
-  /** Copies new messages to a queue. Logs failures. */
-  catchUp(topic: string, queueId: number): void {
+  /** Copies new messages to a queue. Logs failures. @returns whether another call can copy more right away */
+  catchUp(topic: string, queueId: number): boolean {
     try {
-      this.copy(this.open(topic, queueId));
+      return this.copy(this.open(topic, queueId));
     } catch (error) {
       this.deps.host.log.error({ topic, queueId, error: textOf(error) }, 'failed to copy messages to compacted queue');
+      return false;
     }
   }
 
-  private copy(feed: Feed): void {
+  private copy(feed: Feed): boolean {
     const { store, admission } = this.deps;
     const { topic, queueId, queue } = feed;
     // Queues are append-only, so older messages must come from the master first.
-    if (admission.needsTransfer && feed.position < store.minOffsetInQueue(topic, queueId)) return;
+    if (admission.needsTransfer && feed.position < store.minOffsetInQueue(topic, queueId)) return false;
     const end = store.maxOffsetInQueue(topic, queueId);
     for (let reads = 0; reads < MAX_READS && feed.position < end; reads++) {
-      const { messages, nextBeginOffset } = store.getMessages(topic, queueId, feed.position, READ_MESSAGES, READ_BYTES);
+      const { messages, nextBeginOffset } = store.scan(topic, queueId, feed.position, READ_MESSAGES, READ_BYTES);
       for (const records of messages) queue.append(records);
-      if (nextBeginOffset <= feed.position) return;
+      if (nextBeginOffset <= feed.position) return false;
       feed.position = nextBeginOffset;
     }
+    return feed.position < end;
   }
 
-  /** Removes the messages that a truncation took from the log. */
-  truncate(): void {
+  /** Removes the messages from a commit log offset on. */
+  truncate(logEnd: number): void {
     const { store, marks } = this.deps;
     for (const feed of this.feeds.values()) {
-      const end = store.maxOffsetInQueue(feed.topic, feed.queueId);
+      const end = store.queueOffsetAt(feed.topic, feed.queueId, logEnd);
       if (feed.position <= end) continue;
       feed.position = end;
       feed.queue.truncateTo(end);

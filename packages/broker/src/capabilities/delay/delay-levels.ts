@@ -45,6 +45,14 @@ export const delayLevels = capability(declaration, (core, settings) => {
     ),
   );
   core.checkpointer.add((safeEnd) => offsets.saveIfChanged(safeEnd));
+  store.beforeTruncate((offset) => {
+    offsets.truncateTo(offset);
+    return offsets.limitTo(offset, (level) => store.queueOffsetAt(SCHEDULE_TOPIC, level - 1, offset));
+  });
   store.onTruncate((offset) => offsets.truncateTo(offset));
-  return { start: () => offsets.load(), lead: () => service.start(), follow: () => service.stop() };
+  const start = (): Promise<void> => {
+    offsets.load();
+    return offsets.limitTo(0, (level) => store.recoveredEndOfQueue(SCHEDULE_TOPIC, level - 1));
+  };
+  return { start, lead: () => service.start(), follow: () => service.stop() };
 });

@@ -22,6 +22,8 @@ export class DelayOffsets {
   private readonly levels = new Map<number, CheckpointTracker<Reached>>();
   private version: DataVersion = NO_VERSION;
   private saved = '{}';
+  /** While there are any, `saved` is about to be replaced. */
+  private pendingSaves = 0;
 
   constructor(
     private readonly host: Pick<Host, 'clock'>,
@@ -67,14 +69,29 @@ export class DelayOffsets {
   }
 
   /**
+   * Lowers each level to the end of its queue, and saves the result if it differs. New messages reuse the queue offsets
+   * of lost ones, and must not count as delivered.
+   * @param logEnd the log is durable up to here
+   * @throws HostError
+   */
+  async limitTo(logEnd: number, endOf: (level: number) => number): Promise<void> {
+    for (const [level, tracker] of this.levels) {
+      const end = endOf(level);
+      tracker.revise((reached) => ({ ...reached, offset: Math.min(reached.offset, end) }));
+    }
+    await this.saveIfChanged(logEnd);
+  }
+
+  /**
    * Saves the offsets that are valid at `logEnd`.
    * @throws HostError
    */
   async saveIfChanged(logEnd: number): Promise<void> {
     const table = JSON.stringify(this.tableFor(logEnd));
-    if (this.saved === table) return;
+    if (this.saved === table && this.pendingSaves === 0) return;
     this.version = nextVersion(this.version, 0, this.host.clock);
-    await this.file.save(this.toJson(logEnd));
+    this.pendingSaves++;
+    await this.file.save(this.toJson(logEnd)).finally(() => this.pendingSaves--);
     this.saved = table;
   }
 

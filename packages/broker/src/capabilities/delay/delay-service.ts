@@ -92,7 +92,7 @@ export class DelayService {
     const from = Math.min(Math.max(this.offsets.get(level), min), max);
     this.offsets.reached(level, from);
     if (from >= max) return LOOK_AT_LEAST_EVERY_MS;
-    const found = this.store.getMessages(SCHEDULE_TOPIC, queueId, from, BATCH, BATCH_BYTES);
+    const found = this.store.scan(SCHEDULE_TOPIC, queueId, from, BATCH, BATCH_BYTES);
     if (found.messages.length === 0) {
       this.offsets.reached(level, found.nextBeginOffset);
       return found.nextBeginOffset > from ? 0 : LOOK_AT_LEAST_EVERY_MS;

@@ -69,7 +69,7 @@ export class FutureTimers {
   private read(): boolean {
     const { position, futureMs } = this;
     const count = Math.min(MESSAGES_PER_TICK, this.end - position);
-    const found = this.store.getMessages(TIMER_TOPIC, 0, position, count, LINK_BATCH_BYTES);
+    const found = this.store.scan(TIMER_TOPIC, 0, position, count, LINK_BATCH_BYTES);
     for (const bytes of found.messages) {
       for (let at = 0; at < bytes.length;) {
         const message = decodeMessage(bytes, at);

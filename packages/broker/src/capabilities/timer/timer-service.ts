@@ -31,7 +31,7 @@ export interface TimerServiceOptions {
 
 /**
  * Links timer topic messages into the wheel on every replica, and delivers due messages on the master. Progress is
- * saved and synced only with the log offset that it depends on, and is rewound when the log is truncated.
+ * saved and synced only with the log offset that it depends on, and is rewound on disk before the log is truncated.
  * @source TimerMessageStore
  */
 export class TimerService {
@@ -91,7 +91,7 @@ export class TimerService {
    * @param topics the known topics, to resolve the hashes in the timer log
    * @throws StoreError STORE_CORRUPT; HostError
    */
-  load(topics: Iterable<string>): void {
+  async load(topics: Iterable<string>): Promise<void> {
     const { files, store } = this;
     this.metrics.load();
     const progress = files.load();
@@ -107,13 +107,19 @@ export class TimerService {
     }
     if (this.current.logEnd > store.log.maxOffset()) this.goTo(this.back(limits.BACK_AFTER_LOSS_MS));
     this.metrics.revise(files.countByTopic(this.current.readTimeMs), topics);
+    const isLost = (progress?.position ?? 0) > store.recoveredEndOfQueue(TIMER_TOPIC, 0);
+    if (isLost || (progress?.logEnd ?? 0) > store.log.maxOffset()) await this.saveRewound();
   }
 
   start(): void {
     this.running = true;
     const { store } = this;
     const forget = [
-      store.onTruncate((offset) => this.onTruncate(offset)),
+      store.beforeTruncate((offset) => {
+        this.rewindTo(offset);
+        return this.saveRewound();
+      }),
+      store.onTruncate((offset) => this.rewindTo(offset)),
       store.onArrival((topic) => topic === TIMER_TOPIC && this.idle && this.tickAgain(0)),
     ];
     this.stopListening = () => forget.forEach((each) => each());
@@ -273,6 +279,8 @@ export class TimerService {
   /** @returns the delay in ms before the next run; undefined for the default */
   private work(): number | undefined {
     const { timerStopEnqueue, timerStopDequeue } = this.options;
+    // Otherwise the messages that are about to be removed would be linked again.
+    if (this.store.isTruncating) return undefined;
     this.reloadSlots();
     this.followClockBack();
     if (!this.leading) this.takeOffer();
@@ -337,7 +345,7 @@ export class TimerService {
       const end = Math.min(store.maxOffsetInQueue(TIMER_TOPIC, 0), this.mayDeliver ? Infinity : this.current.handled);
       if (this.position >= end) return 'idle';
       const wanted = Math.min(limits.LINK_BATCH, end - this.position);
-      const found = store.getMessages(TIMER_TOPIC, 0, this.position, wanted, limits.LINK_BATCH_BYTES);
+      const found = store.scan(TIMER_TOPIC, 0, this.position, wanted, limits.LINK_BATCH_BYTES);
       if (found.messages.length === 0) {
         if (found.nextBeginOffset <= this.position) return 'idle';
         this.reach(found.nextBeginOffset);
@@ -469,9 +477,10 @@ export class TimerService {
 
   // ---- rewinding ----
 
-  private onTruncate(offset: number): void {
+  private rewindTo(offset: number): void {
+    const end = this.store.queueOffsetAt(TIMER_TOPIC, 0, offset);
+    this.tracker.revise((state) => ({ ...state, handled: Math.min(state.handled, end) }));
     this.output.copiesEnd = Math.min(this.output.copiesEnd, offset);
-    this.position = Math.min(this.position, this.store.maxOffsetInQueue(TIMER_TOPIC, 0));
     this.goTo(this.tracker.truncateTo(offset) ?? this.back(limits.BACK_AFTER_LOSS_MS));
   }
 
@@ -498,6 +507,14 @@ export class TimerService {
   }
 
   // ---- saving ----
+
+  /** Replaces saved progress that counts records which the log loses. @throws HostError */
+  private async saveRewound(): Promise<void> {
+    if (this.saved === undefined && !this.files.isSaving) return;
+    const progress = { ...this.current, position: Math.min(this.position, this.current.handled) };
+    await this.files.save(progress, this.stateVersion);
+    this.saved = progress;
+  }
 
   private async save(final = false): Promise<void> {
     const { store, saved } = this;

@@ -112,8 +112,8 @@ function share({ requests, metadataSync, runtimeInfo }: BrokerCore, timer: Timer
 }
 
 const lifecycleOf = ({ topics }: BrokerCore, timer: TimerService): LifecycleHooks => ({
-  start: () => {
-    timer.load([...topics.all()].map((topic) => topic.topicName));
+  start: async () => {
+    await timer.load([...topics.all()].map((topic) => topic.topicName));
     timer.start();
   },
   lead: (epoch) => timer.lead(epoch),

@@ -187,7 +187,7 @@ export class TransactionService {
     let next = from;
     for (let count = 0; count < MESSAGES_PER_TICK;) {
       if (next >= store.maxOffsetInQueue(topic, 0)) return false;
-      const found = store.getMessages(topic, 0, next, BATCH, BATCH_BYTES);
+      const found = store.scan(topic, 0, next, BATCH, BATCH_BYTES);
       for (const bytes of found.messages) {
         for (let at = 0; at < bytes.length; count++) {
           const message = decodeMessage(bytes, at);

@@ -27,6 +27,7 @@ export class LockJournal<Row> {
   private unsaved: (LockSnapshot<Row> & { readonly appliedAt: number }) | undefined;
   private cancelTail: Cancel | undefined;
   private subscriptions: Cancel[] = [];
+  private write: (snapshot: LockSnapshot<Row>) => void = () => {};
 
   /** @param parse validates a row; undefined removes it */
   constructor(
@@ -36,15 +37,18 @@ export class LockJournal<Row> {
     private readonly parse: (json: unknown) => Row | undefined,
   ) {}
 
-  /** Call once the store is running. */
-  start(snapshot?: LockSnapshot<unknown>): void {
+  /** Call once the store is running. @param write durably replaces the saved snapshot */
+  start(snapshot: LockSnapshot<unknown> | undefined, write: (snapshot: LockSnapshot<Row>) => void): void {
     const { store } = this;
+    this.write = write;
     this.position = this.savedPosition = snapshot?.position ?? 0;
     for (const [key, json] of snapshot?.rows ?? []) this.set(key, json);
     this.subscriptions = [
       store.onArrival((topic) => topic === this.topic && this.tailAfter(TAIL_MS)),
+      store.beforeTruncate((offset) => this.discardSnapshotAbove(store.queueOffsetAt(this.topic, 0, offset))),
       store.onTruncate(() => this.rewindIfAhead()),
     ];
+    this.discardSnapshotAbove(store.recoveredEndOfQueue(this.topic, 0));
     this.rewindIfAhead();
     this.tailAfter(0);
   }
@@ -77,7 +81,7 @@ export class LockJournal<Row> {
     const { store, topic } = this;
     for (let count = 0; this.position < store.maxOffsetInQueue(topic, 0);) {
       if (count >= RECORDS_PER_TICK) return false;
-      const found = store.getMessages(topic, 0, this.position, RECORDS_PER_TICK, READ_BYTES);
+      const found = store.scan(topic, 0, this.position, RECORDS_PER_TICK, READ_BYTES);
       for (const { body, physicalOffset } of found.messages.flatMap(decodeMessages)) this.apply(body, physicalOffset);
       this.position = Math.max(this.position + 1, found.nextBeginOffset);
       count += Math.max(1, found.count);
@@ -86,12 +90,12 @@ export class LockJournal<Row> {
   }
 
   /** Writes a snapshot that depends on no record past `safeEnd`. Under load that is the one taken by the previous call. */
-  save(safeEnd: number, write: (snapshot: LockSnapshot<Row>) => void): void {
+  save(safeEnd: number): void {
     const { position, appliedAt } = this;
-    if (position === this.savedPosition) return;
+    if (position === this.savedPosition || this.store.isTruncating) return;
     if (this.unsaved === undefined || appliedAt < safeEnd) this.unsaved = { position, appliedAt, rows: [...this.rows] };
     if (this.unsaved.appliedAt >= safeEnd) return;
-    write({ position: this.unsaved.position, rows: this.unsaved.rows });
+    this.write({ position: this.unsaved.position, rows: this.unsaved.rows });
     this.savedPosition = this.unsaved.position;
     this.unsaved = undefined;
   }
@@ -112,12 +116,19 @@ export class LockJournal<Row> {
     else this.rows.set(key, row);
   }
 
+  /** After a crash, a snapshot past the end of the queue would hide the records that reuse its offsets. */
+  private discardSnapshotAbove(queueEnd: number): void {
+    if (this.savedPosition <= queueEnd) return;
+    this.write({ position: 0, rows: [] });
+    this.savedPosition = 0;
+  }
+
   /** Rebuilds the table if the log has lost records that were applied. */
   private rewindIfAhead(): void {
     if (this.position <= this.store.maxOffsetInQueue(this.topic, 0)) return;
     this.rows.clear();
     this.position = 0;
-    this.appliedAt = this.savedPosition = -1;
+    this.appliedAt = -1;
     this.unsaved = undefined;
     this.tailAfter(0);
   }

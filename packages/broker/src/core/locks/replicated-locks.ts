@@ -39,12 +39,14 @@ export class ReplicatedLocks {
     core.topics.onDeleted((topic) => void core.host.timers.after(0, () => core.locks.removeTopic(topic)));
     core.checkpointer.add((safeEnd) => {
       if (this.restore()) core.locks.expire();
-      this.journal.save(safeEnd, (snapshot) => this.file.write({ ...snapshot }));
+      this.journal.save(safeEnd);
     });
   }
 
   start(): void {
-    this.journal.start(this.file.read() as LockSnapshot<unknown> | undefined);
+    this.journal.start(this.file.read() as LockSnapshot<unknown> | undefined, (snapshot) =>
+      this.file.write({ ...snapshot }),
+    );
   }
 
   stop(): void {

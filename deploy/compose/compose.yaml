@@ -48,6 +48,7 @@ services:
     <<: *node
     command: mqproxy -c /conf/proxy.conf
     volumes: ['./conf:/conf:ro']
-    ports: ['8081:8081']
+    # Access control is off, so only this machine may connect. Remove the address to serve other machines.
+    ports: ['127.0.0.1:8081:8081']
 
 volumes: { namesrv-0, namesrv-1, namesrv-2, broker-0, broker-1, broker-2 }

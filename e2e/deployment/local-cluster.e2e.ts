@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { DemoResult } from 'batonmq';
@@ -29,11 +29,21 @@ const isAlive = (pid: number): boolean => {
   }
 };
 
+const accepts = (host: string, port: number): Promise<boolean> =>
+  new Promise((resolve) => {
+    const socket = connect(port, host, () => (socket.destroy(), resolve(true))).on('error', () => resolve(false));
+  });
+
 interface Up {
   readonly consoleUrl: string;
   readonly namesrvAddr: string;
   readonly directory: string;
-  readonly nodes: readonly { readonly name: string; readonly pid: number }[];
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly kind: string;
+    readonly address: string;
+    readonly pid: number;
+  }[];
 }
 
 describe('the local cluster', () => {
@@ -82,6 +92,28 @@ describe('the local cluster', () => {
     expect(await within(30_000, 'up ends', exit)).toBe(0);
     expect(up.nodes.filter((node) => isAlive(node.pid))).toEqual([]);
     expect(existsSync(up.directory)).toBe(false);
+  });
+
+  // Only Linux routes all of 127.0.0.0/8 to the loopback interface.
+  (process.platform === 'linux' ? it : it.skip)('up listens on 127.0.0.1 only', async () => {
+    const { child, out, exit } = launch(
+      ['up', '--port', '0', '--json', '--namesrvs', '1', '--brokers', '1'],
+      temporary,
+    );
+    const up = await eventually(60_000, 'the cluster is up', () =>
+      out.stdout.endsWith('\n') ? (JSON.parse(out.stdout) as Up) : undefined,
+    );
+    const offsets: Record<string, number[]> = { namesrv: [0], broker: [-2, 0, 1], proxy: [0, 1] };
+    const ports = [
+      Number(new URL(up.consoleUrl).port),
+      ...up.nodes.flatMap(({ kind, address }) => (offsets[kind] ?? []).map((by) => Number(address.split(':')[1]) + by)),
+    ];
+    const [own, other] = await Promise.all(
+      ['127.0.0.1', '127.0.0.2'].map((host) => Promise.all(ports.map((port) => accepts(host, port)))),
+    );
+    child.kill('SIGINT');
+    expect(await within(30_000, 'up ends', exit)).toBe(0);
+    expect({ own, other }).toEqual({ own: Array(7).fill(true), other: Array(7).fill(false) });
   });
 
   it('up prints an endpoint at which a 5.x client sends, receives and acknowledges', async () => {

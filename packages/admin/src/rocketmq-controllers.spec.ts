@@ -19,7 +19,7 @@ class Reference {
 
   constructor(world: World) {
     const host = world.machine('controller', { address: '10.0.0.9' }).boot();
-    const server = new RemotingServer(host, { port: 9878 });
+    const server = new RemotingServer(host, { host: '0.0.0.0', port: 9878 });
     const { SUCCESS, CONTROLLER_BROKER_NOT_ALIVE, CONTROLLER_MASTER_NOT_AVAILABLE } = ResponseCode;
     server.handle(RequestCode.BROKER_HEARTBEAT, ({ extFields }, peer) => {
       this.living.set(Number(extFields['brokerId']), peer);

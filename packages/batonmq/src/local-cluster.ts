@@ -1,6 +1,7 @@
 import { join, dirname } from 'node:path';
 import { Admin, type ReplicaGroup } from '@batonmq/admin';
 import { textOf } from '@batonmq/host';
+import { bindKeys } from './bind-keys';
 import { ClusterError } from './errors';
 import { freePorts } from './free-ports';
 import { NodeProcess, type Machine } from './node-process';
@@ -265,7 +266,7 @@ export class LocalCluster {
         program: programOf('mqnamesrv'),
         properties: {
           listenPort: String(port),
-          bindAddress: here,
+          ...bindKeys(here),
           kvConfigPath: join(home, 'kvConfig.json'),
           enableControllerInNamesrv: 'true',
           controllerDLegerGroup: 'group1',
@@ -301,7 +302,7 @@ export class LocalCluster {
           namesrvAddr: this.namesrvAddress,
           allAckInSyncStateSet: 'true',
           listenPort: String(port),
-          bindAddress: host === own ? own : '0.0.0.0',
+          ...bindKeys(host === own ? own : '0.0.0.0'),
           brokerIP1: host,
           brokerIP2: own,
           storePathRootDir: join(home, 'store'),
@@ -323,6 +324,7 @@ export class LocalCluster {
         program: programOf('mqproxy'),
         properties: {
           namesrvAddr: this.namesrvAddress,
+          ...bindKeys(this.here),
           grpcServerPort: String(port),
           // Not RocketMQ's 8080, which the application under development often uses.
           remotingListenPort: String(port + 1),

@@ -6,6 +6,8 @@ export interface HaOptions {
   readonly inSyncReplicas: number;
   /** Smallest SyncStateSet that accepts sends. */
   readonly minInSyncReplicas: number;
+  /** Bind address of the port for slaves. */
+  readonly haBindAddress: string;
   /** Port for slaves; 0 takes a free one (see `ReplicationService.haPort`). */
   readonly haListenPort: number;
   readonly haTransferBatchSize: number;

@@ -4,6 +4,7 @@ import { ClassicReplication, type ClassicOptions, type ReplicationOutcome } from
 import { FileLog } from './world/file-log';
 
 const OPTIONS: ClassicOptions = {
+  haBindAddress: '0.0.0.0',
   haListenPort: 10912,
   haTransferBatchSize: 32768,
   haSendHeartbeatInterval: 5000,

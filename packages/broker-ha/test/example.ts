@@ -8,7 +8,7 @@ export async function member(host: Host, options: HaOptions, log: ReplicaLog): P
     becomeMaster: async (epoch) => host.log.info({ epoch }, 'writes are welcome'),
     becomeSlave: async (masterId) => host.log.info({ masterId }, 'writes are refused'),
   });
-  const server = new RemotingServer(host, { port: 10911 });
+  const server = new RemotingServer(host, { host: '127.0.0.1', port: 10911 });
   server.handle(RequestCode.NOTIFY_BROKER_ROLE_CHANGED, (request) => service.handleRoleChanged(request));
   server.handle(RequestCode.EXCHANGE_BROKER_HA_INFO, (request) => service.exchangeHaInfo(request));
   await server.start();

@@ -8,6 +8,12 @@ const IPV6 = /^[\da-f]*:[\da-f]*:[\da-f:.]*(%[\w.-]+)?$/i;
 const NAME = /^[\w.-]+$/;
 const WILDCARD = /^(0\.0\.0\.0|\[?::\]?)$/;
 
+/** Whether a bind address stands for all interfaces. */
+export const isWildcard = (host: string): boolean => WILDCARD.test(host);
+
+/** Whether only this machine can reach `host`. */
+export const isLoopback = (host: string): boolean => /^(127(\.\d+){3}|\[?::1\]?|localhost)$/.test(host);
+
 const isHost = (text: string): boolean =>
   isHostName(text) ? NAME.test(text) : IPV4.test(text) || IPV6.test(text.replace(/^\[(.*)\]$/, '$1'));
 

@@ -20,7 +20,7 @@ class Controllers {
     const raft = raftConsensus(host, keys, {
       storage: () => new MemoryStorage(disk, { timers: host.timers }),
       isBlank: () => disk.isBlank,
-      transport: () => new FramedTransport(host, { listen: { port: RAFT_PORT } }),
+      transport: () => new FramedTransport(host, { listen: { host: '0.0.0.0', port: RAFT_PORT } }),
       raftAddressOf: (peer) => `${peer.host}:${RAFT_PORT}`,
     });
     const etcd: ConsensusFactory = (state) => {

@@ -17,7 +17,7 @@ function raftFixture(): ConsensusFixture {
       const host = world.machine(id).boot();
       const options = {
         storage: () => new MemoryStorage(disks.get(id), { timers: host.timers }),
-        transport: () => new FramedTransport(host, { listen: { port: RAFT_PORT } }),
+        transport: () => new FramedTransport(host, { listen: { host: '0.0.0.0', port: RAFT_PORT } }),
         raftAddressOf: (peer: { host: string }) => `${peer.host}:${RAFT_PORT}`,
         snapshotEvery: SNAPSHOT_EVERY,
       };

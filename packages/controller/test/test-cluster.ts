@@ -100,7 +100,7 @@ export class TestCluster {
     const consensus = raftConsensus(host, config, {
       storage: () => new MemoryStorage(this.disks.get(id), { timers: host.timers }),
       isBlank: () => this.disks.get(id)?.isBlank === true,
-      transport: () => new FramedTransport(host, { listen: { port: RAFT_PORT } }),
+      transport: () => new FramedTransport(host, { listen: { host: '0.0.0.0', port: RAFT_PORT } }),
       raftAddressOf: (peer) => `${peer.host}:${RAFT_PORT}`,
     });
     const controller = new Controller(host, config, (state) => {

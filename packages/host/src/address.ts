@@ -34,5 +34,5 @@ export const isHostName = (host: string): boolean => !/^[\d.]+$|:/.test(host);
  * Converts a configured bind address to the `host` option of Node.js. In Java, `0.0.0.0` accepts both IP families;
  * Node.js does that for an undefined host, and falls back to IPv4 on machines without IPv6.
  */
-export const listenHost = (bindAddress: string | undefined): string | undefined =>
+export const listenHost = (bindAddress: string): string | undefined =>
   bindAddress === '0.0.0.0' ? undefined : bindAddress?.replace(/^\[(.*)\]$/, '$1');

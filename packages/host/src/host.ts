@@ -235,8 +235,8 @@ export interface Network {
 
 /** Options for `Network.listen`. */
 export interface ListenAddress {
-  /** Default `0.0.0.0`: all interfaces, IPv4 and IPv6. */
-  readonly host?: string;
+  /** The bind address; `0.0.0.0` is all interfaces, IPv4 and IPv6. Required, so that no port is exposed by omission. */
+  readonly host: string;
   readonly port: number;
   /**
    * `'host'` applies the host's {@link HostTls} and PROXY protocol settings. They are detected from the first bytes, so

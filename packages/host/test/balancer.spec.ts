@@ -4,8 +4,14 @@ import { NodeNetwork } from '../src/node/network';
 
 const PORTS: Record<string, (network: NodeNetwork) => Promise<Listener>> = {
   connections: (network) =>
-    network.listen({ port: 0, tls: 'host' }, (one) => one.receive({ data: (bytes) => one.write(bytes), close() {} })),
-  sockets: (network) => network.listenForSockets(0, (socket) => void socket.on('error', () => {}).pipe(socket)),
+    network.listen({ host: '127.0.0.1', port: 0, tls: 'host' }, (one) =>
+      one.receive({ data: (bytes) => one.write(bytes), close() {} }),
+    ),
+  sockets: (network) =>
+    network.listenForSockets(
+      { host: '127.0.0.1', port: 0 },
+      (socket) => void socket.on('error', () => {}).pipe(socket),
+    ),
 };
 
 describe.each(Object.entries(PORTS))('one connection per address, on a port for %s', (_, listen) => {

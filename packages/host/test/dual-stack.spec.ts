@@ -5,7 +5,6 @@ const hasIpv6 = Object.values(networkInterfaces()).some((list) => list?.some(({ 
 const network = nodeNetwork(silentLog);
 
 (hasIpv6 ? it : it.skip).each([
-  [{}, '::1'],
   [{ host: '0.0.0.0' }, '::1'],
   [{ host: '0.0.0.0' }, '127.0.0.1'],
   [{ host: '[::1]' }, '::1'],

@@ -35,7 +35,10 @@ describe('TLS', () => {
   afterAll(() => fs.rmSync(directory, { recursive: true }));
 
   it('transfers data, including a response after half-close', async () => {
-    const listener = await network.listen({ port: 0, tls: { key, cert } }, (one) => void hear(one, 'pong'));
+    const listener = await network.listen(
+      { host: '127.0.0.1', port: 0, tls: { key, cert } },
+      (one) => void hear(one, 'pong'),
+    );
     const client = await network.connect({
       host: 'localhost',
       port: listener.port,
@@ -52,7 +55,7 @@ describe('TLS', () => {
 
   it('rejects an untrusted server, and clients without a required certificate', async () => {
     const tls = { key, cert, ca: cert, requireClientCertificate: true };
-    const listener = await network.listen({ port: 0, tls }, (one) => void hear(one, 'pong'));
+    const listener = await network.listen({ host: '127.0.0.1', port: 0, tls }, (one) => void hear(one, 'pong'));
     const target = { host: 'localhost', port: listener.port, timeoutMs: 5000 };
     await expect(network.connect({ ...target, tls: {} })).rejects.toMatchObject({ code: 'CONNECT_FAILED' });
     const bare = hear(await network.connect({ ...target, tls: { ca: cert } }));
@@ -67,7 +70,10 @@ describe('TLS', () => {
   });
 
   it('closes a plaintext client and keeps listening', async () => {
-    const listener = await network.listen({ port: 0, tls: { key, cert } }, (one) => void hear(one, 'pong'));
+    const listener = await network.listen(
+      { host: '127.0.0.1', port: 0, tls: { key, cert } },
+      (one) => void hear(one, 'pong'),
+    );
     const plain = await network.connect({ host: 'localhost', port: listener.port, timeoutMs: 5000 });
     const heard = hear(plain);
     plain.write(Buffer.from('not a client hello, whatever it is'));
@@ -118,7 +124,9 @@ describe('connections', () => {
     const bang = (): void => {
       throw new Error('injected by the test');
     };
-    const listener = await host.network.listen({ port: 0 }, (one) => one.receive({ data: () => {}, close: bang }));
+    const listener = await host.network.listen({ host: '127.0.0.1', port: 0 }, (one) =>
+      one.receive({ data: () => {}, close: bang }),
+    );
     (await network.connect({ host: '127.0.0.1', port: listener.port, timeoutMs: 5000 })).destroy();
     await done;
     expect(lines).toEqual(['a close handler failed: injected by the test']);
@@ -127,7 +135,7 @@ describe('connections', () => {
 
   it('can end without handlers', async () => {
     let accepted: Connection | undefined;
-    const listener = await network.listen({ port: 0 }, (one) => {
+    const listener = await network.listen({ host: '127.0.0.1', port: 0 }, (one) => {
       accepted = one;
       one.end();
     });
@@ -142,7 +150,7 @@ describe('connections', () => {
 describe('bytes that were written', () => {
   it('are released once the kernel accepts them, but not if the connection closes first', async () => {
     const accepted: Connection[] = [];
-    const listener = await network.listen({ port: 0 }, (one) => void accepted.push(one));
+    const listener = await network.listen({ host: '127.0.0.1', port: 0 }, (one) => void accepted.push(one));
     const client = await network.connect({ host: '127.0.0.1', port: listener.port, timeoutMs: 5000 });
     const { closed } = hear(client);
     await new Promise<void>((taken) => client.write(Buffer.from('ping'), taken));

@@ -5,7 +5,7 @@ import { nodeHost, silentLog } from '../src';
 /** The example of the README, word for word (the second test compares). */
 async function example(): Promise<string> {
   const host = nodeHost(silentLog);
-  const listener = await host.network.listen({ port: 0 }, (connection) => {
+  const listener = await host.network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
     connection.receive({ data: (bytes) => connection.write(Buffer.from(bytes)), close: () => {} });
   });
   const client = await host.network.connect({ host: '127.0.0.1', port: listener.port, timeoutMs: 1000 });

@@ -3,6 +3,7 @@ import { BatonError } from '@batonmq/host';
 
 /** The settings that an in-process proxy inherits from its broker. */
 export interface BrokerKeys extends AccessConfig {
+  readonly bindAddress: string;
   readonly namesrvAddr: string | undefined;
   readonly rocketmqHome: string | undefined;
   /** Path of `rmq-proxy.json`. Defaults apply without it. */
@@ -10,11 +11,12 @@ export interface BrokerKeys extends AccessConfig {
 }
 
 /**
- * Merges the proxy's file with the broker's name servers. Access control keys default to the broker's values.
+ * Merges the proxy's file with the broker's name servers. `bindAddress` and access control keys default to the broker's values.
  * @throws BatonError BAD_CONFIG if the file disables access control that the broker enables
  */
 export function localProxyKeys(file: ReadonlyMap<string, string>, broker: BrokerKeys): Map<string, string> {
   const map = new Map(file);
+  if (!map.has('bindAddress')) map.set('bindAddress', broker.bindAddress);
   if (broker.namesrvAddr !== undefined) map.set('namesrvAddr', broker.namesrvAddr);
   if (!broker.authenticationEnabled && !broker.aclEnable) return map;
   for (const [key, { securitySensitive }] of [

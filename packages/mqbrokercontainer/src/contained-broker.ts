@@ -153,13 +153,14 @@ export const monitoringPorts = (config: MonitoringConfig): Claims['ports'] =>
   ].filter(({ port }) => port > 0);
 
 function claimsOf(file: string, config: BrokerKeys): Claims {
-  const { listenPort, fastPort, haPort } = brokerAddresses(config);
+  const { listenPort, fastPort, haPort, haBindAddress } = brokerAddresses(config);
   const { root, commitLogs, epochFile, brokerIdentity } = storePaths(config);
   return {
     owner: file,
     identity: `${config.brokerClusterName}:${config.brokerName}:${configuredId(config)}`,
     ports: [
-      ...[listenPort, fastPort, haPort].map((port) => ({ host: config.bindAddress, port })),
+      ...[listenPort, fastPort].map((port) => ({ host: config.bindAddress, port })),
+      { host: haBindAddress, port: haPort },
       ...monitoringPorts(config),
     ],
     paths: [root, ...commitLogs, epochFile, brokerIdentity].map(canonicalPath),

@@ -44,7 +44,7 @@ function workers({ map, source, machine }: Properties): WorkerOptions | undefine
       hint: 'set one',
     });
   });
-  return { count: values.proxyWorkers, host: '0.0.0.0', ports };
+  return { count: values.proxyWorkers, host: values.bindAddress, ports };
 }
 
 /** Local mode is the same as `mqbroker --enable-proxy`. */

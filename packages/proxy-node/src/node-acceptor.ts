@@ -1,10 +1,10 @@
 import { Duplex } from 'node:stream';
-import { NodeNetwork, type Connection, type Host } from '@batonmq/host';
+import { NodeNetwork, type Connection, type Host, type ListenAddress, type Listener } from '@batonmq/host';
 
 /** Accepts connections for the gRPC server and terminates TLS: the sockets that it provides carry plaintext. */
 export interface Acceptor {
   /** Starts listening. Returns the bound port and a `close` that leaves established connections open. */
-  open(port: number, onSocket: (socket: Duplex) => void): Promise<{ readonly port: number; close(): Promise<void> }>;
+  open(address: Pick<ListenAddress, 'host' | 'port'>, onSocket: (socket: Duplex) => void): Promise<Listener>;
   /** Wraps a connection that was accepted on another port. */
   socketOf(connection: Connection): Duplex & Pick<Connection, 'remote'>;
 }
@@ -15,7 +15,7 @@ export const nodeNetworkOf = ({ network, log }: Pick<Host, 'network' | 'log'>): 
 
 /** Accepts Node.js sockets, applying the host's TLS settings, connection limits and PROXY protocol support. */
 export const nodeAcceptor = (host: Pick<Host, 'network' | 'log'>): Acceptor => ({
-  open: (port, onSocket) => nodeNetworkOf(host).listenForSockets(port, onSocket),
+  open: (address, onSocket) => nodeNetworkOf(host).listenForSockets(address, onSocket),
   socketOf,
 });
 

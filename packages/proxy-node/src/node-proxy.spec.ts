@@ -199,7 +199,7 @@ describe('a proxy on its port', () => {
     const peers: string[] = [];
     const remember = (_fields: unknown, text: string): void => void peers.push(text);
     const network = nodeNetwork({ ...silentLog, warn: remember }, { trustedProxies: ['127.0.0.1'], maxConnections: 2 });
-    const acceptor = await nodeAcceptor({ network, log: silentLog }).open(0, (socket) => {
+    const acceptor = await nodeAcceptor({ network, log: silentLog }).open({ host: '127.0.0.1', port: 0 }, (socket) => {
       socket.once('data', (bytes) => socket.end(`${(socket as Socket).remoteAddress} ${String(bytes)}`));
       socket.resume();
     });
@@ -225,7 +225,7 @@ describe('a proxy on its port', () => {
   it('accepts PROXY headers with TLS', async () => {
     const network = nodeNetwork(silentLog, { trustedProxies: ['127.0.0.1'] });
     const asked = new Promise((resolve) => {
-      const acceptor = nodeAcceptor({ network, log: silentLog }).open(0, (socket) => {
+      const acceptor = nodeAcceptor({ network, log: silentLog }).open({ host: '127.0.0.1', port: 0 }, (socket) => {
         resolve((socket as Socket).remoteAddress);
         socket.destroy();
       });

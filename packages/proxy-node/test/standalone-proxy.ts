@@ -12,7 +12,13 @@ export async function standaloneProxy(
   host: Host,
   settings: Partial<ProxySettings> = {},
 ): Promise<{ grpc: number; remoting: number }> {
-  const lone = { namesrvAddr: '127.0.0.1:1', grpcServerPort: 0, remotingListenPort: 0, grpcShutdownTimeSeconds: 0 };
+  const lone = {
+    bindAddress: '127.0.0.1',
+    namesrvAddr: '127.0.0.1:1',
+    grpcServerPort: 0,
+    remotingListenPort: 0,
+    grpcShutdownTimeSeconds: 0,
+  };
   const proxy = new NodeProxy(
     host,
     { ...(defaultsOf(proxyConfig) as ProxySettings), ...lone, ...settings },

@@ -35,6 +35,9 @@ export const proxyConfig = schema('proxy', {
   rocketMQClusterName: text('DefaultCluster', { doc: 'cluster that provides groups and users' }),
   proxyClusterName: text('DefaultCluster', { doc: 'value of the metric label cluster' }),
   proxyName: optionalText({ doc: 'value of the metric label node_id; default: the host name' }),
+  bindAddress: asHost(
+    text('0.0.0.0', { doc: "interface that both ports listen on; in a broker, the default is the broker's" }),
+  ),
   grpcServerPort: int(8081, {
     doc: 'gRPC port for 5.x clients; accepts TLS and plaintext',
     min: 0,

@@ -24,7 +24,7 @@ export class FakeCluster {
   }
 
   private serve(machine: string, port: number): RemotingServer {
-    const server = new RemotingServer(this.world.machine(machine).boot(), { port });
+    const server = new RemotingServer(this.world.machine(machine).boot(), { host: '0.0.0.0', port });
     void server.start();
     return server;
   }

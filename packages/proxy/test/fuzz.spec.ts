@@ -45,7 +45,7 @@ function serveCluster(world: World): string {
   const address = `${host.machine.address}:9876`;
   const group = { brokerName: 'broker-a', cluster: 'c', brokerAddrs: { 0: address } };
   const queues = { brokerName: 'broker-a', perm: 6, readQueueNums: 4, writeQueueNums: 4, topicSysFlag: 0 };
-  const server = new RemotingServer(host, { port: 9876 });
+  const server = new RemotingServer(host, { host: '0.0.0.0', port: 9876 });
   const tell = (body: object) => () => ({ code: ResponseCode.SUCCESS, body: writeJson(body) });
   server.handle(RequestCode.GET_ROUTEINFO_BY_TOPIC, tell({ brokerDatas: [group], queueDatas: [queues] }));
   const clusters = { brokerAddrTable: { 'broker-a': group }, clusterAddrTable: { c: ['broker-a'] } };

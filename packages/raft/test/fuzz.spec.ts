@@ -29,7 +29,7 @@ it('delivers nothing from non-members and keeps serving members', async () => {
   const peers = ['n0', 'n1', 'n2'].map((id) => ({ id, address: `${world.machine(id).address}:39186` }));
   const heard: string[] = [];
   const [first, second] = peers.map(({ id }) => {
-    const transport = new RSocketTransport(world.machine(id).boot(), { listen: { port: 39186 } });
+    const transport = new RSocketTransport(world.machine(id).boot(), { listen: { host: '0.0.0.0', port: 39186 } });
     const receiver = { message: (from: string) => void heard.push(`${id} hears ${from}`), unreachable: () => {} };
     void transport.start({ group: 'group1', id, peers }, receiver);
     return transport;

@@ -23,7 +23,8 @@ export interface ProtocolDetector {
 
 /** Options of {@link RemotingServer}. */
 export interface RemotingServerOptions extends PeerOptions {
-  readonly host?: string;
+  /** The bind address; `0.0.0.0` is all interfaces. */
+  readonly host: string;
   /** 0 picks a free port. */
   readonly port: number;
   /** Closes connections without traffic for this long (serverChannelMaxIdleTimeSeconds). Default 120,000. */
@@ -48,7 +49,7 @@ type ServerHost = Pick<Host, 'network' | 'clock' | 'timers' | 'log'>;
 /**
  * Accepts remoting connections and dispatches their requests. A malformed frame closes only its own connection.
  * @example
- * const server = new RemotingServer(host, { port: 0 });
+ * const server = new RemotingServer(host, { host: '127.0.0.1', port: 0 });
  * server.handle(7001, (request) => ({ code: ResponseCode.SUCCESS }));
  * await server.start();
  * @source NettyRemotingServer
@@ -111,10 +112,7 @@ export class RemotingServer implements Lifecycle {
    */
   async start(): Promise<void> {
     const { host, port, tls = 'host' } = this.options;
-    this.listener = await this.host.network.listen(
-      { port, tls, ...(host === undefined ? {} : { host }) },
-      (connection) => this.accept(connection),
-    );
+    this.listener = await this.host.network.listen({ host, port, tls }, (connection) => this.accept(connection));
     const period = Math.max(1000, Math.min(this.idleMs / 4, 10_000));
     this.cancelSweep = this.host.timers.every(period, () => this.closeIdle());
   }

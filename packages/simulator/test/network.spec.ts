@@ -18,7 +18,7 @@ async function ends(seed = 1, network: Partial<NetworkFaults> = {}): Promise<End
   let far: Connection | undefined;
   await settle(
     world,
-    server.network.listen({ port: 1 }, (connection) => (far = connection)),
+    server.network.listen({ host: '0.0.0.0', port: 1 }, (connection) => (far = connection)),
   );
   const near = await settle(world, client.network.connect({ host: 's', port: 1, timeoutMs: 1000 }));
   await world.run(1000, () => far !== undefined);
@@ -46,7 +46,7 @@ describe('simulated network', () => {
     const [a, b] = [world.machine('a').boot(), world.machine('b').boot()];
     await settle(
       world,
-      a.network.listen({ port: 1 }, () => {}),
+      a.network.listen({ host: '0.0.0.0', port: 1 }, () => {}),
     );
     await settle(world, b.network.connect({ host: '10.0.0.1', port: 1, timeoutMs: 100 }));
     expect(world.now()).toBe(20);
@@ -63,7 +63,7 @@ describe('simulated network', () => {
     const [a, b] = [world.machine('a').boot(), world.machine('b').boot()];
     await settle(
       world,
-      a.network.listen({ port: 1 }, () => {}),
+      a.network.listen({ host: '0.0.0.0', port: 1 }, () => {}),
     );
     world.partition(['a'], ['b'], { oneWay: true });
     world.after(500, () => world.heal());

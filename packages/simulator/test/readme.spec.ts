@@ -9,7 +9,7 @@ async function example(): Promise<{ arrived: boolean; now: number }> {
   const server = world.machine('server');
   let heard = '';
   const serve = (host: Host) =>
-    host.network.listen({ port: 7 }, (connection) =>
+    host.network.listen({ host: '0.0.0.0', port: 7 }, (connection) =>
       connection.receive({ data: (bytes) => (heard += bytes.toString()), close: () => {} }),
     );
   void serve(server.boot());

@@ -25,7 +25,7 @@ async function serve(host: Host, name: string): Promise<void> {
   host.files.makeDirs('/data');
   const file = host.files.open('/data/log', 'create');
   log.info({ name, bytes: file.bytes(), clock: host.clock.monotonicMs() }, 'starts');
-  await host.network.listen({ port: 9876 }, (connection) => {
+  await host.network.listen({ host: '0.0.0.0', port: 9876 }, (connection) => {
     connection.receive({
       data: (bytes) => {
         file.writeSync(bytes, 0, bytes.length, file.bytes());
@@ -144,7 +144,7 @@ describe('World', () => {
     host.timers.endOfTick(() => seen.push('end of turn'));
     void file.datasync().then(() => seen.push('sync'));
     void host.files.lock('/d/lock').then(() => seen.push('lock'));
-    void host.network.listen({ port: 1 }, () => {}).then(() => seen.push('listen'));
+    void host.network.listen({ host: '0.0.0.0', port: 1 }, () => {}).then(() => seen.push('listen'));
     void host.network.connect({ host: '10.0.0.9', port: 1, timeoutMs: 10 }).catch(() => seen.push('connect'));
     machine.kill();
     expect(machine.running).toBe(false);
@@ -162,7 +162,7 @@ describe('World', () => {
     let closed = 0;
     await settle(
       world,
-      server.network.listen({ port: 5 }, (connection) =>
+      server.network.listen({ host: '0.0.0.0', port: 5 }, (connection) =>
         connection.receive({ data: (bytes) => (got += bytes.toString()), close: () => closed++ }),
       ),
     );

@@ -6,7 +6,7 @@ function balance({ network }: Host, port: number, targets: readonly string[]): v
   const pipe = (from: Connection, to: Connection): void =>
     from.receive({ data: (bytes) => void to.write(Buffer.from(bytes)), close: () => to.destroy() });
   let next = 0;
-  void network.listen({ port }, (client) => {
+  void network.listen({ host: '0.0.0.0', port }, (client) => {
     network.connect({ host: targets[next++ % targets.length]!, port, timeoutMs: 1000 }).then(
       (server) => [pipe(client, server), pipe(server, client)],
       () => client.destroy(),

@@ -7,6 +7,7 @@ import { consoleLog, freePorts, nodeHost, startAll, withChildLoggers, type Host,
 import type { Composition } from '@batonmq/launcher';
 import { brokerProgram } from '@batonmq/mqbroker';
 import { program as nameServerProgram } from '@batonmq/mqnamesrv';
+import { bindKeys } from '../bind-keys';
 import { ClusterError } from '../errors';
 import { embedProgram } from './embed-program';
 import {
@@ -78,7 +79,7 @@ export async function startBroker(options: BrokerOptions): Promise<EmbeddedServe
         );
   const replica = controllers === undefined ? {} : { allAckInSyncStateSet: true };
   const broker = embedProgram(brokerProgram([...capabilities, ...(options.capabilities ?? [])]), host, {
-    defaults: { bindAddress: address, brokerIP1: address, brokerIP2: address, flushDiskType: 'SYNC_FLUSH', ...replica },
+    defaults: { ...bindKeys(address), brokerIP1: address, brokerIP2: address, flushDiskType: 'SYNC_FLUSH', ...replica },
     config: { ...config, ...options.capabilityConfig },
     derived: {
       brokerName,
@@ -99,7 +100,7 @@ async function composeNameServer(host: Host, options: NameServerOptions, taken: 
   const [listenPort] = port === 0 ? await freePorts(host, 1, [0], taken) : [port];
   const { components } = embedProgram(nameServerProgram, host, {
     defaults: {
-      bindAddress: address,
+      ...bindKeys(address),
       kvConfigPath: join(directory, 'kvConfig.json'),
       configStorePath: join(directory, 'namesrv.properties'),
       controllerStorePath: join(directory, 'controller'),

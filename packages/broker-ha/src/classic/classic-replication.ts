@@ -16,6 +16,7 @@ import { ClassicServer } from './classic-server';
 /** RocketMQ's keys for master and slave without a controller. Times in ms, sizes in bytes. */
 export interface ClassicOptions extends Pick<
   HaOptions,
+  | 'haBindAddress'
   | 'haListenPort'
   | 'haTransferBatchSize'
   | 'haSendHeartbeatInterval'

@@ -5,6 +5,7 @@ import { OncePerMinute } from '../replication/once-per-minute';
 import { ClassicSlave, type ClassicContext } from './classic-slave';
 
 export interface ClassicServerOptions {
+  readonly haBindAddress: string;
   readonly haListenPort: number;
   readonly haTransferBatchSize: number;
   readonly haSendHeartbeatInterval: number;
@@ -58,7 +59,8 @@ export class ClassicServer implements Lifecycle {
 
   async start(): Promise<void> {
     this.writtenEnd = this.context.log.maxOffset();
-    const address = { port: this.options.haListenPort, tls: 'host', plainFrom: this.plainFrom } as const;
+    const { haBindAddress: host, haListenPort: port } = this.options;
+    const address = { host, port, tls: 'host', plainFrom: this.plainFrom } as const;
     this.listener = await this.host.network.listen(address, (connection) => {
       if (!this.isTrusted(connection.remote)) return this.refuse(connection);
       if (this.connections.size >= MAX_SLAVES) return connection.destroy();

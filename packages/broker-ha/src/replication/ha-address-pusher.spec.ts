@@ -6,7 +6,10 @@ it('pushes the HA address only to unconnected slaves, for a limited time', async
   const world = new World({ seed: 1 });
   const told: string[] = [];
   for (const id of [2, 3]) {
-    const server = new RemotingServer(world.machine(`b${id}`, { address: `10.1.0.${id}` }).boot(), { port: 10911 });
+    const server = new RemotingServer(world.machine(`b${id}`, { address: `10.1.0.${id}` }).boot(), {
+      host: '0.0.0.0',
+      port: 10911,
+    });
     server.handle(RequestCode.EXCHANGE_BROKER_HA_INFO, ({ extFields }) => {
       told.push(`${id}: ${extFields['masterHaAddress']}`);
       return { code: 0 };

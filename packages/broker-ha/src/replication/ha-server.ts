@@ -18,7 +18,7 @@ export interface SlaveListener {
 
 export interface HaServerOptions extends Pick<
   HaOptions,
-  'haListenPort' | 'haTransferBatchSize' | 'haSendHeartbeatInterval' | 'haHousekeepingInterval'
+  'haBindAddress' | 'haListenPort' | 'haTransferBatchSize' | 'haSendHeartbeatInterval' | 'haHousekeepingInterval'
 > {
   /** Connections at a time; more are closed. */
   readonly maxLinks?: number;
@@ -74,7 +74,8 @@ export class HaServer implements Lifecycle {
   }
 
   async start(): Promise<void> {
-    const address = { port: this.options.haListenPort, tls: 'host', plainFrom: this.plainFrom } as const;
+    const { haBindAddress: host, haListenPort: port } = this.options;
+    const address = { host, port, tls: 'host', plainFrom: this.plainFrom } as const;
     this.listener = await this.host.network.listen(address, (connection) => {
       if (!this.serving || !this.makeRoom()) {
         connection.destroy();

@@ -9,6 +9,7 @@ export const OPTIONS: HaOptions = {
   allAckInSyncStateSet: true,
   inSyncReplicas: 1,
   minInSyncReplicas: 1,
+  haBindAddress: '0.0.0.0',
   haListenPort: 10912,
   haTransferBatchSize: 32768,
   haSendHeartbeatInterval: 5000,
@@ -72,7 +73,7 @@ export class Replica {
     this.log = new FileLog(host, '/store');
     const { address } = this.machine;
     const options = { ...OPTIONS, brokerAddr: `${address}:10911`, haServerAddr: `${address}:10912`, ...this.options };
-    const server = new RemotingServer(host, { port: 10911 });
+    const server = new RemotingServer(host, { host: '0.0.0.0', port: 10911 });
     const client = new RemotingClient(host);
     const service = new ReplicationService(host, options, this.log, client);
     service.setRoleListener(this.listener());

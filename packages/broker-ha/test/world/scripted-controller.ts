@@ -52,7 +52,7 @@ export class ScriptedController {
   ) {
     this.state = state;
     this.bornMs = host.clock.monotonicMs();
-    this.server = new RemotingServer(host, { port: CONTROLLER_PORT });
+    this.server = new RemotingServer(host, { host: '0.0.0.0', port: CONTROLLER_PORT });
     this.client = new RemotingClient(host, { connectTimeoutMs: 1000 });
     this.server.handleDefault((request, peer) => {
       this.seen.set(request.code, (this.seen.get(request.code) ?? 0) + 1);

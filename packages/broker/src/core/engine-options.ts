@@ -27,6 +27,7 @@ export function haOptions(config: BrokerConfig): HaOptions {
     get haMaxTimeSlaveNotCatchup() {
       return config.haMaxTimeSlaveNotCatchup;
     },
+    haBindAddress: addresses.haBindAddress,
     haListenPort: addresses.haPort,
     brokerAddr: addresses.address,
     haServerAddr: addresses.haAddress,

@@ -1,4 +1,4 @@
-import { asAddress } from '../address-keys';
+import { asAddress, asHost } from '../address-keys';
 import { choice, flag, int, long, optionalText } from '../key-spec';
 import { controllerDecides, noDLedger, unusedInRocketMq } from './no-effect';
 
@@ -13,6 +13,11 @@ export const haKeys = {
     defaultText: 'listenPort + 1',
     doc: 'replication port; 0 or less: listenPort + 1',
   }),
+  haBindAddress: asHost(
+    optionalText({
+      doc: 'interface of the replication port; default: bindAddress, or brokerIP2 if that is another interface',
+    }),
+  ),
   haMasterAddress: asAddress(optionalText({ doc: "master's HA address, outside controller mode" })),
   haSendHeartbeatInterval: int(5000, { min: 1, unit: 'ms', doc: 'heartbeat interval on an idle HA connection' }),
   haHousekeepingInterval: int(20000, { min: 1, unit: 'ms', doc: 'idle timeout of an HA connection' }),

@@ -82,7 +82,7 @@ export class NodeNetwork implements Network {
     } catch (error) {
       return Promise.reject(error as Error);
     }
-    return this.open(server, address.host ?? '0.0.0.0', address.port);
+    return this.open(server, address);
   }
 
   /**
@@ -91,7 +91,10 @@ export class NodeNetwork implements Network {
    * @param enter receives each socket after the PROXY header and TLS handshake, with the application data unread
    * @throws HostError ADDRESS_IN_USE, or NETWORK (including an invalid certificate)
    */
-  async listenForSockets(port: number, enter: (socket: Socket) => void): Promise<Listener> {
+  async listenForSockets(
+    address: Pick<ListenAddress, 'host' | 'port'>,
+    enter: (socket: Socket) => void,
+  ): Promise<Listener> {
     const deps = this.handshakeDeps(socketTls(this.options.tls));
     const server = net.createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {
       // A supervisor passes sockets with half-open allowed, but HTTP/2 would never close them after a FIN.
@@ -102,15 +105,14 @@ export class NodeNetwork implements Network {
         enter(opened);
       });
     });
-    return this.open(server, undefined, port);
+    return this.open(server, address);
   }
 
-  /** @param host undefined binds all interfaces, including IPv6 if available */
-  private open(server: Server, host: string | undefined, port: number): Promise<Listener> {
+  private open(server: Server, { host, port }: ListenAddress): Promise<Listener> {
     const { passedSockets } = this.options;
     if (passedSockets?.has(port) === true) {
       const leave = passedSockets.register(port, (socket) => server.emit('connection', socket));
-      return Promise.resolve({ host: host ?? '::', port, close: async () => leave() });
+      return Promise.resolve({ host, port, close: async () => leave() });
     }
     return new Promise((resolve, reject) => {
       server.once('error', (cause) => {
@@ -119,7 +121,7 @@ export class NodeNetwork implements Network {
         const text = inUse ? 'the port is already in use' : textOf(cause);
         const code = inUse ? 'ADDRESS_IN_USE' : 'NETWORK';
         reject(
-          new HostError(code, `cannot listen on ${host === undefined ? 'port ' : `${host}:`}${port}: ${text}`, {
+          new HostError(code, `cannot listen on ${host}:${port}: ${text}`, {
             hint,
             cause,
           }),

@@ -48,7 +48,12 @@ async function setUp(settings: Partial<GrpcServerSettings> = {}) {
     ['/defect', single(() => Promise.reject(new TypeError('secret')))],
     ['/chat', { requestStream: true, open }],
   ]);
-  const usual = { grpcServerPort: 0, grpcMaxInboundMessageSize: MAX_BYTES, grpcClientIdleTimeMills: 3_600_000 };
+  const usual = {
+    bindAddress: '127.0.0.1',
+    grpcServerPort: 0,
+    grpcMaxInboundMessageSize: MAX_BYTES,
+    grpcClientIdleTimeMills: 3_600_000,
+  };
   const config = { ...usual, grpcShutdownTimeSeconds: 0, ...settings };
   const server = new GrpcServer(host, nodeAcceptor(host), config, methods);
   await server.start();

@@ -10,7 +10,7 @@ const MAX_HELD_BYTES = 256 * 1024 * 1024;
 
 export type GrpcServerSettings = Pick<
   ProxySettings,
-  'grpcServerPort' | 'grpcMaxInboundMessageSize' | 'grpcClientIdleTimeMills' | 'grpcShutdownTimeSeconds'
+  'bindAddress' | 'grpcServerPort' | 'grpcMaxInboundMessageSize' | 'grpcClientIdleTimeMills' | 'grpcShutdownTimeSeconds'
 >;
 
 /** A gRPC server on `node:http2` (docs/decisions/0032-grpc-on-node-http2.md). */
@@ -36,7 +36,8 @@ export class GrpcServer implements GrpcTransport {
   }
 
   async start(): Promise<void> {
-    this.opened = await this.acceptor.open(this.config.grpcServerPort, (socket) => this.serve(socket));
+    const { bindAddress: host, grpcServerPort: port } = this.config;
+    this.opened = await this.acceptor.open({ host, port }, (socket) => this.serve(socket));
   }
 
   take(connection: Connection): void {

@@ -52,7 +52,7 @@ export class RemotingPort implements Lifecycle {
     serveGrpc: (connection: Connection) => void,
   ) {
     this.siblings = deps.siblings && new SiblingRequests(deps.operators, deps.siblings);
-    const options = { port: config.remotingListenPort };
+    const options = { host: config.bindAddress, port: config.remotingListenPort };
     const { enableRemotingLocalProxyGrpc: isShared } = config;
     this.server = new RemotingServer(
       host,

@@ -21,7 +21,7 @@ import {
 /** Network settings of the framed TCP transport. */
 export interface FramedTransportOptions {
   /** Where to listen; by default the port of this node's own address among the peers, on all interfaces. */
-  readonly listen?: { readonly host?: string; readonly port: number };
+  readonly listen?: { readonly host: string; readonly port: number };
   /** Timeout for connecting and for the handshake. Default 1000. */
   readonly connectTimeoutMs?: number;
 }
@@ -51,7 +51,7 @@ export class FramedTransport implements RaftTransport {
   /** Listens on `options.listen`, by default the port of this member's address. @throws HostError ADDRESS_IN_USE */
   async start(identity: TransportIdentity, receiver: TransportReceiver): Promise<void> {
     this.peers.start(identity, receiver);
-    const listen = this.options.listen ?? { port: addressOf(selfOf(identity)).port };
+    const listen = this.options.listen ?? { host: '0.0.0.0', port: addressOf(selfOf(identity)).port };
     this.listener = await this.host.network.listen(listen, (connection) => this.accept(connection));
     this.setPeers(identity.peers, 0, 0);
   }

@@ -24,7 +24,7 @@ import { addressOf, type Peer, type RaftTransport, type TransportIdentity, type 
 /** Network and TLS settings of the RSocket transport. */
 export interface RSocketTransportOptions {
   /** Address to listen on. If omitted, the owner of a shared port passes connections to `accept`. */
-  readonly listen?: { readonly host?: string; readonly port: number; readonly tls?: ListenAddress['tls'] };
+  readonly listen?: { readonly host: string; readonly port: number; readonly tls?: ListenAddress['tls'] };
   /** TLS for outgoing connections. Default: the host's settings. */
   readonly tls?: ConnectAddress['tls'];
   /** Timeout for connecting and for the handshake. Default 1000. */

@@ -40,7 +40,7 @@ export class SimNetwork implements Network {
   ) {}
 
   listen(address: ListenAddress, onConnection: (connection: Connection) => void): Promise<Listener> {
-    const host = address.host ?? '0.0.0.0';
+    const { host } = address;
     const { ports } = this.own;
     return this.promise((resolve, reject) => {
       if (address.port !== 0 && ports.has(address.port)) {

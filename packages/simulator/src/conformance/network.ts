@@ -47,7 +47,7 @@ interface Pair {
 
 async function connectPair({ host, peer, address }: HostUnderTest, more?: { readBufferBytes: number }): Promise<Pair> {
   const accepted = signal<Connection>();
-  const listener = await host.network.listen({ host: '127.0.0.1', port: 0 }, accepted.give);
+  const listener = await host.network.listen({ host: '0.0.0.0', port: 0 }, accepted.give);
   const client = await peer.network.connect({ host: address, port: listener.port, timeoutMs: 5000, ...more });
   return { client, server: await accepted.promise, listener };
 }
@@ -76,7 +76,7 @@ function connectingConformance(it: It, makeHost: MakeHost): void {
   });
 
   test('connecting fails if the port has no listener', async ({ host, peer, address }) => {
-    const listener = await host.network.listen({ host: '127.0.0.1', port: 0 }, () => {});
+    const listener = await host.network.listen({ host: '0.0.0.0', port: 0 }, () => {});
     await listener.close();
     const connecting = peer.network.connect({ host: address, port: listener.port, timeoutMs: 5000 });
     await rejects('CONNECT_FAILED', 'connect', connecting);
@@ -88,11 +88,11 @@ function connectingConformance(it: It, makeHost: MakeHost): void {
     await rejects(
       'ADDRESS_IN_USE',
       'the second listen',
-      host.network.listen({ host: '127.0.0.1', port: listener.port }, () => {}),
+      host.network.listen({ host: '0.0.0.0', port: listener.port }, () => {}),
     );
     await listener.close();
     await listener.close();
-    const next = await host.network.listen({ host: '127.0.0.1', port: listener.port }, () => {});
+    const next = await host.network.listen({ host: '0.0.0.0', port: listener.port }, () => {});
     const recorder = new RecordingHandlers();
     server.receive(recorder);
     client.write(Buffer.from('still there'));
@@ -104,7 +104,7 @@ function connectingConformance(it: It, makeHost: MakeHost): void {
   test('an accept callback that throws closes only its connection', async ({ host, peer, address }) => {
     let accepted = 0;
     const recorder = new RecordingHandlers();
-    const listener = await host.network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
+    const listener = await host.network.listen({ host: '0.0.0.0', port: 0 }, (connection) => {
       if (++accepted === 1) throw new Error('injected by the test');
       connection.receive(recorder);
     });

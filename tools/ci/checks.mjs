@@ -34,7 +34,7 @@ export const checks = [
   examples,
   { name: 'lint', command: 'npm run lint' },
   { name: 'site', command: 'npm run docs:build' },
-  ...(process.platform === 'linux' && process.arch === 'x64' ? [newerNode(24), newerNode(26)] : []),
+  ...(process.platform === 'linux' && process.arch === 'x64' ? [22, 24, 26].map(newerNode) : []),
   { name: 'types', command: 'npm run typecheck' },
 ];
 

@@ -3,7 +3,6 @@ import { BatonError, textOf, type Host, type Lifecycle, type TlsServerOptions } 
 import type { Metric } from '@batonmq/metrics';
 import { CallLatencies, Proxy, proxyMetrics, type ProxyOptions, type ProxySettings } from '@batonmq/proxy';
 import { GrpcServer } from './grpc/grpc-server';
-import { http2LibraryWarning } from './grpc/http2-library';
 import { nodeAcceptor, nodeNetworkOf } from './node-acceptor';
 
 /**
@@ -53,8 +52,6 @@ export class NodeProxy implements Lifecycle {
     const transport: ProxyOptions['transport'] = (methods) => new GrpcServer(host, nodeAcceptor(host), config, methods);
     this.proxy = new Proxy(host, config, { ...this.options, transport, latencies });
     await this.proxy.start();
-    const warning = http2LibraryWarning(process.versions['nghttp2']);
-    if (warning !== undefined) host.log.warn({}, warning);
   }
 
   /** Stops the proxy. Does nothing if it was never started. */

@@ -68,7 +68,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
       stopPings();
       this.cancelIdleTimer();
     });
-    this.session = performServerHandshake(socket, SESSION_OPTIONS)
+    this.session = withDeferredDestroy(performServerHandshake(socket, SESSION_OPTIONS))
       .on('error', (error) => this.log.debug({ remote: this.remote, error: textOf(error) }, 'HTTP/2 session failed'))
       .on('stream', (stream, headers, _flags, raw: string[] = []) => this.accept(stream, headers, bytesOf(raw)))
       .once('connect', () => this.session.destroyed || this.session.setLocalWindowSize(CONNECTION_WINDOW_BYTES));
@@ -146,6 +146,17 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     if (isIdle) this.drain();
     this.cancelIdleTimer = host.timers.after(isIdle ? idleMs : idleMs - idleForMs, () => this.checkIdle());
   }
+}
+
+/**
+ * Node.js calls `destroy` while nghttp2 is still parsing the input, for example on GOAWAY. Several releases of 20, 22 and
+ * 24 then abort the process at a later frame of that input (CVE-2026-27135, nodejs/node#64850). Deferring it lets the
+ * parser return first.
+ */
+function withDeferredDestroy(session: ServerHttp2Session): ServerHttp2Session {
+  const destroy = session.destroy.bind(session);
+  session.destroy = (...reason) => void setImmediate(destroy, ...reason);
+  return session;
 }
 
 const bytesOf = (namesAndValues: readonly string[]): number =>

@@ -27,6 +27,8 @@ export interface QueueRange {
 const TOOLS_GROUP = 'TOOLS_CONSUMER';
 const SUBSCRIPTION = 4;
 const MAX_PER_PULL = 32;
+/** Decompression budget of a response with many messages: the console lists bodies that any producer has written. */
+const LIST_BUDGET_BYTES = 64 * 1024 * 1024;
 const OFFSET_ID = /^(?:[0-9a-f]{32}|[0-9a-f]{56})$/i;
 
 /** Queries messages by id, key and offset. */
@@ -165,7 +167,12 @@ export class MessageAdmin {
         const text = `reading ${queue.topic} failed with code ${response.code}: ${response.remark ?? ''}`;
         throw new ClientError('REQUEST_FAILED', text, { responseCode: response.code });
       }
-      for (const message of readDeliveries(response.body, queue.brokerName, session.host.compression))
+      for (const message of readDeliveries(
+        response.body,
+        queue.brokerName,
+        session.host.compression,
+        LIST_BUDGET_BYTES,
+      ))
         if (message.queueOffset < end) yield message;
       const { nextBeginOffset } = Requests.PullMessage.response.header.of(response);
       if (nextBeginOffset <= next) return;
@@ -222,7 +229,7 @@ export class MessageAdmin {
             timeoutMs: 10_000,
           };
           const { body } = await this.rpc.invoke(address, `messages with key ${key}`, request);
-          return readDeliveries(body, brokerName, this.rpc.session.host.compression);
+          return readDeliveries(body, brokerName, this.rpc.session.host.compression, LIST_BUDGET_BYTES);
         } catch (error) {
           if (responseCodeOf(error) === ResponseCode.QUERY_NOT_FOUND) return [];
           throw error;

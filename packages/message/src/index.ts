@@ -25,7 +25,7 @@ export { messageIdPrefix, offsetMessageId, parseOffsetMessageId } from './record
 export { parseIp } from './record/ip';
 export { readInt32, readInt64, writeInt64 } from './record/int64';
 
-export { decompressBody, withoutCompression } from './decompress-body';
+export { MAX_DECOMPRESSED_BYTES, decompressBody, withoutCompression } from './decompress-body';
 export { ClientBatchReader, encodeBatch } from './batch';
 export {
   appendProperties,

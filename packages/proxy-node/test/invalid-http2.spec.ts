@@ -22,7 +22,12 @@ const CALL = Buffer.concat(
     ':authority': 'proxy',
     ':path': '/apache.rocketmq.v2.MessagingService/Heartbeat',
     'content-type': 'application/grpc',
-  }).flatMap(([name, value]) => [Buffer.of(0, name.length), Buffer.from(name), Buffer.of(value.length), Buffer.from(value)]),
+  }).flatMap(([name, value]) => [
+    Buffer.of(0, name.length),
+    Buffer.from(name),
+    Buffer.of(value.length),
+    Buffer.from(value),
+  ]),
 );
 
 // A regression aborts the test process. Which case does so depends on the version of Node.js, so CI runs several.

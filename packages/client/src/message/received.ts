@@ -2,6 +2,7 @@ import type { Compression } from '@batonmq/host';
 import {
   DLQ_PREFIX,
   RETRY_PREFIX,
+  MAX_DECOMPRESSED_BYTES,
   decodeMessages,
   decodeProperties,
   decompressBody,
@@ -27,23 +28,43 @@ export interface Delivery extends ReceivedMessage {
 export const FAILURE_REASON = '__FAILURE_REASON';
 
 const INNER_BATCH = 0xc0;
+/** The default `maxMessageSize`, to which any record may expand. */
+const USUAL_MAX_BYTES = 4 * 1024 * 1024;
 
 /**
  * Decodes the messages of a response: splits inner batches, decompresses bodies and restores the original topic of
  * retries. A corrupt compressed body is returned unchanged, with its compression flag set, so that it does not block
- * later messages.
+ * later messages. So is a body that would expand its record beyond 64 MiB.
+ * @param budgetBytes once the bodies have expanded to this total, the limit per record drops to 4 MiB
  */
-export function readDeliveries(body: Buffer | undefined, brokerName: string, compression: Compression): Delivery[] {
+export function readDeliveries(
+  body: Buffer | undefined,
+  brokerName: string,
+  compression: Compression,
+  budgetBytes = Infinity,
+): Delivery[] {
   if (body === undefined) return [];
-  const messages = decodeMessages(body).flatMap((one) =>
-    (one.sysFlag & INNER_BATCH) === INNER_BATCH ? unwrap(one) : [one],
-  );
-  return messages.map((message) => toDelivery(message, brokerName, compression));
+  const deliveries: Delivery[] = [];
+  for (const record of decodeMessages(body)) {
+    let leftBytes = Math.min(MAX_DECOMPRESSED_BYTES, Math.max(USUAL_MAX_BYTES, budgetBytes));
+    for (const message of (record.sysFlag & INNER_BATCH) === INNER_BATCH ? unwrap(record) : [record]) {
+      const plain = decompressBody(message, compression, leftBytes);
+      // A failure may have done all the work that it was allowed.
+      const spentBytes = plain === message.body ? 0 : (plain?.length ?? leftBytes);
+      leftBytes -= spentBytes;
+      budgetBytes -= spentBytes;
+      deliveries.push(withBody(message, brokerName, plain));
+    }
+  }
+  return deliveries;
 }
 
-export function toDelivery(message: ReceivedMessage, brokerName: string, compression: Compression): Delivery {
+export const toDelivery = (message: ReceivedMessage, brokerName: string, compression: Compression): Delivery =>
+  withBody(message, brokerName, decompressBody(message, compression));
+
+/** @param body undefined if it could not be decompressed */
+function withBody(message: ReceivedMessage, brokerName: string, body: Buffer | undefined): Delivery {
   const { properties, sysFlag } = message;
-  const body = decompressBody(message, compression);
   // Listed instead of spread, which is several times slower when further fields follow.
   return {
     queueId: message.queueId,

@@ -82,7 +82,7 @@ export function clientBodies(messages: readonly ReceivedMessage[], compression: 
     if ((sysFlag & COMPRESSED) === 0) bodies.push({ body, encoding: Encoding.IDENTITY });
     else if (body[0] === 0x1f && body[1] === 0x8b) bodies.push({ body, encoding: Encoding.GZIP });
     else {
-      const plain = budget > 0 ? decompressBody(message, compression, budget) : undefined;
+      const plain = decompressBody(message, compression, budget);
       if (plain === undefined && budget < MAX_PLAIN) break;
       // A body that no call can decompress is delivered unchanged, so that the client fails it and it reaches the dead-letter queue.
       bodies.push(

@@ -1,0 +1,32 @@
+import { nodeCompression } from '@batonmq/host';
+import { RecordEncoder, encodeBatch } from '@batonmq/message';
+import { readDeliveries } from './received';
+
+const MIB = 1024 * 1024;
+const [COMPRESSED, INNER_BATCH] = [0x1, 0xc0];
+
+function record(sysFlag: number, body: Buffer): Buffer {
+  const host = Buffer.alloc(8);
+  const encoder = new RecordEncoder(host);
+  const bytes = Buffer.alloc(encoder.measure(Buffer.from('orders'), false, host, body, 0, body.length, ''));
+  const envelope = { queueId: 0, sysFlag, bornTimestamp: 1, reconsumeTimes: 0, preparedTransactionOffset: 0 };
+  encoder.write(bytes, new DataView(bytes.buffer, bytes.byteOffset), 0, envelope, 0, host, 0, 7, 0, 1);
+  return bytes;
+}
+
+const [small, large] = [3, 5].map((size) => nodeCompression.deflate(Buffer.alloc(size * MIB), 1)) as [Buffer, Buffer];
+
+const decompressed = (records: Buffer[], budgetBytes?: number): boolean[] =>
+  readDeliveries(Buffer.concat(records), 'broker-a', nodeCompression, budgetBytes).map(
+    ({ sysFlag }) => (sysFlag & COMPRESSED) === 0,
+  );
+
+it('the messages of a batch share one decompression limit', () => {
+  const batch = record(COMPRESSED | INNER_BATCH, encodeBatch(Array(14).fill({ body: large, properties: '' })));
+  expect(decompressed([batch, record(COMPRESSED, large)])).toEqual([...Array(12).fill(true), false, false, true]);
+});
+
+it('beyond the budget, only bodies of the usual size are decompressed', () => {
+  const records = [large, large, small].map((body) => record(COMPRESSED, body));
+  expect(decompressed(records, 6 * MIB)).toEqual([true, false, true]);
+});

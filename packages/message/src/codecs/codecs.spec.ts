@@ -1,0 +1,66 @@
+import { codeOf } from '@batonmq/host';
+import { decompressLz4 } from './lz4';
+import { decompressZstd } from './zstd';
+
+const MAX_BYTES = 1024 * 1024;
+const hex = (text: string): Buffer => Buffer.from(text.replaceAll(' ', ''), 'hex');
+const [LZ4, ZSTD] = ['04224d18 604000', '28b52ffd 00'];
+
+/** The decompressed text, or the error's code. */
+function outcome(decompress: typeof decompressLz4, bytes: Buffer): string | undefined {
+  try {
+    return decompress(bytes, MAX_BYTES).toString();
+  } catch (error) {
+    return codeOf(error);
+  }
+}
+
+const ORDERS = Array.from(
+  { length: 120 },
+  (_, i) => `order ${(i * i) % 997} is ${['new', 'paid', 'sent'][(i % 7) % 3]};`,
+).join('');
+/** From libzstd at level 5, with Huffman and FSE tables. */
+const ZSTD_ORDERS = Buffer.from(
+  'KLUv/WAkB10KALJPIxTAZzkAREvEliW1tJCkTDLJxKrg4EHx6TUlKmpoZPtd9bRcKYvlSulyNaTcxzS0lnSWTuuHjO3Rt5V/wxFZFmUhYcXo' +
+    'MhVCD79CUsPphPyKyBEzcnI5p0yW8FBL8hc/I3H+1yoikW2ac6qthVI073WMrepahj7CwOGgBoGAggEkHAYKBwKFKBgcDAYEAX+oMBRr+xkQ' +
+    'QyGqbRAQQohAiARCig+EvSHsSk/l4n6VZLdePj44vyFPKhPotVagGW6xWJ0M0bs4BvtC5uEdQFPn6V9Eu9LwiAZ45Q4KPx5vyTesXk5ackro' +
+    'iwDWq9vp40ak/R4o2B3N2KlE3PowYvZ8e932FJiSwQxsy9mlCUe0kX5Zx93ilVpGrTj3hD6zkSph34hynFlQBo5knn8Iu6IMr2Va+Sn/xPKo' +
+    'GF1L9JilcjaLAqhRfECJgyk=',
+  'base64',
+);
+
+describe('LZ4', () => {
+  it.each([
+    ['an overlapping match', `${LZ4} 06000000 2f 6162 0200 29 00000000`, 'ab'.repeat(31)],
+    ['a match in the previous block', `${LZ4} 02000080 6162 03000000 00 0200 00000000`, 'ababab'],
+    ['several frames', `${LZ4} 01000080 61 00000000 502a4d18 01000000 ff ${LZ4} 01000080 62 00000000`, 'ab'],
+    ['a block that is longer than the input', `${LZ4} ffffff7f`, 'CORRUPT'],
+    ['literals that are longer than their block', `${LZ4} 03000000 f0ff00 00000000`, 'CORRUPT'],
+    ['a match before the output', `${LZ4} 04000000 10 61 0200 00000000`, 'CORRUPT'],
+    ['a match at distance 0', `${LZ4} 04000000 10 61 0000 00000000`, 'CORRUPT'],
+    ['no end mark', `${LZ4} 01000080 61`, 'CORRUPT'],
+    ['a match beyond the limit', `${LZ4} 05200000 1f 61 0100 ${'ff'.repeat(0x2000)} 00 00000000`, 'TOO_LARGE'],
+  ])('handles %s', (_name, frames, expected) => expect(outcome(decompressLz4, hex(frames))).toBe(expected));
+});
+
+describe('ZSTD', () => {
+  it('decompresses entropy-coded blocks', () => expect(outcome(decompressZstd, ZSTD_ORDERS)).toBe(ORDERS));
+
+  it.each([
+    ['raw and repeated bytes in several frames', `${ZSTD} 00 090000 61 ${ZSTD} 00 1b0000 62`, 'abbb'],
+    ['many empty blocks in a window of 1 GiB', `${ZSTD} a0 ${'000000'.repeat(10_000)} 090000 61`, 'a'],
+    ['many compressed blocks without output', `${ZSTD} 00 ${'140000 0000'.repeat(300)} 010000`, 'CORRUPT'],
+    ['repeated bytes beyond the limit', `${ZSTD} 00 ${'020010 61'.repeat(9)} 010000`, 'TOO_LARGE'],
+    // One block with 32,512 matches of 64 KiB.
+    ['matches beyond the limit', `${ZSTD} 00 420000 61 4d0000 00 ff0000 54 000034 01`, 'TOO_LARGE'],
+    ['a dictionary', '28b52ffd 01 00 07 010000', 'CORRUPT'],
+  ])('handles %s', (_name, frames, expected) => expect(outcome(decompressZstd, hex(frames))).toBe(expected));
+
+  it('rejects every truncation, and fails only with its own errors when any byte changes', () => {
+    for (let at = 0; at < ZSTD_ORDERS.length; at += 1) {
+      expect(outcome(decompressZstd, ZSTD_ORDERS.subarray(0, at))).toBe('CORRUPT');
+      const changed = Buffer.from(ZSTD_ORDERS).fill(~ZSTD_ORDERS.readUInt8(at), at, at + 1);
+      expect(outcome(decompressZstd, changed) ?? 'ERR_').not.toMatch(/^ERR_/);
+    }
+  });
+});

@@ -286,6 +286,8 @@ describe('malformed input', () => {
     const { server, opened, keepalives } = await setUp();
     await sendFrames(server.port, [...request(1, '/chat', 0), http2Frame(DATA, 0, 7, HELLO)]);
     for (const task of [...keepalives, ...keepalives]) task();
+    // The session is destroyed on the next turn of the event loop.
+    await new Promise(setImmediate);
     expect((await opened).cancelled).toBe(true);
   });
 

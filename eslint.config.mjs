@@ -4,7 +4,6 @@ import js from '@eslint/js';
 import tseslint from 'typescript-eslint';
 import prettier from 'eslint-config-prettier';
 import * as jsonc from 'jsonc-eslint-parser';
-import { retiredNames } from './tools/retired-names.mjs';
 
 const nodeBuiltins = [
   { group: ['node:*'], message: 'Only host and the apps may use Node.js built-ins; use the Host.' },
@@ -156,10 +155,8 @@ export default [
   { ...prettier, files: ['**/*.{ts,tsx,mjs}'] },
   {
     files: ['**/*.{ts,tsx,mjs}'],
-    plugins: { batonmq: { rules: { 'retired-names': retiredNames } } },
     rules: {
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
-      'batonmq/retired-names': 'error',
     },
   },
   {

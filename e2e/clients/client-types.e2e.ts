@@ -35,7 +35,7 @@ const COUNT = 150;
 const RATE = 8;
 const LIMIT_MS = 300_000;
 const BROKER = {
-  ...{ enablePropertyFilter: 'true', enableCalcFilterBitMap: 'true', enableConsumeQueueExt: 'true' },
+  ...{ enablePropertyFilter: 'true', enableConsumeQueueExt: 'true' },
   ...{ transactionTimeOut: '1000', transactionCheckInterval: '1000' },
 };
 

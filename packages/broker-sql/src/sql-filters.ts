@@ -5,17 +5,9 @@ import { codeOf, textOf } from '@batonmq/host';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { propertiesOf } from '@batonmq/message';
 import type { SqlErrorCode } from './errors';
-import { installFilterBitmaps } from './bits/filter-bitmaps';
-import type { ConsumerFilters } from './bits/consumer-filters';
 import { SqlFilter } from './sql-filter';
 
-const keys = part(brokerConfig, 'sqlFilters', [
-  'enablePropertyFilter',
-  'enableCalcFilterBitMap',
-  'expectConsumerNumUseFilter',
-  'maxErrorRateOfBloomFilter',
-  'filterDataCleanTimeSpan',
-]);
+const keys = part(brokerConfig, 'sqlFilters', ['enablePropertyFilter']);
 
 /**
  * Adds SQL92 filtering on message properties (broker.md 6.8). Requires `enablePropertyFilter`. Invalid expressions are
@@ -24,27 +16,22 @@ const keys = part(brokerConfig, 'sqlFilters', [
  * const broker = new Broker(host, { ...config, enablePropertyFilter: true }, [sqlFilters]);
  */
 export const sqlFilters = capability(keys, (core, settings) => {
-  const results = installFilterBitmaps(core, settings);
   core.filters.add('SQL92', (expression) => {
     if (!settings.enablePropertyFilter) {
       const remark = 'the broker does not support consumer to filter message by SQL92 (enablePropertyFilter is false)';
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, remark);
     }
-    return filterOf(expression ?? '', results?.known);
+    return filterOf(expression ?? '');
   });
-  return { start: () => results?.begin() };
 });
 
 const BAD: Readonly<Record<SqlErrorCode, true>> = { SYNTAX: true, MEANING: true, TOO_LARGE: true };
 
 /** @throws RequestRejected with the position of the error */
-function filterOf(expression: string, known: ConsumerFilters | undefined): MessageFilter {
+function filterOf(expression: string): MessageFilter {
   try {
     const filter = new SqlFilter(expression);
-    return {
-      bitTest: (topic) => known?.testFor(topic, expression),
-      matchesMessage: (bytes, at) => filter.matchesText(propertiesOf(bytes, at)),
-    };
+    return { matchesMessage: (bytes, at) => filter.matchesText(propertiesOf(bytes, at)) };
   } catch (error) {
     if (!Object.hasOwn(BAD, codeOf(error) ?? '')) throw error;
     throw new RequestRejected(ResponseCode.SUBSCRIPTION_PARSE_FAILED, textOf(error));

@@ -7,9 +7,9 @@ export type { BorrowedBytes } from './log/commit-log';
 export { StoreError, type StoreErrorCode } from './errors';
 export { resolveOptions, type ResolvedOptions, type StoreOptions } from './options';
 export { PutResult, type BatchInput, type MessageInput, type PutStatus } from './put/messages';
-export type { BitTest, GetResult, GetStatus, MessageFilter } from './read/get-result';
+export type { GetResult, GetStatus, MessageFilter } from './read/get-result';
 export { hasKey, keyPrefixHash, type KeyKind, type KeyQueryResult } from './read/query-by-key';
-export type { ArrivalListener, FilterBits } from './dispatch/dispatcher';
+export type { ArrivalListener } from './dispatch/dispatcher';
 
 export { truncatedMessages } from './inspect/truncated-messages';
 export { inspectStore } from './inspect/inspect-store';

@@ -1,5 +1,5 @@
 import { type Host, type Lifecycle } from '@batonmq/host';
-import { type ArrivalListener, type FilterBits, Listeners } from './dispatch/dispatcher';
+import { type ArrivalListener, Listeners } from './dispatch/dispatcher';
 import { DispatchService } from './dispatch/dispatch-service';
 import { StoreError } from './errors';
 import { rejectUnsupportedStores } from './unsupported-stores';
@@ -345,15 +345,6 @@ export class MessageStore implements Lifecycle {
   /** Resolves when dispatch reaches this physical offset. @throws StoreError STORE_STOPPED */
   whenDispatched(offset: number): Promise<void> {
     return this.dispatchService.when(offset);
-  }
-
-  /**
-   * Sets the function that computes filter bitmaps during dispatch, for later use by `bitTest`.
-   * @returns false, with no effect, unless `enableConsumeQueueExt` is set
-   */
-  keepFilterBits(bits: FilterBits): boolean {
-    if (this.deps.options.enableConsumeQueueExt) this.deps.dispatcher.filterBits = bits;
-    return this.deps.options.enableConsumeQueueExt;
   }
 
   /** Subscribes to messages becoming visible. @returns a function that unsubscribes */

@@ -14,7 +14,7 @@ export interface StoreOptions {
   readonly enabledAppendPropCRC?: boolean;
   /** Verifies the property CRC of records that have one. The body CRC is always verified. */
   readonly forceVerifyPropCRC?: boolean;
-  /** Stores tags codes and filter bitmaps in `consumequeue_ext`. Existing ext files are read regardless. */
+  /** Stores tags codes in `consumequeue_ext`. Existing ext files are read regardless. */
   readonly enableConsumeQueueExt?: boolean;
   readonly mappedFileSizeConsumeQueueExt?: number;
   /** Bytes; rounded up to a multiple of 46. */

@@ -22,12 +22,9 @@ export interface FilteringRun {
   readonly unwanted: readonly string[];
 }
 
-/** Runs three groups with SQL filters and precomputed bitmaps while brokers are killed. */
+/** Runs three groups with SQL filters while brokers are killed. */
 export async function runFiltering(seed: number, mutate?: (broker: Broker) => void): Promise<FilteringRun> {
-  const brokerProperties = {
-    ...{ enablePropertyFilter: 'true', enableCalcFilterBitMap: 'true', enableConsumeQueueExt: 'true' },
-    maxErrorRateOfBloomFilter: '1',
-  };
+  const brokerProperties = { enablePropertyFilter: 'true', enableConsumeQueueExt: 'true' };
   const cluster = new SimulatedCluster({ seed, brokerProperties });
   if (mutate !== undefined) for (const node of cluster.brokers) node.onCreated(mutate);
   const { world } = cluster;

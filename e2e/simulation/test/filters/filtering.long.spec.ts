@@ -10,15 +10,13 @@ describe('groups that filter by SQL, while their masters are killed', () => {
     expect(sent).toBeGreaterThan(100);
   });
 
-  it('detect a mutant that trusts bitmaps older than the filter', async () => {
+  it('detect a mutant that skips matching messages', async () => {
+    let looks = 0;
     const run = await runFiltering(
       1,
-      inFilters(({ bitTest, ...filter }) => ({
+      inFilters((filter) => ({
         ...filter,
-        bitTest: (topic) => {
-          const test = bitTest?.(topic);
-          return test && { ...test, since: 0 };
-        },
+        matchesMessage: (...record) => ++looks % 20 !== 0 && filter.matchesMessage?.(...record) === true,
       })),
     );
     expect(run.missing.length).toBeGreaterThan(0);

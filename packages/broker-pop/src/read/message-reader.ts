@@ -97,7 +97,6 @@ function forStoredRecords(filter: MessageFilter | undefined, isLmq: boolean): Me
   if (filter?.matchesMessage === undefined) return filter;
   return {
     ...(filter.matchesTags && { matchesTags: (tagsCode) => filter.matchesTags?.(tagsCode) !== false }),
-    bitTest: (topic) => filter.bitTest?.(topic),
     matchesMessage: (bytes, at) => isLmq || isInnerBatch(bytes, at) || filter.matchesMessage?.(bytes, at) !== false,
   };
 }

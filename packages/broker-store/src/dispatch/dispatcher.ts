@@ -18,13 +18,6 @@ export interface RecordIndexer {
   add(topic: Topic, bytes: Buffer, header: RecordHeader, properties: PropertyOffsets): void;
 }
 
-/**
- * Computes the filter bitmap of a message during dispatch. Must not throw because of message content.
- * @param bytes contains the record described by `header`; valid only during the call
- * @returns the bitmap, which is copied immediately, or undefined for none
- */
-export type FilterBits = (topic: string, bytes: Buffer, header: RecordHeader) => Buffer | undefined;
-
 /** Called synchronously when a message becomes visible. `newMaxOffset` is the queue offset after it. */
 export type ArrivalListener = (topic: string, queueId: number, newMaxOffset: number, tagsCode: number) => void;
 
@@ -63,8 +56,6 @@ export class Dispatcher {
   lastTimestamp = 0;
   /** Records skipped because of an invalid topic, inner batch or queue offset. */
   skippedCount = 0;
-  /** Called for every message; undefined if filter bitmaps are disabled. */
-  filterBits: FilterBits | undefined;
   private readonly cursor: LogCursor;
   private readonly header = new RecordHeader();
   private readonly properties = new PropertyOffsets();
@@ -163,8 +154,7 @@ export class Dispatcher {
       return;
     }
     const queue = this.queues.queue(topic, queueId);
-    const bits = this.filterBits?.(topic.name, bytes, header);
-    const result = queue.append(queueOffset, physicalOffset, size, tagsCode, storeTimestamp, bits);
+    const result = queue.append(queueOffset, physicalOffset, size, tagsCode, storeTimestamp);
     if (!this.isAppended(result, topic.name, queueId, queueOffset, header)) return;
     this.queues.touch(queue);
     this.arrivals.call(topic.name, queueId, queue.maxOffset, tagsCode);

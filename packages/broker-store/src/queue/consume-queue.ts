@@ -82,14 +82,7 @@ export class ConsumeQueue implements ReadableQueue {
    * recreated.
    * @param storeTimestamp if omitted, the tags code is stored inline even when ext files are enabled
    */
-  append(
-    queueOffset: number,
-    phy: number,
-    size: number,
-    tagsCode: number,
-    storeTimestamp?: number,
-    bits?: Buffer,
-  ): AppendResult {
+  append(queueOffset: number, phy: number, size: number, tagsCode: number, storeTimestamp?: number): AppendResult {
     if (queueOffset < this.maxOffset) {
       if (queueOffset !== 0 || phy < this.maxPhysic) return 'present';
       this.resetToEmpty();
@@ -106,7 +99,7 @@ export class ConsumeQueue implements ReadableQueue {
         result = 'gap';
       }
     }
-    const place = storeTimestamp === undefined ? -1 : (this.ext?.add(tagsCode, storeTimestamp, bits) ?? -1);
+    const place = storeTimestamp === undefined ? -1 : (this.ext?.add(tagsCode, storeTimestamp) ?? -1);
     const tail = this.reserveTail();
     writeUnit(tail, (this.maxOffset - this.tailStart) * UNIT_BYTES, phy, size, tagsCode);
     if (place >= 0) writeExtPosition(tail, (this.maxOffset - this.tailStart) * UNIT_BYTES, place);

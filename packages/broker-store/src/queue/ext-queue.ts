@@ -46,21 +46,19 @@ export class ExtQueue {
 
   /**
    * Appends an ext unit.
-   * @param bits the filter bitmap; omitted if the unit would not fit in a file
    * @returns the position of the unit, or -1 if the ext files are unusable and the tags code must be stored inline
    * @throws HostError if flushing earlier units fails; nothing is added
    */
-  add(tagsCode: number, storeTimestamp: number, bits: Buffer = NOTHING): number {
+  add(tagsCode: number, storeTimestamp: number): number {
     if (!this.isOpen()) return -1;
-    const size = EXT_UNIT_BYTES + bits.length;
-    if (size + EXT_END_BYTES > this.series.fileSize) return this.add(tagsCode, storeTimestamp);
-    if (this.pendingBytes + size > this.pending.length) this.flush();
-    if ((this.end % this.series.fileSize) + size + EXT_END_BYTES > this.series.fileSize) this.rollFile();
-    if (this.pending.length < size) this.pending = Buffer.allocUnsafeSlow(Math.max(PENDING_BYTES, size));
+    if (this.pendingBytes === PENDING_BYTES) this.flush();
+    if ((this.end % this.series.fileSize) + EXT_UNIT_BYTES + EXT_END_BYTES > this.series.fileSize) this.rollFile();
+    if (this.pending === NOTHING) this.pending = Buffer.allocUnsafeSlow(PENDING_BYTES);
     if (this.pendingBytes === 0) this.pendingStart = this.end;
-    this.pendingBytes += writeExtUnit(this.pending, this.pendingBytes, tagsCode, storeTimestamp, bits);
-    this.end += size;
-    return this.end - size;
+    writeExtUnit(this.pending, this.pendingBytes, tagsCode, storeTimestamp);
+    this.pendingBytes += EXT_UNIT_BYTES;
+    this.end += EXT_UNIT_BYTES;
+    return this.end - EXT_UNIT_BYTES;
   }
 
   /** Index in `unwritten` of the unit at this position; -1 if it is not buffered. */

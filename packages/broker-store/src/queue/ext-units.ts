@@ -11,7 +11,7 @@ const MAX_UNIT_BYTES = 0x7fff;
 const NOTHING = Buffer.alloc(0);
 
 /**
- * The `consumequeue_ext` files of all queues, which store tags codes and filter bitmaps referenced by queue units.
+ * The `consumequeue_ext` files of all queues, which store the tags codes referenced by queue units.
  * Always readable; written only if `writes` (`enableConsumeQueueExt`) is set.
  * @source ConsumeQueueExt
  */

@@ -1,9 +1,9 @@
-import { EXT_UNIT_BYTES, extBitsEnd, extTagsCode } from '../format/ext-unit';
+import { extTagsCode } from '../format/ext-unit';
 import { BLANK_UNIT_SIZE, UNIT_BYTES, unitExtPosition, unitPhy, unitSize, unitTagsCode } from '../format/queue-unit';
 import type { CommitLog } from '../log/commit-log';
 import type { ReadableQueue } from '../queue/readable-queue';
 import type { ExtUnits } from '../queue/ext-units';
-import type { BitTest, GetResult, GetStatus, MessageFilter } from './get-result';
+import type { GetResult, GetStatus, MessageFilter } from './get-result';
 import type { RecordReader } from './record-reader';
 import { UnitWindows } from './unit-windows';
 
@@ -44,7 +44,6 @@ export class MessageGetter {
   private lastPhy = 0;
   private skipped: GetStatus = 'NO_MATCHED_MESSAGE';
   private hasGap = false;
-  private bitTest: BitTest | undefined;
   private limits = NO_TRANSFER_LIMITS;
 
   constructor(
@@ -86,7 +85,6 @@ export class MessageGetter {
     const byteLimit = Math.max(LEAST_BYTES, Math.min(maxBytes, MAX_BYTES));
     this.next = offset;
     this.skipped = 'NO_MATCHED_MESSAGE';
-    this.bitTest = filter?.bitTest?.(queue.topic);
     // Without a filter, nearly every unit yields a message.
     let units = queue.view(offset, filter === undefined ? maxCount : maxUnits, this.view);
     if (units === 0) return this.result('OFFSET_FOUND_NULL', queue.nextFileOffset(offset), minOffset, maxOffset);
@@ -128,16 +126,11 @@ export class MessageGetter {
 
   private matchesUnit(queue: ReadableQueue, units: Buffer, at: number, filter: MessageFilter): boolean {
     const { extUnits } = this;
-    const bitTest = this.bitTest !== undefined && unitPhy(units, at) >= this.bitTest.since ? this.bitTest : undefined;
-    if (filter.matchesTags === undefined && bitTest === undefined) return true;
+    if (filter.matchesTags === undefined) return true;
     const position = unitExtPosition(units, at);
-    if (position < 0) return filter.matchesTags?.(unitTagsCode(units, at)) !== false;
+    if (position < 0) return filter.matchesTags(unitTagsCode(units, at));
     if (!extUnits.find(queue.topic, queue.queueId, position)) return true;
-    if (filter.matchesTags?.(extTagsCode(extUnits.bytes, extUnits.at)) === false) return false;
-    if (bitTest === undefined) return true;
-    const start = extUnits.at + EXT_UNIT_BYTES;
-    const end = extBitsEnd(extUnits.bytes, extUnits.at);
-    return start === end || bitTest.mayMatch(extUnits.bytes, start, end);
+    return filter.matchesTags(extTagsCode(extUnits.bytes, extUnits.at));
   }
 
   private isFull(phy: number, size: number, maxCount: number, byteLimit: number): boolean {

@@ -10,21 +10,8 @@ export type GetStatus =
   | 'NO_MATCHED_LOGIC_QUEUE'
   | 'NO_MESSAGE_IN_QUEUE';
 
-/** Filters messages without reading them, using the bitmaps that `FilterBits` computed during dispatch. */
-export interface BitTest {
-  /** Bitmaps of messages below this physical offset are ignored. */
-  readonly since: number;
-  /**
-   * Tests the bitmap in `[start, end)`. `bytes` is valid only during the call.
-   * @returns false if the message definitely does not match
-   */
-  mayMatch(bytes: Buffer, start: number, end: number): boolean;
-}
-
 /** Selects the messages that a read returns. An omitted method matches everything. */
 export interface MessageFilter {
-  /** Called once per read. */
-  bitTest?(topic: string): BitTest | undefined;
   /** Tests the unit's tags code: the hash of the tags, or the delivery time in the schedule topic. */
   matchesTags?(tagsCode: number): boolean;
   /** Tests the record at `bytes[at]`, valid only during the call. Called only if the tags matched. */

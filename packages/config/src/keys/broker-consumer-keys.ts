@@ -1,5 +1,5 @@
 import { choice, flag, int, long } from '../key-spec';
-import { noRocksDb } from './no-effect';
+import { noFilterBitmaps, noRocksDb } from './no-effect';
 
 /** Consumers, offsets and filters. @source BrokerConfig */
 export const brokerConsumerKeys = {
@@ -54,16 +54,29 @@ export const brokerConsumerKeys = {
     doc: 'lag limit for disableConsumeIfConsumerReadSlowly',
   }),
   enableCalcFilterBitMap: flag(false, {
+    ...noFilterBitmaps,
     doc: 'evaluates SQL filters at dispatch and stores the results as a bitmap (enableConsumeQueueExt)',
   }),
   expectConsumerNumUseFilter: int(32, {
+    ...noFilterBitmaps,
     min: 1,
     max: 10_000,
     unit: 'groups',
     doc: 'groups whose filters are computed for one topic',
   }),
-  maxErrorRateOfBloomFilter: int(20, { min: 1, max: 99, unit: '%', doc: 'false positive rate of the filter bitmap' }),
-  filterDataCleanTimeSpan: long(86400000, { min: 1, unit: 'ms', doc: 'how long filters of absent consumers are kept' }),
+  maxErrorRateOfBloomFilter: int(20, {
+    ...noFilterBitmaps,
+    min: 1,
+    max: 99,
+    unit: '%',
+    doc: 'false positive rate of the filter bitmap',
+  }),
+  filterDataCleanTimeSpan: long(86400000, {
+    ...noFilterBitmaps,
+    min: 1,
+    unit: 'ms',
+    doc: 'how long filters of absent consumers are kept',
+  }),
   filterSupportRetry: flag(false, { doc: 'filters apply to retries too' }),
   serverLoadBalancerEnable: flag(true, { doc: 'enables server-side queue assignment' }),
   defaultMessageRequestMode: choice(['PULL', 'POP'], 'PULL', {

@@ -11,9 +11,7 @@ export const noRocksDb = noEffect('there is no RocksDB here; queues and metadata
 export const noDLedger = noEffect('the DLedger commit log is not supported; controller mode replaces it');
 export const unusedInRocketMq = noEffect('RocketMQ does not use it either');
 export const controllerDecides = noEffect('in controller mode the SyncStateSet takes its place');
-export const computedLength = noEffect(
-  'it follows from expectConsumerNumUseFilter and maxErrorRateOfBloomFilter, as in RocketMQ',
-);
+export const noFilterBitmaps = noEffect('SQL filters are evaluated when messages are read; there are no bitmaps');
 export const noOpBatches = noEffect('the op message is written immediately, with the committed message');
 export const noJavaClasses = noEffect(
   "authentication and authorization are built in and follow RocketMQ's default providers",

@@ -1,6 +1,6 @@
 import { choice, flag, int, long, optionalText, ratio, text } from '../key-spec';
 import { haKeys } from './ha-keys';
-import { computedLength, noLocks, noMmap, noRocksDb, noThreads, unusedInRocketMq } from './no-effect';
+import { noFilterBitmaps, noLocks, noMmap, noRocksDb, noThreads, unusedInRocketMq } from './no-effect';
 import { timerKeys } from './timer-keys';
 
 const pathKeys = {
@@ -45,7 +45,7 @@ const sizeKeys = {
   }),
   enableConsumeQueueExt: flag(false, { doc: 'consume queue units refer to consumequeue_ext for their tags codes' }),
   bitMapLengthConsumeQueueExt: int(64, {
-    ...computedLength,
+    ...noFilterBitmaps,
     min: 0,
     unit: 'bits',
     doc: 'length of a bit map for filters',

@@ -30,7 +30,6 @@ export class ClientRegistry {
   private readonly producers = new Map<string, Map<number, ClientConnection>>();
   /** Groups by connection, so that closing a connection does not scan all groups. */
   private readonly joined = new Map<number, { readonly producers: Set<string>; readonly consumers: Set<string> }>();
-  private readonly subscribed: ((group: string, subscription: SubscriptionData) => void)[] = [];
 
   constructor(
     private readonly clock: Clock,
@@ -63,11 +62,6 @@ export class ClientRegistry {
       this.joinedBy(peer.id).producers.add(group);
     }
     for (const consumer of data.consumerDataSet) if (accepts(consumer)) this.register(consumer, seen());
-  }
-
-  /** @param listener called for each new subscription or subscription version */
-  onSubscribed(listener: (group: string, subscription: SubscriptionData) => void): void {
-    this.subscribed.push(listener);
   }
 
   /** Whether no producer or consumer is registered. */
@@ -122,10 +116,7 @@ export class ClientRegistry {
     let changed = !state.connections.has(connection.peer.id);
     state.connections.set(connection.peer.id, connection);
     this.joinedBy(connection.peer.id).consumers.add(data.groupName);
-    changed =
-      updateSubscriptions(state.subscriptions, data.subscriptionDataSet, (subscription) => {
-        for (const listener of this.subscribed) listener(data.groupName, subscription);
-      }) || changed;
+    changed = updateSubscriptions(state.subscriptions, data.subscriptionDataSet) || changed;
     if (changed) this.onGroupChanged(state);
   }
 
@@ -151,18 +142,13 @@ export class ClientRegistry {
 }
 
 /** @returns whether topics were added or removed; a changed expression does not count */
-function updateSubscriptions(
-  known: Map<string, SubscriptionData>,
-  reported: readonly SubscriptionData[],
-  isNew: (subscription: SubscriptionData) => void,
-): boolean {
+function updateSubscriptions(known: Map<string, SubscriptionData>, reported: readonly SubscriptionData[]): boolean {
   let changed = false;
   for (const subscription of reported) {
     const old = known.get(subscription.topic);
     if (old === undefined) changed = true;
     if (old !== undefined && subscription.subVersion <= old.subVersion) continue;
     known.set(subscription.topic, subscription);
-    isNew(subscription);
   }
   const wanted = new Set(reported.map((subscription) => subscription.topic));
   for (const topic of [...known.keys()]) if (!wanted.has(topic)) changed = known.delete(topic) || changed;

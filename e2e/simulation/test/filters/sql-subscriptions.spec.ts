@@ -1,4 +1,3 @@
-import { SqlFilter } from '@batonmq/broker-sql';
 import { Requests } from '@batonmq/protocol';
 import { RemotingClient, RequestCode, ResponseCode } from '@batonmq/remoting';
 import { decodeMessages } from '@batonmq/message';
@@ -8,17 +7,12 @@ const TOPIC = 'Prices';
 const EXPENSIVE = 'price > 90';
 const COUNT = 100;
 
-describe('SQL filters with enableCalcFilterBitMap', () => {
-  const one = new OneBroker(1, {
-    ...{ enablePropertyFilter: 'true', enableCalcFilterBitMap: 'true', enableConsumeQueueExt: 'true' },
-    ...{ maxErrorRateOfBloomFilter: '1', flushIntervalConsumeQueue: '100' },
-  });
+describe('SQL subscriptions with enableConsumeQueueExt', () => {
+  const one = new OneBroker(1, { enablePropertyFilter: 'true', enableConsumeQueueExt: 'true' });
   let client: RemotingClient;
   const address = (): string => `${one.world.machine('broker').address}:10911`;
 
-  /** The messages delivered, and how many were read to find them. */
-  const pull = async (subscription: string, from = 0): Promise<{ bodies: string[]; looks: number }> => {
-    const looks = jest.spyOn(SqlFilter.prototype, 'matchesText');
+  const pull = async (subscription: string, from = 0): Promise<string[]> => {
     const bodies: string[] = [];
     for (let [queueOffset, end] = [from, from + 1]; queueOffset < end;) {
       const header = Requests.PullMessage.header.encode({
@@ -30,9 +24,7 @@ describe('SQL filters with enableCalcFilterBitMap', () => {
       bodies.push(...decodeMessages(body ?? Buffer.alloc(0)).map((message) => String(message.body)));
       [queueOffset, end] = [Number(extFields['nextBeginOffset']), Number(extFields['maxOffset'])];
     }
-    const result = { bodies, looks: looks.mock.calls.length };
-    looks.mockRestore();
-    return result;
+    return bodies;
   };
   const subscribe = async (subString: string, subVersion: number): Promise<void> => {
     const subscription = { topic: TOPIC, subString, expressionType: 'SQL92', subVersion };
@@ -54,8 +46,8 @@ describe('SQL filters with enableCalcFilterBitMap', () => {
   });
   afterAll(() => one.stop());
 
-  it('read every message stored before the filter was registered', async () => {
-    expect(await pull(EXPENSIVE)).toEqual({ bodies: dear, looks: COUNT });
+  it('apply to messages that were stored earlier', async () => {
+    expect(await pull(EXPENSIVE)).toEqual(dear);
   });
 
   it('wait for the heartbeat of a newer subscription, because clients do not evaluate SQL', async () => {
@@ -69,22 +61,15 @@ describe('SQL filters with enableCalcFilterBitMap', () => {
     expect([await codeOf(1), await codeOf(2)]).toEqual([0, ResponseCode.SUBSCRIPTION_NOT_LATEST]);
   });
 
-  it('read only matching messages once registered', async () => {
-    await send();
-    expect(await pull(EXPENSIVE, COUNT)).toEqual({ bodies: dear, looks: dear.length });
-    // Written to the files by now.
-    await one.world.run(2000);
-    expect(await pull(EXPENSIVE, COUNT)).toEqual({ bodies: dear, looks: dear.length });
-  });
-
   it('lose nothing when the filter changes, nor in a restart', async () => {
+    await send();
     await subscribe('price < 3', 2);
-    expect(await pull('price < 3', COUNT)).toEqual({ bodies: ['0', '1', '2'], looks: COUNT });
+    expect(await pull('price < 3', COUNT)).toEqual(['0', '1', '2']);
     await one.stop();
     await one.start();
     await subscribe('price < 3', 2);
-    expect(await pull('price < 3', COUNT)).toEqual({ bodies: ['0', '1', '2'], looks: COUNT });
+    expect(await pull('price < 3', COUNT)).toEqual(['0', '1', '2']);
     await send();
-    expect(await pull('price < 3', 2 * COUNT)).toEqual({ bodies: ['0', '1', '2'], looks: 3 });
+    expect(await pull('price < 3', 2 * COUNT)).toEqual(['0', '1', '2']);
   });
 });

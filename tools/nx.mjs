@@ -10,5 +10,5 @@ const child = spawn(process.execPath, [bin, ...process.argv.slice(2)], {
   stdio: 'inherit',
   env: { NX_DAEMON: 'false', NX_ISOLATE_PLUGINS: 'false', NX_CACHE_DIRECTORY: cache, ...process.env },
 });
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => child.kill(signal));
+for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM'])) process.on(signal, () => child.kill(signal));
 child.on('exit', (code, signal) => process.exit(code ?? (signal ? 1 : 0)));

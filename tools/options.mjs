@@ -3,13 +3,15 @@ import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 
 /**
- * @param url the tool's `import.meta.url`   @param options as for `parseArgs`
- * @returns the option values; exits with code 0 on --help and with code 2 on an invalid option
+ * @template {import('node:util').ParseArgsConfig['options']} Options
+ * @param {string} url the tool's `import.meta.url`
+ * @param {Options} options as for `parseArgs`
+ * @returns {{ [Name in keyof Options]: any }} the option values; exits with code 0 on --help and with code 2 on an invalid option
  */
 export function optionsOf(url, options, usage = openingComment(url)) {
   try {
     const { values } = parseArgs({ options: { ...options, help: { type: 'boolean', short: 'h' } } });
-    if (!values.help) return values;
+    if (!('help' in values)) return /** @type {any} */ (values);
     process.stdout.write(usage);
     process.exit(0);
   } catch (error) {

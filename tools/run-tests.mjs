@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-const files = readdirSync('tools', { recursive: true }).filter(
+const files = readdirSync('tools', { recursive: true, encoding: 'utf8' }).filter(
   (file) => file.endsWith('.test.mjs') && !file.startsWith('publishing'),
 );
 const args = ['--test', ...files.map((file) => join('tools', file))];

@@ -21,7 +21,8 @@ import { markdown, plot } from './soak/report.mjs';
 import { RETENTION_PROPERTIES, deletedLogFiles, expireFiles, usageOf } from './soak/resources.mjs';
 import { Traffic } from './soak/traffic.mjs';
 
-const { LocalCluster } = createRequire(import.meta.url)('batonmq');
+const require = createRequire(import.meta.url);
+const { LocalCluster } = require('batonmq');
 
 const RESULTS = join(import.meta.dirname, 'soak', 'results.json');
 const FULL_MINUTES = 30;
@@ -60,6 +61,10 @@ const results = {
   seconds: [],
   failovers: [],
   nodes: {},
+  load: undefined,
+  features: undefined,
+  deletedLogFiles: undefined,
+  problems: undefined,
 };
 const problems = [];
 let began = performance.now();

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 const root = new URL('../', import.meta.url);
 const read = (file) => readFileSync(new URL(file, root), 'utf8');
 const pagesIn = (folder) =>
-  readdirSync(new URL(folder, root), { recursive: true }).filter((file) => file.endsWith('.md'));
+  readdirSync(new URL(folder, root), { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.md'));
 
 const FENCE = /^```[^]*?^```/gm;
 const COMMENT = /(^| +)(#|\/\/) .*$/gm;

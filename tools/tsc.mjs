@@ -12,5 +12,8 @@ const expand = (pattern) =>
 const { workspaces } = JSON.parse(readFileSync('package.json', 'utf8'));
 const toConfig = (project) => `${project}/${config}`;
 const configs = named.length > 0 ? named.map(toConfig) : workspaces.flatMap(expand).map(toConfig).filter(existsSync);
-const args = ['node_modules/typescript-7/bin/tsc', '--build', ...configs];
-process.exitCode = spawnSync(process.execPath, args, { stdio: 'inherit' }).status ?? 1;
+const tsc = (...args) =>
+  spawnSync(process.execPath, ['node_modules/typescript-7/bin/tsc', ...args], { stdio: 'inherit' }).status ?? 1;
+process.exitCode = tsc('--build', ...configs);
+// The tools import the packages' build output, so they are checked once it is complete.
+if (mode === 'typecheck' && named.length === 0) process.exitCode ||= tsc('--project', 'tools');

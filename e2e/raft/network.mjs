@@ -190,9 +190,9 @@ class Proxies {
         one.pipe(other);
       }
     });
-    await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
+    await new Promise((resolve) => server.listen(0, '127.0.0.1', () => resolve(undefined)));
     this.#servers.push(server);
-    this.#between.set(`${from}:${to}`, server.address().port);
+    this.#between.set(`${from}:${to}`, /** @type {import('node:net').AddressInfo} */ (server.address()).port);
   }
 
   #isCut(from, to) {
@@ -239,8 +239,8 @@ class Proxies {
 
 async function freePort() {
   const server = createServer();
-  await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address();
+  await new Promise((resolve) => server.listen(0, '127.0.0.1', () => resolve(undefined)));
+  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
   await new Promise((resolve) => server.close(resolve));
   return port;
 }

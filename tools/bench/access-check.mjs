@@ -36,7 +36,11 @@ directory.load({ users });
 const settings = readAuthSettings({ authenticationEnabled: true, authorizationEnabled: true });
 const guard = new AccessInterceptor(host, directory, settings);
 let given = '';
-const freeGuard = new AccessInterceptor({ ...host, checksums: { signature: () => given } }, directory, settings);
+const freeGuard = new AccessInterceptor(
+  { ...host, checksums: { ...host.checksums, signature: () => given } },
+  directory,
+  settings,
+);
 const peer = { remote: '127.0.0.1:50000' };
 
 const body = Buffer.alloc(1024, 'x');

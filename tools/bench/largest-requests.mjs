@@ -90,6 +90,7 @@ const C = RequestCode;
  * Target, description, header and body of each case, at the largest accepted size and at the frame limit. Each round
  * uses new names.
  */
+/** @type {[to: string, what: string, code: number, header: {}, bodyOf: (round: number) => Buffer][]} */
 const requests = [
   [
     'broker',

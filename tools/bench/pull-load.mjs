@@ -92,8 +92,8 @@ function requestFor(topic, queueId, filter) {
 /** @param address of a broker @param topic whose queues are read */
 export async function pullLoad(address, topic) {
   const split = address.lastIndexOf(':');
-  let heard = () => {};
-  let failed = () => {};
+  let heard = (_head, _bodyBytes) => {};
+  let failed = (_error) => {};
   const heads = new Heads((head, bodyBytes) => heard(head, bodyBytes));
   const socket = createConnection({
     ...{ host: address.slice(0, split), port: Number(address.slice(split + 1)), noDelay: true },
@@ -136,7 +136,7 @@ export async function pullLoad(address, topic) {
           if (code === 0) bytes += bodyBytes;
           offsets[opaque] = next;
           if (next < count) sendPull(opaque, next);
-          else if (--left === 0) resolve();
+          else if (--left === 0) resolve(undefined);
           else if (left >= queues) sendPull(opaque, (offsets[opaque] = 0));
         };
         for (let queueId = 0; queueId < queues; queueId++) sendPull(queueId, 0);

@@ -48,11 +48,11 @@ function preparedFrame(topic, queueId, bytes, credentials, isLite) {
   const frame = { code: RequestCode.SEND_MESSAGE_V2, opaque: 0, flag: 0, header, body: Buffer.alloc(bytes, 'x') };
   encodeFrame({ ...frame, serializeType: 'ROCKETMQ' }, (part) => parts.push(part));
   const whole = Buffer.concat(parts);
-  if (credentials === undefined) return { whole };
+  if (credentials === undefined) return { whole, sign: undefined };
   const signer = new RequestSigner(nodeHost(silentLog).checksums);
   const secret = Buffer.from(credentials.secretKey);
   const sign = (opaque) => {
-    const extFields = { ...header, i: header.i.replace(NO_ID, NO_ID.slice(8) + hex(opaque)) };
+    const extFields = { ...header, i: String(fields.i).replace(NO_ID, NO_ID.slice(8) + hex(opaque)) };
     return signer.expected(secret, { code: frame.code, extFields, body: frame.body, version: 500 });
   };
   return { whole, sign };
@@ -75,8 +75,8 @@ class SendConnection {
   #toSend = 0;
   #toHear = 0;
   #next = 0;
-  #latencies = [];
-  #done = () => {};
+  #latencies = new Float64Array(0);
+  #done = (_error) => {};
   #sign;
   #signatureAt;
   /** Of the messages of this run, and the opaque of the first. */

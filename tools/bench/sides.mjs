@@ -25,7 +25,7 @@ class Side {
   }
 
   /** A started cluster of this build, which ends with the side. @param options as LocalCluster has them */
-  async cluster({ brokerProperties, ...options } = {}) {
+  async cluster({ brokerProperties = {}, ...options } = {}) {
     const directory = join(this.directory, String(this.#clusters.length));
     const cluster = new this.Cluster({
       ...options,

@@ -9,11 +9,11 @@ import { pullLoad } from './pull-load.mjs';
 import { sendLoad } from './send-load.mjs';
 import { median } from './statistics.mjs';
 
-const require = createRequire(new URL('../../e2e/', import.meta.url));
+const require = createRequire(import.meta.url);
 const { GetObjectCommand } = require('@aws-sdk/client-s3');
-const { eventually } = require('./dist/deadline.js');
-const { Deployment, startAll } = require('./dist/deployment.js');
-const { Seaweed } = require('./dist/seaweed.js');
+const { eventually } = require('../../e2e/dist/deadline.js');
+const { Deployment, startAll } = require('../../e2e/dist/deployment.js');
+const { Seaweed } = require('../../e2e/dist/seaweed.js');
 
 const TOPIC = 'BenchTopic';
 const QUEUES = 4;
@@ -69,7 +69,7 @@ async function rawRound(keys) {
   const download = async () => {
     for (let Key = left.pop(); Key !== undefined; Key = left.pop()) {
       const { Body } = await seaweed.client.send(new GetObjectCommand({ Bucket: seaweed.bucket, Key }));
-      for await (const part of Body) bytes += part.length;
+      for await (const part of /** @type {import('node:stream').Readable} */ (Body)) bytes += part.length;
     }
   };
   await Promise.all(Array.from({ length: RAW_DOWNLOADS_AT_ONCE }, download));
@@ -112,7 +112,7 @@ try {
   const [tiered] = await deployment.brokers(1, names[0].address, '', { ...keys, ...seaweed.brokerKeys });
   await seaweed.start();
   await startAll([...names, plain, tiered]);
-  const admin = deployment.admin(names[0].address);
+  const admin = deployment.admin(names[0].address, '');
   const status = ({ address }) => admin.brokers.status(address);
   const sides = [];
   for (const broker of [plain, tiered]) {

@@ -68,7 +68,9 @@ async function checkArchive(name, archive) {
   problems.push(...stray.map((file) => `${name}: ${file} does not belong there`));
   const types = await checkPackage(unpacked);
   // node10 resolution ignores `exports` and finds only the main entry.
-  const real = (types.problems ?? []).filter(({ resolutionKind }) => resolutionKind !== 'node10');
+  const real = ('problems' in types ? types.problems : []).filter(
+    (one) => !('resolutionKind' in one && one.resolutionKind === 'node10'),
+  );
   problems.push(...real.map((problem) => `${name}: types: ${JSON.stringify(problem)}`));
 }
 

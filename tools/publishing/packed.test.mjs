@@ -161,7 +161,7 @@ describe('platforms', () => {
         bundle: true,
         minify: true,
         platform: 'node',
-        format,
+        format: /** @type {'cjs' | 'esm'} */ (format),
         outfile,
       });
       assert.deepEqual([warnings, lines(await node(outfile))], [[], ['5000']]);
@@ -182,12 +182,13 @@ describe('platforms', () => {
     ...readdirSync(join(directory, 'node_modules/@batonmq')).map((name) => `@batonmq/${name}`),
   ];
 
-  it('import and require see the same exports', () =>
-    script(`import { createRequire } from 'node:module';
+  it('import and require see the same exports', async () => {
+    await script(`import { createRequire } from 'node:module';
     for (const name of ${JSON.stringify(packages)}) {
       const imported = await import(name);
       for (const key of Object.keys(createRequire(import.meta.url)(name))) if (!(key in imported)) throw new Error(name + ' lacks ' + key);
-    }`));
+    }`);
+  });
 
   it('source maps point to shipped files', () => {
     const files = packages
@@ -237,8 +238,9 @@ describe('README code', () => {
   for (const { file, code } of blocks.filter(
     ({ file, context }) => /^README\.md|\/(client|cluster-client|batonmq)\//.test(file) && context === '',
   ))
-    it(`runs: ${file}`, () =>
-      script(
+    it(`runs: ${file}`, async () => {
+      await script(
         `${code.replaceAll('127.0.0.1:9876', broker.nameServers).replace("directory: 'data'", '$&, port: 0')}\nprocess.exit(0);`,
-      ));
+      );
+    });
 });

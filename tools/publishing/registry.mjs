@@ -21,7 +21,7 @@ export async function openRegistry() {
     request.on('data', (bytes) => parts.push(bytes));
     request.on('end', () => respond(...publish(JSON.parse(Buffer.concat(parts).toString()))));
   });
-  const url = () => `http://127.0.0.1:${server.address().port}/`;
+  const url = () => `http://127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (server.address()).port}/`;
 
   /** What `npm publish` sends: the manifests of new versions, and their archives in Base64. */
   function publish({ name, versions, _attachments: files, 'dist-tags': tags }) {
@@ -39,6 +39,6 @@ export async function openRegistry() {
     return [201, { ok: true }];
   }
 
-  await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
+  await new Promise((resolve) => server.listen(0, '127.0.0.1', () => resolve(undefined)));
   return { url: url(), packages, archives, close: () => server.close() };
 }

@@ -3,7 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { DeliveryChecker } from './delivery-checker.mjs';
 import { FEATURES, QUEUES, numberOf } from './features.mjs';
 
-const { Producer } = createRequire(import.meta.url)('@batonmq/client');
+const require = createRequire(import.meta.url);
+const { Producer } = require('@batonmq/client');
 
 const BODY_BYTES = 1024;
 const SETUP_LIMIT_MS = 120_000;
@@ -76,6 +77,7 @@ export class Traffic {
     await Promise.allSettled(this.#clients.map((client) => client.stop()));
   }
 
+  /** @param {string} name   @param {{ open: Function, attributes?: string | Function, groupAttributes?: {} }} feature */
   async #create(name, { attributes = '', groupAttributes = {} }) {
     const { cluster } = this;
     const topic = { topicName: name, readQueueNums: QUEUES, writeQueueNums: QUEUES, perm: 6 };
@@ -90,7 +92,7 @@ export class Traffic {
   }
 
   /** One send at a time, on a fixed schedule: after a pause it catches up, so the average rate does not depend on the machine. */
-  async #send({ name, checker, send, batch = 1, isRolledBack = () => false }) {
+  async #send({ name, checker, send, batch = 1, isRolledBack = (_n) => false }) {
     const began = performance.now();
     for (let index = 0; this.#isSending; index++) {
       const numbers = Array.from({ length: batch }, (_, at) => index * batch + at);

@@ -43,7 +43,7 @@ async function startGroup(number, keys) {
     const { session, role } = brokers.find(({ isMaster }) => isMaster);
     if (role.set.length === 3) return true;
     const outcome = await session.propose({ ids: [1, 2, 3], masterEpoch: role.epoch, baseSetEpoch: role.setEpoch });
-    return outcome.ids?.length === 3;
+    return 'ids' in outcome && outcome.ids.length === 3;
   });
   return brokers;
 }
@@ -83,6 +83,7 @@ try {
   const { cpuMs, seconds } = await cpuDuring(pids, () =>
     sleep(WINDOW_MS).then(async () => (after = await requestsAt(ports[leader]))),
   );
+  /** @type {[string, number][]} */
   const rates = Object.entries(after).map(([type, count]) => [type, (count - (before[type] ?? 0)) / seconds]);
   const perSecond = rates.reduce((sum, [, rate]) => sum + rate, 0);
   report('steady state; the leader, the followers, then etcd', {

@@ -10,7 +10,8 @@ import { sendLoad } from '../send-load.mjs';
 import { median } from '../statistics.mjs';
 import { cpuDuring, report, residentMbOf } from './usage.mjs';
 
-const { LocalCluster } = createRequire(import.meta.url)('../../../packages/batonmq/dist/index.js');
+const require = createRequire(import.meta.url);
+const { LocalCluster } = require('../../../packages/batonmq/dist/index.js');
 
 const QUEUES = 4;
 const ROUNDS = 3;

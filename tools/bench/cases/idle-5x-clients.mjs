@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs';
 import { connect } from 'node:http2';
 import { createRequire } from 'node:module';
 
-const { messagingService } = createRequire(import.meta.url)('../../../packages/proxy/dist/index.js');
+const require = createRequire(import.meta.url);
+const { messagingService } = require('../../../packages/proxy/dist/index.js');
 const { path, requestSerialize } = messagingService.Telemetry;
 
 export const title =

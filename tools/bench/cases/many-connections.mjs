@@ -5,8 +5,9 @@ import { createConnection } from 'node:net';
 import { createRequire } from 'node:module';
 import { sendLoad } from '../send-load.mjs';
 
-const { Requests } = createRequire(import.meta.url)('../../../packages/protocol/dist/index.js');
-const { RequestCode, encodeFrame } = createRequire(import.meta.url)('../../../packages/remoting/dist/index.js');
+const require = createRequire(import.meta.url);
+const { Requests } = require('../../../packages/protocol/dist/index.js');
+const { RequestCode, encodeFrame } = require('../../../packages/remoting/dist/index.js');
 
 export const title =
   'sends of 1 KB beside 10,000 connections: 1,000 wait for messages, 100 ask for 8 MB again and again and never read';

@@ -33,7 +33,10 @@ export class Cluster {
   #epoch;
 
   constructor(side, configuration, directory) {
-    Object.assign(this, { side, configuration, directory, replicas: configuration.replicas });
+    this.side = side;
+    this.configuration = configuration;
+    this.directory = directory;
+    this.replicas = configuration.replicas;
   }
 
   get brokerPids() {
@@ -188,7 +191,10 @@ export class BareServer {
   replicas = 1;
 
   constructor(side, configuration, directory) {
-    Object.assign(this, { side, configuration, directory, file: join(directory, 'log') });
+    this.side = side;
+    this.configuration = configuration;
+    this.directory = directory;
+    this.file = join(directory, 'log');
   }
 
   async start() {

@@ -32,7 +32,11 @@ export class Connection {
       this.#pending.delete(opaque);
       onResponse?.(numberAt(head, CODE), head);
     });
-    const onread = { buffer: Buffer.alloc(256 << 10), callback: (size, bytes) => heads.take(bytes.subarray(0, size)) };
+    const callback = (size, bytes) => {
+      heads.take(bytes.subarray(0, size));
+      return true;
+    };
+    const onread = { buffer: Buffer.alloc(256 << 10), callback };
     this.#socket = createConnection({ host, port: Number(port), noDelay: true, onread });
     this.#socket.on('error', () => {}); // 'close' follows
     this.#socket.on('close', () => this.#pending.forEach((onResponse) => onResponse(NaN, 'the connection closed')));

@@ -152,5 +152,12 @@ function ackOf(fields) {
     Requests.PopMessage.response.header.decode(fields);
   const [retry, , startOffset] = startOffsetInfo.split(' ');
   const offsets = msgOffsetInfo.split(' ')[2].split(',').map(Number);
-  return { retry, startOffset: Number(startOffset), reviveQueueId: reviveQid, popTime, invisibleTime, offsets };
+  return {
+    retry: /** @type {import('@batonmq/protocol').RetryMark} */ (retry),
+    startOffset: Number(startOffset),
+    reviveQueueId: reviveQid,
+    popTime,
+    invisibleTime,
+    offsets,
+  };
 }

@@ -53,7 +53,7 @@ export function markdown(results, configurations) {
       head,
       body.map((cells) => head.map((_, column) => cells[column] ?? '')),
     );
-  const compared = (metric, text, ratioTitle = 'ratio', isShown = () => true) =>
+  const compared = (metric, text, ratioTitle = 'ratio', isShown = (_row) => true) =>
     padded(
       ['workload', ...ours, ...references, ...references.map(() => ratioTitle)],
       lines(isShown, (sides) => [

@@ -1,7 +1,8 @@
 // The counterpart of tools/bench/java/programs/BenchConsumer.java.
 import { createRequire } from 'node:module';
 
-const { Consumer } = createRequire(import.meta.url)('@batonmq/client');
+const require = createRequire(import.meta.url);
+const { Consumer } = require('@batonmq/client');
 const { namesrv, group, topic, messages } = Object.fromEntries(process.argv.slice(2).map((arg) => arg.split(/=(.*)/s)));
 const half = Math.floor(messages / 2);
 let [consumed, sinceMs] = [0, 0];

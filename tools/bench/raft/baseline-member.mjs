@@ -28,7 +28,7 @@ function receive(socket, bytes, take) {
 }
 
 process.on('disconnect', () => process.exit(0));
-process.on('message', async (request) => {
+process.on('message', async (/** @type {any} */ request) => {
   if (!request.stop) return process.send({ response: await lead(request.seconds) });
   await db.close();
   process.exit(0);
@@ -45,7 +45,7 @@ server.listen(ports[index], '127.0.0.1', () => process.send({ started: true }));
 async function lead(seconds) {
   let number = 0;
   let votes = 0;
-  let decide = () => {};
+  let decide = (_value) => {};
   const vote = (of) => {
     if (of === number && ++votes === 2) decide();
   };

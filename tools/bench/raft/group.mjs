@@ -11,17 +11,23 @@ const fileOf = (name) => fileURLToPath(new URL(name, import.meta.url));
 export class Group {
   members = [];
   leader = undefined;
+  directory = mkdtempSync(join(tmpdir(), 'raft-bench-'));
   #waiting = [];
 
+  constructor(member, ports, options, execArgv) {
+    this.member = member;
+    this.ports = ports;
+    this.options = options;
+    this.execArgv = execArgv;
+  }
+
   /** @param execArgv flags of node for the members, e.g. to profile them   @param member the program of each */
-  static async start(size, { options = {}, execArgv = [], prepare, member = './member.mjs' } = {}) {
-    const group = new Group();
-    group.member = fileOf(member);
-    group.directory = mkdtempSync(join(tmpdir(), 'raft-bench-'));
-    group.ports = await freePorts(size);
-    group.options = options;
-    group.execArgv = execArgv;
-    await prepare?.(group.directoryOf(0));
+  static async start(
+    size,
+    { options = {}, execArgv = [], prepare = async (_directory) => {}, member = './member.mjs' } = {},
+  ) {
+    const group = new Group(fileOf(member), await freePorts(size), options, execArgv);
+    await prepare(group.directoryOf(0));
     await Promise.all(group.ports.map((_, i) => group.spawn(i)));
     return group;
   }
@@ -38,7 +44,7 @@ export class Group {
     this.members[i] = child;
     return new Promise((resolve, reject) => {
       child.once('exit', (code) => reject(new Error(`member ${i} ended with ${code}`)));
-      child.on('message', (message) => {
+      child.on('message', (/** @type {any} */ message) => {
         if (message.started) resolve(child);
         if (message.ready) this.#led(i, message.term);
       });
@@ -99,7 +105,12 @@ export class Group {
 async function freePorts(count) {
   const servers = Array.from({ length: count }, () => createServer());
   const listening = servers.map(
-    (server) => new Promise((resolve) => server.listen(0, '127.0.0.1', () => resolve(server.address().port))),
+    (server) =>
+      new Promise((resolve) =>
+        server.listen(0, '127.0.0.1', () =>
+          resolve(/** @type {import('node:net').AddressInfo} */ (server.address()).port),
+        ),
+      ),
   );
   const ports = await Promise.all(listening);
   await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));

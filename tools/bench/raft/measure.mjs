@@ -108,7 +108,12 @@ async function fill(directory, count) {
   const data = Buffer.alloc(256, 1);
   for (let first = 1; first <= count; first += 1000) {
     const length = Math.min(1000, count - first + 1);
-    const entries = Array.from({ length }, (_, i) => ({ index: first + i, term: 1, kind: 'data', data }));
+    const entries = Array.from({ length }, (_, i) => ({
+      index: first + i,
+      term: 1,
+      kind: /** @type {const} */ ('data'),
+      data,
+    }));
     await storage.write({ hardState: { term: 1, votedFor: 'n0' }, entries });
   }
   await storage.close();

@@ -52,7 +52,7 @@ node.onRoleChange(({ role, ready, term }) => {
   if (ready) process.send({ ready: true, term });
 });
 process.on('disconnect', () => process.exit(0));
-process.on('message', async (request) => {
+process.on('message', async (/** @type {any} */ request) => {
   if (request.stop) {
     await node.stop();
     process.exit(0);

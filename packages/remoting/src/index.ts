@@ -62,4 +62,12 @@ export {
   type RequestHeader,
   type RequestType,
 } from './request-type';
-export { commandOf, relayedRequest, relayedResponse, setFields, withFields } from './relay';
+export {
+  commandOf,
+  contentBytesOf,
+  onlyDeclared,
+  relayedRequest,
+  relayedResponse,
+  setFields,
+  withFields,
+} from './relay';

@@ -1,7 +1,9 @@
 import type { ExtFields, OutgoingRequest, RemotingCommand, Response } from './command';
+import type { HeaderCodec } from './header';
 
 /**
- * Converts a received request for sending to another node, including the header fields that this node does not know.
+ * Converts a received request for sending to another node, including the header fields that this node does not know and
+ * the sender's signature. Towards a client, or under other credentials, apply {@link onlyDeclared} first.
  * @param fields overrides; undefined values remove a field. Any change invalidates the sender's signature
  */
 export const relayedRequest = ({ code, extFields, body }: RemotingCommand, fields?: ExtFields): OutgoingRequest => ({
@@ -17,6 +19,24 @@ export const relayedResponse = ({ code, remark, extFields, body }: RemotingComma
   ...(remark === undefined ? {} : { remark }),
   ...(body === undefined ? {} : { body }),
 });
+
+/**
+ * Returns a copy of `command` with only the fields that `headers` declare, for passing it across a trust boundary.
+ * Credentials are in no declaration, so they are removed.
+ */
+export function onlyDeclared(
+  command: RemotingCommand,
+  ...headers: readonly Pick<HeaderCodec<unknown>, 'shape'>[]
+): RemotingCommand {
+  const extFields: ExtFields = {};
+  for (const { shape } of headers) {
+    for (const [key, { wireName = key }] of Object.entries(shape)) {
+      const value = command.extFields[wireName];
+      if (value !== undefined) extFields[wireName] = value;
+    }
+  }
+  return { ...command, extFields };
+}
 
 /** Returns a copy of `command` with some header fields replaced. */
 export const withFields = (command: RemotingCommand, fields: ExtFields): RemotingCommand => ({
@@ -40,4 +60,11 @@ export const commandOf = ({ code, header = {}, body }: OutgoingRequest): Remotin
 /** Changes header fields in place, so that an interceptor's change reaches the handler. */
 export function setFields(command: RemotingCommand, fields: ExtFields | undefined): void {
   Object.assign(command.extFields, fields);
+}
+
+/** The approximate size of what the sender of a command chose: its fields, remark and body. */
+export function contentBytesOf({ extFields, remark = '', body }: RemotingCommand): number {
+  let bytes = remark.length + (body?.length ?? 0);
+  for (const [name, value] of Object.entries(extFields)) bytes += name.length + String(value).length;
+  return bytes;
 }

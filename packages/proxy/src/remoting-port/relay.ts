@@ -1,10 +1,11 @@
 import type { Host } from '@batonmq/host';
-import { pollTimeOf, type RequestCatalog } from '@batonmq/protocol';
+import { pollTimeOf, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
 import {
   RemotingClient,
   RequestCode,
   ResponseCode,
   isOneway,
+  onlyDeclared,
   relayedRequest,
   relayedResponse,
   type AddressFallback,
@@ -45,8 +46,9 @@ export class Relay {
     private readonly peer: Peer,
   ) {
     this.client = new RemotingClient(deps.host, { fallback: deps.fallback });
-    for (const { code, servedBy } of deps.catalog.values())
-      if (servedBy === 'client') this.client.handle(code, (request, broker) => this.toClient(request, broker));
+    for (const type of deps.catalog.values())
+      if (type.servedBy === 'client')
+        this.client.handle(type.code, (request, broker) => this.toClient(type, request, broker));
   }
 
   /** Forwards to the master of one group. */
@@ -102,13 +104,17 @@ export class Relay {
     return { deadlineMs, via: this.client };
   }
 
-  private async toClient(request: RemotingCommand, broker: Peer): Promise<Response | undefined> {
+  /** Passes on only declared fields, in both directions: a broker's request can carry the credentials of its caller. */
+  private async toClient(
+    type: RequestDeclaration,
+    request: RemotingCommand,
+    broker: Peer,
+  ): Promise<Response | undefined> {
     // The client responds to the proxy's address, so the broker name is needed to route that response.
-    const bname =
-      this.deps.catalog.get(request.code)?.brokerNameOf(request) ??
-      this.deps.brokers.nameOf(this.client.addressOf(broker));
-    const outgoing = relayedRequest(request, { bname });
-    if (!isOneway(request)) return relayedResponse(await this.peer.invoke(outgoing, CLIENT_MS));
+    const bname = type.brokerNameOf(request) ?? this.deps.brokers.nameOf(this.client.addressOf(broker));
+    const outgoing = relayedRequest(onlyDeclared(request, type.header), { bname });
+    if (!isOneway(request))
+      return relayedResponse(onlyDeclared(await this.peer.invoke(outgoing, CLIENT_MS), type.response.header));
     this.peer.oneway(outgoing);
     return undefined;
   }

@@ -1,5 +1,5 @@
-import { Requests } from '@batonmq/protocol';
-import { ACCESS_KEY, SIGNATURE, relayedRequest, type RequestHandler, type Response } from '@batonmq/remoting';
+import { Requests, type RequestDeclaration } from '@batonmq/protocol';
+import { onlyDeclared, relayedRequest, type RequestHandler, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { masterOnly } from '../../handlers/topic-requests';
 import type { UserTable } from './user-table';
@@ -28,14 +28,17 @@ export class UserChanges {
     localHandlers: Readonly<Record<number, (...request: Parameters<RequestHandler>) => Response>>,
     private readonly users: UserTable,
   ) {
-    const handlers = Object.entries(localHandlers).map(([code, handler]): [string, RequestHandler] => [
-      code,
-      userChanges.some((type) => type.code === Number(code)) ? this.change(handler) : handler,
-    ]);
+    const handlers = Object.entries(localHandlers).map(([code, handler]): [string, RequestHandler] => {
+      const type = userChanges.find((one) => one.code === Number(code));
+      return [code, type === undefined ? handler : this.change(type, handler)];
+    });
     this.handlers = Object.fromEntries(handlers);
   }
 
-  private change(handler: (...request: Parameters<RequestHandler>) => Response): RequestHandler {
+  private change(
+    type: RequestDeclaration,
+    handler: (...request: Parameters<RequestHandler>) => Response,
+  ): RequestHandler {
     return async (request, peer) => {
       const { role, remoting } = this.core;
       if (role.isMaster) {
@@ -44,7 +47,7 @@ export class UserChanges {
         return response;
       }
       if (role.masterAddress === '') masterOnly(role);
-      const query = relayedRequest(request, { [ACCESS_KEY]: undefined, [SIGNATURE]: undefined });
+      const query = relayedRequest(onlyDeclared(request, type.header));
       const { code: result, remark } = await remoting.invoke(role.masterAddress, query, TIMEOUT_MS);
       return { code: result, ...(remark === undefined ? {} : { remark }) };
     };

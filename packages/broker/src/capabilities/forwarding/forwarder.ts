@@ -3,6 +3,7 @@ import {
   ForwardingHeader,
   SEND_ID,
   SendIds,
+  StaticTopicHeader,
   outlivesCaller,
   pollTimeOf,
   releasePopped,
@@ -15,6 +16,7 @@ import {
   RequestCode,
   ResponseCode,
   accessKeyOf,
+  onlyDeclared,
   relayedRequest,
   relayedResponse,
   setFields,
@@ -167,6 +169,13 @@ export class Forwarder {
     return this.options.keepsSignatures === true && signatureOf(request) !== undefined;
   }
 
+  /** A user's request that is signed again gains the cluster's permissions, so it keeps only the fields known here. */
+  private withoutUnchecked(request: RemotingCommand): RemotingCommand {
+    const type = this.typeOf(request.code);
+    if (type === undefined || this.options.keepsSignatures || accessKeyOf(request) === undefined) return request;
+    return onlyDeclared(request, type.header, ForwardingHeader, StaticTopicHeader);
+  }
+
   private typeOf(code: number): RequestDeclaration | undefined {
     return (this.options.catalog ?? standardRequests).get(code);
   }
@@ -189,7 +198,7 @@ export class Forwarder {
     const { code } = original;
     const keep = this.isVerbatim(original);
     const request = relayedRequest(
-      original,
+      this.withoutUnchecked(original),
       keep
         ? undefined
         : ForwardingHeader.encodeSome({

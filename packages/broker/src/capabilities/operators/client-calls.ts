@@ -3,7 +3,7 @@ import { Requests } from '@batonmq/protocol';
 import {
   RequestRejected,
   ResponseCode,
-  relayedRequest,
+  onlyDeclared,
   relayedResponse,
   type OutgoingRequest,
   type RequestRouter,
@@ -20,7 +20,8 @@ const STATUS_TIMEOUT_MS = 5000;
 type Deps = Pick<BrokerCore, 'clients' | 'queues' | 'config'>;
 
 /**
- * Forwards admin requests to consumers over their existing connections (broker.md 10).
+ * Forwards admin requests to consumers over their existing connections (broker.md 10). Each is encoded anew from
+ * its declaration, so that the caller's credentials stay here.
  * @source Broker2Client
  */
 export function clientCalls(router: RequestRouter, { clients, queues, config }: Deps): void {
@@ -36,23 +37,29 @@ export function clientCalls(router: RequestRouter, { clients, queues, config }: 
     if (member === undefined)
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `The Consumer <${consumerGroup}> <${clientId}> not online`);
     try {
-      return relayedResponse(await member.peer.invoke(request, TIMEOUT_MS));
+      // These responses declare no fields.
+      return relayedResponse(onlyDeclared(await member.peer.invoke(request, TIMEOUT_MS)));
     } catch (error) {
       const isLate = codeOf(error) === 'REQUEST_TIMEOUT';
       throw new RequestRejected(isLate ? ResponseCode.CONSUME_MSG_TIMEOUT : ResponseCode.SYSTEM_ERROR, textOf(error));
     }
   };
 
-  router.handle(Requests.GetConsumerRunningInfo, ({ header, request }) => forward(header, relayedRequest(request)));
+  router.handle(Requests.GetConsumerRunningInfo, ({ header }) =>
+    forward(header, Requests.GetConsumerRunningInfo.request(header)),
+  );
   router.handle(Requests.ConsumeMessageDirectly, (incoming) =>
     readThrough(incoming, () => {
-      const { header, request } = incoming;
+      const { header } = incoming;
       const id = header.msgId;
       const record = /^[0-9a-f]{32,56}$/i.test(id)
         ? queues.messageAt(parseOffsetMessageId(id).physicalOffset)
         : undefined;
       if (record === undefined) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `there is no message ${id} here`);
-      return forward(header, { ...relayedRequest(request, { brokerName: config.brokerName }), body: record });
+      return forward(
+        header,
+        Requests.ConsumeMessageDirectly.request({ ...header, brokerName: config.brokerName }, record),
+      );
     }),
   );
   router.handle(Requests.InvokeBrokerToGetConsumerStatus, async ({ header: { group, topic, clientAddr }, reply }) => {

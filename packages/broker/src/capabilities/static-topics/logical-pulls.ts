@@ -3,6 +3,7 @@ import {
   RequestCode,
   ResponseCode,
   commandOf,
+  onlyDeclared,
   relayedRequest,
   relayedResponse,
   type ExtFields,
@@ -46,7 +47,8 @@ export class LogicalPulls {
     };
     const back = (response: Response): Response => this.logical(queue, from, queueOffset, response);
     if (this.physical.isHere(from)) return deliverAs(this.core.requests, request, peer, fields, back);
-    const { header = {} } = relayedRequest(request, fields);
+    // The other broker receives it with the cluster's credentials.
+    const { header = {} } = relayedRequest(onlyDeclared(request, Requests.PullMessage.header), fields);
     return this.physical
       .invoke(queue.topic, from, RequestCode.PULL_MESSAGE, header)
       .then((response) => back(relayedResponse(response)));

@@ -1,0 +1,34 @@
+import { nodeHost, silentLog } from '@batonmq/host';
+import { standardRequests } from '@batonmq/protocol';
+import { RemotingServer, RequestCode, commandOf, type OutgoingRequest, type Peer } from '@batonmq/remoting';
+import { Relay, type RelayDeps } from './relay';
+
+it('passes only declared fields between a broker and a client', async () => {
+  const host = nodeHost(silentLog);
+  const undeclared = { AccessKey: 'admin', Signature: 'secret', SecurityToken: 'token', other: 'x' };
+  const declared = { consumerGroup: 'readers', clientId: 'c', jstackEnable: 'false' };
+  const broker = new RemotingServer(host, { port: 0, host: '127.0.0.1' });
+  let [received, returned]: unknown[] = [];
+  broker.handle(RequestCode.HEART_BEAT, async (_, proxy) => {
+    const request = { code: RequestCode.GET_CONSUMER_RUNNING_INFO, header: { ...declared, ...undeclared } };
+    const { code, extFields } = await proxy.invoke(request, 30_000);
+    returned = [code, Object.keys(extFields)];
+    return { code: 0 };
+  });
+  await broker.start();
+  const client = {
+    invoke: async ({ header }: OutgoingRequest) => ((received = header), commandOf({ code: 0, header: undeclared })),
+  };
+  const brokers: RelayDeps['brokers'] = {
+    invoke: async (_, request, { via }) =>
+      (await via?.invoke(`127.0.0.1:${broker.port}`, request, 30_000)) ?? commandOf({ code: 1 }),
+    names: async () => ['a'],
+    nameOf: () => 'a',
+  };
+  const relay = new Relay({ host, catalog: standardRequests, brokers }, client as unknown as Peer);
+  await relay.toBroker('a', commandOf({ code: RequestCode.HEART_BEAT }));
+  relay.stop();
+  await broker.stop();
+  expect(received).toEqual({ ...declared, bname: 'a' });
+  expect(returned).toEqual([0, []]);
+});

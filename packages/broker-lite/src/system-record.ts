@@ -47,7 +47,7 @@ export interface SystemRecord<T> {
  * @throws HostError
  */
 export function readRecord<T>(store: MessageStore, topic: string, logOffset: number): SystemRecord<T> | undefined {
-  const bytes = logOffset === Infinity ? undefined : store.messageAt(logOffset);
+  const bytes = logOffset === Infinity ? undefined : store.recordAtTrustedOffset(logOffset);
   if (bytes === undefined) return undefined;
   const message = decodeMessage(bytes);
   if (message.topic !== topic) return undefined;

@@ -1,4 +1,5 @@
 import { type Host, type Lifecycle } from '@batonmq/host';
+import type { TrustedOffset, UntrustedOffset } from '@batonmq/message';
 import { type ArrivalListener, Listeners } from './dispatch/dispatcher';
 import { DispatchService } from './dispatch/dispatch-service';
 import { StoreError } from './errors';
@@ -549,9 +550,20 @@ export class MessageStore implements Lifecycle {
     return this.readService.timeAt(topic, queueId, offset);
   }
 
-  /** The written record that starts at this offset, confirmed or not; undefined if there is none. */
-  messageAt(physicalOffset: number): Buffer | undefined {
-    return this.readService.messageAt(physicalOffset);
+  /**
+   * The record at an offset of any origin, provided that a unit of its consume queue, its batch queue or one of its
+   * LMQs points to it. Undefined otherwise: also if it is not dispatched yet, or its queues have been deleted.
+   */
+  indexedRecordAt(physicalOffset: UntrustedOffset): Buffer | undefined {
+    return this.readService.indexedRecordAt(physicalOffset);
+  }
+
+  /**
+   * The written record at an offset that an index or the log itself supplied, confirmed or not; undefined if there is
+   * none. A message body can contain bytes that look like a record, so an offset from a request needs `indexedRecordAt`.
+   */
+  recordAtTrustedOffset(physicalOffset: TrustedOffset): Buffer | undefined {
+    return this.readService.recordAtTrustedOffset(physicalOffset);
   }
 
   /** The 8-byte header of the blank record that pads a log file from this offset; undefined if there is none. */

@@ -56,7 +56,7 @@ describe('batch queues', () => {
       next: 11,
       count: 11,
     });
-    const stored = decodeMessage(one.store.messageAt(results[2]?.physicalOffset ?? -1) as Buffer);
+    const stored = decodeMessage(one.store.recordAtTrustedOffset(results[2]?.physicalOffset ?? -1) as Buffer);
     expect(stored.queueOffset).toBe(4);
     expect(decodeProperties(stored.properties).get('INNER_BASE')).toBe('4');
     await one.store.stop();

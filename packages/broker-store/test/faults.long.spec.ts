@@ -342,7 +342,7 @@ describe('a damaged directory', () => {
     const report = inspectStore(nodeHost(silentLog), root);
     const served: string[] = [];
     for (const offset of [0, ...begins.slice(0, -1)]) {
-      const record = again.store.messageAt(offset);
+      const record = again.store.recordAtTrustedOffset(offset);
       if (record !== undefined) served.push(record.toString('latin1', 88, 90));
     }
     const wanted = Array.from({ length: 20 }, (_, index) => String(index).padStart(2, '0'));

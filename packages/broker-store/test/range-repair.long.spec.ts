@@ -41,7 +41,9 @@ class Damaged {
       places.push(end - (91 + 1 + `${i}:`.length + i));
     }
     places.push(f.store.log.maxOffset());
-    const replica = new Map(places.slice(0, -1).map((at) => [at, Buffer.from(f.store.messageAt(at) as Buffer)]));
+    const replica = new Map(
+      places.slice(0, -1).map((at) => [at, Buffer.from(f.store.recordAtTrustedOffset(at) as Buffer)]),
+    );
     return new Damaged(f, places, replica);
   }
 
@@ -83,7 +85,7 @@ describe('repair of a damaged range from another replica', () => {
     expect(await it.f.store.repair(range, it.source)).toBe(range.to);
     expect(it.f.store.status()).toMatchObject({ damagedRanges: 0, repairedRanges: 1 });
     expect(await it.walk()).toEqual([]);
-    for (const [offset, record] of it.replica) expect(it.f.store.messageAt(offset)).toEqual(record);
+    for (const [offset, record] of it.replica) expect(it.f.store.recordAtTrustedOffset(offset)).toEqual(record);
     await it.f.store.stop();
   });
 
@@ -141,9 +143,9 @@ describe('repair of a damaged range from another replica', () => {
     const at = it.place(20);
     it.write(at + 89, Buffer.from([0x7e]));
     const [range] = (await it.walk()) as [DamagedRange];
-    const before = it.f.store.messageAt(at);
+    const before = it.f.store.recordAtTrustedOffset(at);
     expect(await it.f.store.repair(range, () => Promise.resolve(sent(it, at)))).toBe(at);
-    expect(it.f.store.messageAt(at)).toEqual(before);
+    expect(it.f.store.recordAtTrustedOffset(at)).toEqual(before);
     expect(it.f.store.status().damagedRanges).toBe(1);
     expect(await it.walk()).toEqual([range]);
     await it.f.store.stop();

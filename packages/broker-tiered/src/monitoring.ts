@@ -25,7 +25,7 @@ export function monitor(core: BrokerCore, { bucket, catalog, cache, health }: Mo
   /** A file was sealed when the first record of the next one was stored. */
   const behindMs = (): number => {
     const next = nextUpload(core, catalog);
-    const record = next && store.messageAt(next.fileEnd);
+    const record = next && store.recordAtTrustedOffset(next.fileEnd);
     return record === undefined ? 0 : Math.max(0, host.clock.wallMs() - storeTimestampOf(record));
   };
   const metric = (kind: 'gauge' | 'counter', name: string, help: string, read: () => number, unit?: Metric['unit']) =>

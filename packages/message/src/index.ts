@@ -21,6 +21,7 @@ export { readdressed } from './record/readdress';
 export { withMoreProperties } from './record/more-properties';
 export { lmqOffsetOf, splitRecord, withEditedProperties } from './record/split-record';
 export { propertiesOf } from './record/properties-of';
+export type { TrustedOffset, UntrustedOffset } from './record/log-offset';
 export { messageIdPrefix, offsetMessageId, parseOffsetMessageId } from './record/message-id';
 export { parseIp } from './record/ip';
 export { readInt32, readInt64, writeInt64 } from './record/int64';

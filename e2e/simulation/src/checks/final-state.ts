@@ -69,7 +69,7 @@ function readLog({ store }: Broker, topic: string): Set<number> {
       at += log.fileSize - (at % log.fileSize);
       continue;
     }
-    const record = store.messageAt(at);
+    const record = store.recordAtTrustedOffset(at);
     if (record === undefined) break;
     const message = decodeMessage(record);
     if (message.topic === topic) numbers.add(numberOf(message.body));

@@ -97,7 +97,7 @@ it('exposes no credentials, and ignores records that the master did not write', 
   await group.createUser('ann');
   const { store } = coreOf(group.master);
   const at = store.logOffsetOf(METADATA_TOPIC, 0, store.maxOffsetInQueue(METADATA_TOPIC, 0) - 1);
-  const creation = store.messageAt(at) as Buffer;
+  const creation = store.recordAtTrustedOffset(at) as Buffer;
   expect(creation.includes('password')).toBe(false);
   expect((await group.call(RequestCode.GET_ALL_TOPIC_CONFIG, { batonMetadata: 'snapshot' })).code).toBe(
     ResponseCode.NO_PERMISSION,

@@ -183,7 +183,7 @@ export async function runHalfWrittenCommit(): Promise<string[]> {
   const { queueOffset, msgId } = await one.send(TOPIC, 'paid', properties);
   const { physicalOffset } = parseOffsetMessageId(String(msgId));
   const { store } = one.broker as Broker;
-  const half = decodeMessage(store.messageAt(physicalOffset) as Buffer);
+  const half = decodeMessage(store.recordAtTrustedOffset(Number(physicalOffset)) as Buffer);
   const real = { topic: TOPIC, queueId: 0, sysFlag: COMMIT, preparedTransactionOffset: physicalOffset };
   expect(store.put({ ...half, ...real }).status).toBe('PUT_OK');
   await one.world.run(1000);

@@ -19,8 +19,8 @@ it('verifies the topic, key and rollback status of each index hit', async () => 
   ].map((each) => store.put(each).physicalOffset);
   await store.whenDurable(store.log.maxOffset());
   const index = { query: (_hash, _begin, _end, visit) => void places.every(visit) } as Pick<IndexService, 'query'>;
-  const reader = { recordAt: (offset) => store.messageAt(offset) } as Pick<RecordReader, 'recordAt'>;
+  const reader = { recordAt: (offset) => store.recordAtTrustedOffset(offset) } as Pick<RecordReader, 'recordAt'>;
   const found = queryByKey(index as IndexService, reader as RecordReader, 'T', 'k', 9, 0, 2 ** 50, 2 ** 50);
-  expect(found.records).toEqual([store.messageAt(places[0] as number)]);
+  expect(found.records).toEqual([store.recordAtTrustedOffset(places[0] as number)]);
   await store.stop();
 });

@@ -1,4 +1,4 @@
-import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message';
+import { BLANK_BYTES, MAGIC_BLANK, PROPERTY, decodeMessage, propertyOf } from '@batonmq/message';
 import type { StoreComponents } from '../store/store-components';
 import { getBatches } from './get-batches';
 import { MessageGetter, type TransferLimits } from './get-messages';
@@ -96,7 +96,20 @@ export class ReadService {
     return Infinity;
   }
 
-  messageAt(physicalOffset: number): Buffer | undefined {
+  indexedRecordAt(physicalOffset: number): Buffer | undefined {
+    const record = this.reader.recordAt(physicalOffset);
+    if (record === undefined) return undefined;
+    // These fields are not trusted: they only say where to look for the unit.
+    const { topic, queueId, queueOffset, properties } = decodeMessage(record);
+    if (this.logOffsetOf(topic, queueId, queueOffset) === physicalOffset) return record;
+    // LMQs outlive the topic of their messages.
+    const offsets = propertyOf(properties, PROPERTY.lmqOffsets)?.split(',') ?? [];
+    const isInLmq = (name: string, at: number): boolean =>
+      /^\d{1,15}$/.test(offsets[at] ?? '') && this.logOffsetOf(name, 0, Number(offsets[at])) === physicalOffset;
+    return propertyOf(properties, PROPERTY.lmqNames)?.split(',').some(isInLmq) ? record : undefined;
+  }
+
+  recordAtTrustedOffset(physicalOffset: number): Buffer | undefined {
     return this.reader.recordAt(physicalOffset);
   }
 

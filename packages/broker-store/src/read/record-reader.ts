@@ -95,7 +95,7 @@ export class RecordReader {
     return this.log.readInto(this.buffer, this.at, size, offset) === size;
   }
 
-  /** The record at `offset`, provided its header is valid and contains that offset. */
+  /** The record at `offset`, provided its header is valid and contains that offset. A message body can imitate both. */
   recordAt(offset: number): Buffer | undefined {
     this.begin();
     this.scattered = true;

@@ -13,7 +13,7 @@ function show(entry: Entry | undefined): string {
 /** Every record of the log is the one that was put there. */
 export function checkLog(store: MessageStore, history: History): void {
   for (const entry of history.entries) {
-    const bytes = store.messageAt(entry.offset);
+    const bytes = store.recordAtTrustedOffset(entry.offset);
     if (bytes === undefined) throw new InvariantViolation('log is intact', `${show(entry)} cannot be read`);
     const found = decodeMessage(bytes);
     const same =

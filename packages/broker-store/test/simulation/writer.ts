@@ -191,7 +191,7 @@ export class Writer {
     const { history, store } = this.harness;
     const begun = this.stream === undefined ? [] : [this.stream.entry];
     const isThere = (entry: Entry): boolean =>
-      entry.end === end && store.messageAt(entry.offset)?.includes(entry.body) === true;
+      entry.end === end && store.recordAtTrustedOffset(entry.offset)?.includes(entry.body) === true;
     const found = [...begun, ...this.refusedEntries].find(isThere);
     this.refusedEntries = [];
     if (found === undefined || end <= history.end) return;

@@ -40,13 +40,16 @@ export interface KeyQuery {
 export interface Archive {
   /** Undefined if the archive has nothing of the queue. Does no I/O. */
   queue(topic: string, queueId: number): ArchivedQueue | undefined;
-  /** The record that starts at this commit log offset, if any. @throws NotLoaded */
+  /** The record that the archive's index has at this commit log offset, which comes from a client. @throws NotLoaded */
   messageAt(physicalOffset: number): Buffer | undefined;
   /** The latest matching records below the commit log offset `below`, oldest first. */
   queryByKey(query: KeyQuery, below: number): Promise<Buffer[]>;
 }
 
-/** Thrown by a synchronous read of archived messages that are not in memory. Repeat the read when `loaded` resolves. */
+/**
+ * Thrown by a synchronous read of archived messages that are not in memory, or of a record that is not dispatched yet.
+ * Repeat the read when `loaded` resolves.
+ */
 export class NotLoaded extends BatonError<'NOT_LOADED'> {
   constructor(readonly loaded: Promise<unknown>) {
     super('NOT_LOADED', 'the messages are being loaded from the archive');

@@ -139,7 +139,7 @@ export class BrokerCore implements Lifecycle {
       isLiteTopic: (topic) => this.topics.get(topic)?.attributes['message.type'] === 'LITE',
     });
     this.rates = new Rates(host, this.traffic);
-    this.queues = new Queues(this.store);
+    this.queues = new Queues(host.timers, this.store);
     this.clients = new ClientRegistry(clock, (group) => notifyGroup(this, group), this.config);
     this.locks = new QueueLocks(clock);
     const fallback = internalAddressFallback(host.timers, (address) => internalAddresses.lookup(address));

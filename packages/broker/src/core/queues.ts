@@ -1,7 +1,10 @@
 import type { GetResult, KeyQueryResult, MessageFilter, MessageStore } from '@batonmq/broker-store';
-import { decodeMessage } from '@batonmq/message';
+import type { Host } from '@batonmq/host';
+import { decodeMessage, type UntrustedOffset } from '@batonmq/message';
+import type { RemotingCommand } from '@batonmq/remoting';
 import { BrokerError } from '../errors';
-import type { Archive, ArchivedQueue, KeyQuery } from './archive';
+import { NotLoaded, type Archive, type ArchivedQueue, type KeyQuery } from './archive';
+import { DispatchWaits } from './dispatch-waits';
 import { withoutForeignRetries } from './retry-owner';
 
 /** A queue that is not read from the commit log. */
@@ -25,7 +28,14 @@ export class Queues {
 
   private archive: Archive | undefined;
 
-  constructor(private readonly store: MessageStore) {}
+  private readonly dispatchWaits: DispatchWaits;
+
+  constructor(
+    timers: Host['timers'],
+    private readonly store: MessageStore,
+  ) {
+    this.dispatchWaits = new DispatchWaits(timers, store);
+  }
 
   /** @throws BrokerError BAD_CONFIG if there is one already */
   setArchive(archive: Archive): void {
@@ -126,10 +136,20 @@ export class Queues {
     return archived !== undefined && offset >= archived.minOffset ? archived.latestMs : storedMs;
   }
 
-  /** See `MessageStore.messageAt`. @throws NotLoaded; `readThrough` handles it */
-  messageAt(physicalOffset: number): Buffer | undefined {
-    if (physicalOffset >= this.store.log.minOffset()) return this.store.messageAt(physicalOffset);
-    return this.archive?.messageAt(physicalOffset);
+  /**
+   * The record at a commit log offset from a request, provided that a queue or the archive's index points to it.
+   * @throws NotLoaded, also until the record is dispatched; `readThrough` handles it
+   */
+  messageAt(physicalOffset: UntrustedOffset, request: RemotingCommand): Buffer | undefined {
+    if (physicalOffset < this.store.log.minOffset()) return this.archive?.messageAt(physicalOffset);
+    const dispatched = this.untilDispatched(physicalOffset, request);
+    if (dispatched !== undefined) throw new NotLoaded(dispatched);
+    return this.store.indexedRecordAt(physicalOffset);
+  }
+
+  /** See `DispatchWaits.until`. */
+  untilDispatched(physicalOffset: UntrustedOffset, request: RemotingCommand): Promise<void> | undefined {
+    return this.dispatchWaits.until(physicalOffset, request);
   }
 
   /** See `MessageStore.queryByKey`. @returns a promise only if it has to search the archive */

@@ -1,5 +1,6 @@
 import { MessageError } from '../errors';
 import { formatIp } from './ip';
+import type { UntrustedOffset } from './log-offset';
 
 /** The prefix of a store host's offset message ids: address and port in uppercase hex. */
 export function messageIdPrefix(ip: Buffer, port: number): string {
@@ -21,7 +22,7 @@ export function offsetMessageId(prefix: string, physicalOffset: number): string 
 }
 
 /** Decodes an offset message id. @throws MessageError BAD_MESSAGE_ID unless it is 32 or 56 hex digits */
-export function parseOffsetMessageId(id: string): { host: string; port: number; physicalOffset: number } {
+export function parseOffsetMessageId(id: string): { host: string; port: number; physicalOffset: UntrustedOffset } {
   if (!/^([0-9a-fA-F]{32}|[0-9a-fA-F]{56})$/.test(id)) {
     throw new MessageError(
       'BAD_MESSAGE_ID',

@@ -6,6 +6,7 @@ import { list, maybe, object, string } from '../bodies/schemas';
 import { count } from '../bodies/stats';
 import { defineRequest } from '../define-request';
 import { ifNamed, onGroup, onTopic, readAllTopics } from '../permissions';
+import { logOffset } from '../shared-fields';
 
 // Requests of pull consumers, and message queries (broker.md 3).
 
@@ -62,7 +63,7 @@ export const LitePullMessage = defineRequest({
 export const ConsumerSendMsgBack = defineRequest({
   code: RequestCode.CONSUMER_SEND_MSG_BACK,
   header: {
-    offset: int64(),
+    offset: logOffset(),
     group: text(),
     delayLevel: int32(),
     originMsgId: optional(text()),
@@ -122,7 +123,12 @@ export const QueryMessage = defineRequest({
 
 export const ViewMessageById = defineRequest({
   code: RequestCode.VIEW_MESSAGE_BY_ID,
-  header: { offset: int64(), topic: optional(text()) },
+  header: {
+    offset: logOffset(),
+    topic: optional(text()),
+    /** BatonMQ extension: a replica that repairs its log knows where its records start, and needs those of no queue too. */
+    forRepair: sentAs('batonForRepair', optional(flag(false))),
+  },
   response: { body: bytesBody },
   servedBy: 'broker',
   retry: 'idempotent',

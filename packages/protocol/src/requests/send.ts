@@ -2,6 +2,7 @@ import { RequestCode, ResponseCode, flag, int32, int64, optional, orElse, sentAs
 import { bytesBody } from '../bodies/codecs';
 import { defineRequest } from '../define-request';
 import { ifNamed, onTopic } from '../permissions';
+import { logOffset } from '../shared-fields';
 
 // Requests of producers (broker.md 2).
 
@@ -124,7 +125,7 @@ export const EndTransaction = defineRequest({
   header: {
     producerGroup: text(),
     tranStateTableOffset: int64(),
-    commitLogOffset: int64(),
+    commitLogOffset: logOffset(),
     commitOrRollback: int32(),
     fromTransactionCheck: flag(false),
     msgId: optional(text()),

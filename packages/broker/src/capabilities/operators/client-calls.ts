@@ -53,7 +53,7 @@ export function clientCalls(router: RequestRouter, { clients, queues, config }: 
       const { header } = incoming;
       const id = header.msgId;
       const record = /^[0-9a-f]{32,56}$/i.test(id)
-        ? queues.messageAt(parseOffsetMessageId(id).physicalOffset)
+        ? queues.messageAt(parseOffsetMessageId(id).physicalOffset, incoming.request)
         : undefined;
       if (record === undefined) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `there is no message ${id} here`);
       return forward(

@@ -85,7 +85,7 @@ export class ReplicaRepair {
 
   private async recordOf(peer: string, offset: number): Promise<Buffer | undefined> {
     if (this.stopped) return undefined;
-    const request = Requests.ViewMessageById.request({ offset, topic: undefined });
+    const request = Requests.ViewMessageById.request({ offset, forRepair: true });
     try {
       const response = await this.deps.client.invoke(peer, request, TIMEOUT_MS);
       return response.code === ResponseCode.SUCCESS ? response.body : undefined;

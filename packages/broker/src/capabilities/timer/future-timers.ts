@@ -101,14 +101,14 @@ export class FutureTimers {
 
   private recall(marker: StoredMessage): void {
     for (const offset of this.offsetsByKey.get(propertyOf(marker.properties, 'TIMER_DEL_UNIQKEY') ?? '') ?? []) {
-      const bytes = this.store.messageAt(offset);
+      const bytes = this.store.recordAtTrustedOffset(offset);
       if (bytes !== undefined && deletes(marker, decodeMessage(bytes))) this.remove(offset);
     }
   }
 
   /** @returns false if the store is rejecting writes */
   private deliver(offset: number): boolean {
-    const bytes = this.store.messageAt(offset);
+    const bytes = this.store.recordAtTrustedOffset(offset);
     const message = bytes && decodeMessage(bytes);
     const record = message && timedRecordOf(message);
     // If the clock has moved ahead again, the wheel delivers the message.

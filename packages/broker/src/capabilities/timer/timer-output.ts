@@ -38,7 +38,7 @@ export class TimerOutput implements SlotPorts {
 
   /** Reads an entry's message; undefined if it is no longer in the log or its topic was deleted. */
   message(entry: TimerEntry, slotMs: number): StoredMessage | undefined {
-    const bytes = this.store.messageAt(entry.phy);
+    const bytes = this.store.recordAtTrustedOffset(entry.phy);
     const message = bytes === undefined || bytes.length !== entry.size ? undefined : decodeMessage(bytes);
     const record = message === undefined ? undefined : timedRecordOf(message);
     // After truncation the offset may hold a different record, which has its own entry.

@@ -30,7 +30,10 @@ const ROLLBACK = 12;
  */
 export class EndTransaction {
   constructor(
-    private readonly deps: Pick<BrokerCore, 'host' | 'publishers' | 'store' | 'role' | 'acks' | 'putHooks' | 'topics'>,
+    private readonly deps: Pick<
+      BrokerCore,
+      'host' | 'publishers' | 'store' | 'queues' | 'role' | 'acks' | 'putHooks' | 'topics'
+    >,
     private readonly transactions: TransactionService,
     private readonly counts: TransactionCounts,
   ) {}
@@ -44,6 +47,9 @@ export class EndTransaction {
     const { transactions } = this;
     if (this.deps.role.current === 'slave')
       throw new RequestRejected(ResponseCode.SLAVE_NOT_AVAILABLE, 'end of a transaction: this broker is a slave');
+    const arrivedMs = this.deps.host.clock.wallMs();
+    // Only the half queue can confirm that the offset is that of a half message.
+    await this.deps.queues.untilDispatched(end.commitLogOffset, request);
     await transactions.whenReady();
     const { masterState } = transactions;
     if (masterState === undefined)
@@ -58,6 +64,9 @@ export class EndTransaction {
       );
     const message = this.messageOf(end);
     const half = this.checked(message, end, request, peer);
+    const isLate = half.immunityMs !== undefined && arrivedMs - half.storeTimestamp > half.immunityMs;
+    if (isLate && !end.fromTransactionCheck)
+      throw new RequestRejected(ResponseCode.ILLEGAL_OPERATION, 'the check immunity time has expired');
     if (end.commitOrRollback === COMMIT && isForDeletedTopic(this.deps.topics, half.realTopic, half.physicalOffset))
       throw new RequestRejected(
         ResponseCode.TOPIC_NOT_EXIST,
@@ -69,7 +78,7 @@ export class EndTransaction {
   };
 
   private messageOf({ commitLogOffset }: End): StoredMessage {
-    const record = this.deps.store.messageAt(commitLogOffset);
+    const record = this.deps.store.indexedRecordAt(commitLogOffset);
     if (record === undefined)
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `there is no half message at offset ${commitLogOffset}`);
     return decodeMessage(record);
@@ -85,10 +94,6 @@ export class EndTransaction {
         `the message at offset ${end.commitLogOffset} is not half message ${end.tranStateTableOffset} of ${end.producerGroup}`,
       );
     this.checkPermission(message, end, request, peer);
-    const { immunityMs, storeTimestamp } = half;
-    const late = immunityMs !== undefined && this.deps.host.clock.wallMs() - storeTimestamp > immunityMs;
-    if (late && !end.fromTransactionCheck)
-      throw new RequestRejected(ResponseCode.ILLEGAL_OPERATION, 'the check immunity time has expired');
     return half;
   }
 

@@ -120,7 +120,7 @@ export class TransactionCheck {
     const producer = shouldDiscard ? undefined : this.producerOf(half);
     if (!shouldDiscard && producer === undefined)
       return clients.producerGroup(half.producerGroup) === undefined ? 0 : 1;
-    const record = store.messageAt(half.physicalOffset);
+    const record = store.recordAtTrustedOffset(half.physicalOffset);
     if (record === undefined) {
       if (!tooOld && half.physicalOffset >= store.log.minOffset()) return 1;
       host.log.error({ offset: half.offset }, 'half message expired from the commit log');

@@ -94,7 +94,7 @@ export class MetadataApplier implements Lifecycle {
   }
 
   private read(index: number): StoredRecord | undefined {
-    const bytes = this.store.messageAt(this.store.logOffsetOf(METADATA_TOPIC, 0, index));
+    const bytes = this.store.recordAtTrustedOffset(this.store.logOffsetOf(METADATA_TOPIC, 0, index));
     if (bytes === undefined) return undefined;
     const { body, physicalOffset } = decodeMessage(bytes);
     return { body, physicalOffset, end: physicalOffset + bytes.length };

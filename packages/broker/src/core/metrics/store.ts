@@ -27,7 +27,7 @@ export function storeMetrics({ store, host, config }: BrokerCore): Metric[] {
       ...{ name: 'rocketmq_storage_message_reserve_time', kind: 'gauge', unit: 'milliseconds' },
       help: 'age of the oldest message',
       read: () => {
-        const first = store.messageAt(store.log.minOffset());
+        const first = store.recordAtTrustedOffset(store.log.minOffset());
         const ageMs = first === undefined ? 0 : host.clock.wallMs() - decodeMessage(first).storeTimestamp;
         return [{ labels: LOCAL, value: Math.max(0, ageMs) }];
       },

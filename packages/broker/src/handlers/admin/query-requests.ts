@@ -11,9 +11,11 @@ export function routeQueryRequests(
 ): void {
   router.handle(Requests.ViewMessageById, (incoming) =>
     readThrough(incoming, () => {
-      const { offset } = incoming.header;
-      // A replica that repairs its log also fetches the blank records at the end of each file.
-      const record = queues.messageAt(offset) ?? store.blankAt(offset);
+      const { offset, forRepair } = incoming.header;
+      // A repair also needs the records of deleted topics, and the blank record at the end of each file. The bytes are
+      // only returned, to a caller that may read every topic.
+      const unindexed = forRepair ? (store.recordAtTrustedOffset(Number(offset)) ?? store.blankAt(offset)) : undefined;
+      const record = unindexed ?? queues.messageAt(offset, incoming.request);
       if (record === undefined)
         throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `can not find message by offset: ${offset}`);
       return { code: ResponseCode.SUCCESS, body: record };

@@ -69,7 +69,7 @@ function rateInfo(rates: StoreRates): Record<string, string> {
 
 function storeInfo(store: MessageStore): Record<string, string> {
   const status = store.status();
-  const first = store.messageAt(Math.max(0, store.log.minOffset()));
+  const first = store.recordAtTrustedOffset(Math.max(0, store.log.minOffset()));
   const behind = store.log.confirmOffset() - store.dispatchedOffset();
   return {
     pageCacheLockTimeMills: '0',

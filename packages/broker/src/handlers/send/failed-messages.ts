@@ -5,8 +5,9 @@ import {
   propertyOf,
   splitRecord,
   type StoredMessage,
+  type UntrustedOffset,
 } from '@batonmq/message';
-import { RequestRejected, ResponseCode } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { isForeignRetry } from '../../core/retry-owner';
 
@@ -14,7 +15,7 @@ type Deps = Pick<BrokerCore, 'host' | 'config' | 'queues'>;
 
 interface Reference {
   /** In the commit log. */
-  readonly offset: number;
+  readonly offset: UntrustedOffset;
   readonly group: string;
   readonly originMsgId?: string | undefined;
   readonly originTopic?: string | undefined;
@@ -27,9 +28,9 @@ interface Reference {
  * request does not identify one of them, all candidates are returned.
  * @throws RequestRejected if there is no such message, or the consumer may not read it; NotLoaded
  */
-export function findFailedMessages(deps: Deps, reference: Reference): Buffer[] {
+export function findFailedMessages(deps: Deps, reference: Reference, request: RemotingCommand): Buffer[] {
   const { offset, originMsgId, originQueueOffset, originTopic = '' } = reference;
-  const record = deps.queues.messageAt(offset) ?? compactedRecord(deps, reference);
+  const record = deps.queues.messageAt(offset, request) ?? compactedRecord(deps, reference);
   if (record === undefined)
     throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `there is no message at offset ${offset}`);
   if ((deps.config.authorizationEnabled || deps.config.aclEnable) && !isAuthorized(decodeMessage(record), reference))

@@ -1,6 +1,6 @@
 import type { MessageInput } from '@batonmq/broker-store';
 import type { Requests } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode, type Incoming, type Response } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, type Incoming, type RemotingCommand, type Response } from '@batonmq/remoting';
 import {
   decodeMessages,
   DLQ_PREFIX,
@@ -38,13 +38,13 @@ export class SendBack {
   ) {}
 
   readonly handle = (incoming: Incoming<typeof Requests.ConsumerSendMsgBack>) =>
-    readThrough(incoming, () => this.sendBack(incoming.header));
+    readThrough(incoming, () => this.sendBack(incoming.header, incoming.request));
 
-  private sendBack(header: Header): Promise<Response> {
+  private sendBack(header: Header, request: RemotingCommand): Promise<Response> {
     if (!this.deps.role.isMaster)
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'no master available along with this broker');
 
-    return Promise.all(this.build(header).map((message) => this.put(message, header.group))).then(
+    return Promise.all(this.build(header, request).map((message) => this.put(message, header.group))).then(
       (responses) => responses.find(({ code }) => code !== ResponseCode.SUCCESS) ?? { code: ResponseCode.SUCCESS },
     );
   }
@@ -63,7 +63,7 @@ export class SendBack {
   }
 
   /** @returns nothing if the group has retries disabled */
-  private build(header: Header): MessageInput[] {
+  private build(header: Header, request: RemotingCommand): MessageInput[] {
     const { topics, groups } = this.deps;
     const group = groups.find(header.group);
     if (group === undefined)
@@ -78,7 +78,7 @@ export class SendBack {
         throw new RequestRejected(ResponseCode.NO_PERMISSION, `the topic ${retryTopic.topicName} is not writable`);
     }
     const max = header.maxReconsumeTimes ?? group.retryMaxTimes;
-    const failed = findFailedMessages(this.deps, header);
+    const failed = findFailedMessages(this.deps, header, request);
     return failed.flatMap(decodeMessages).map((original) => this.copy(original, header, max));
   }
 

@@ -5,7 +5,7 @@ import { freePorts } from 'batonmq';
 import { eventually } from '../harness/deadline';
 import { ServerProcess, bodyOf, groupWhen, inSync, masterOf, startAll, type Deployment } from '../harness/deployment';
 import { SteadyTraffic } from '../harness/steady-traffic';
-import { TOPIC, addresses, inDeployment, startDeployment } from '../harness/ready-deployment';
+import { TOPIC, addresses, onGuideDefaults, startDeployment } from '../harness/ready-deployment';
 
 /** The deployment guide's guarantees for broker settings. Test names start with the guarantee's number. */
 
@@ -40,14 +40,29 @@ describe('G10: the periods and limits of a broker', () => {
       );
   };
 
-  // A master reads at least four times within its lease, so 5000 ms are 2500.
+  it(
+    'syncBrokerMetadataPeriod: a master that acknowledges alone reads more often, to renew its short lease',
+    onGuideDefaults(async (deployment) => {
+      const gap = await gapsOf(deployment, 'CONTROLLER_GET_REPLICA_INFO', {});
+      await eventually(60_000, 'thirty short periods in a row', async () => {
+        for (let i = 0; i < 30; i++) if ((await gap()) > 1250) return false;
+        return true;
+      });
+    }),
+  );
+
+  // Only a master without the short lease follows the key. It reads four times within its lease, so 5000 ms are 2500.
   it.each([
-    ['syncBrokerMetadataPeriod', 'CONTROLLER_GET_REPLICA_INFO', 2500, 300],
-    ['syncControllerMetadataPeriod', 'CONTROLLER_GET_METADATA_INFO', 10_000, 1000],
-  ])('%s: follows the default and the configured value', async (key, requestType, byDefaultMs, changedMs) =>
-    inDeployment(async (deployment) => {
-      const usual = await gapsOf(deployment, requestType, { brokerName: 'usual' });
-      const changed = await gapsOf(deployment, requestType, { brokerName: 'changed', [key]: String(changedMs) });
+    ['syncBrokerMetadataPeriod', 'CONTROLLER_GET_REPLICA_INFO', 2500, 300, { allAckInSyncStateSet: 'true' }],
+    ['syncControllerMetadataPeriod', 'CONTROLLER_GET_METADATA_INFO', 10_000, 1000, {}],
+  ])('%s: follows the default and the configured value', async (key, requestType, byDefaultMs, changedMs, keys) =>
+    onGuideDefaults(async (deployment) => {
+      const usual = await gapsOf(deployment, requestType, { ...keys, brokerName: 'usual' });
+      const changed = await gapsOf(deployment, requestType, {
+        ...keys,
+        brokerName: 'changed',
+        [key]: String(changedMs),
+      });
       await eventually(60_000, 'the usual period', async () => (await usual()) >= byDefaultMs * 0.8);
       await eventually(60_000, 'three times in a row the one that was set', async () => {
         for (let i = 0; i < 3; i++) if ((await changed()) > byDefaultMs / 2) return false;
@@ -59,7 +74,7 @@ describe('G10: the periods and limits of a broker', () => {
   it('haMaxTimeSlaveNotCatchup: limits the lag of a required slave', async () => {
     const untilItLeaves = async (keys: Keys): Promise<number> => {
       let tookMs = 0;
-      await inDeployment(async (deployment) => {
+      await onGuideDefaults(async (deployment) => {
         const shape = { names: 1, embedded: 1, brokers: 2 };
         const { admin, brokers, producer } = await startDeployment(deployment, shape, {
           broker: { minInSyncReplicas: '2', ...keys },
@@ -83,46 +98,52 @@ describe('G10: the periods and limits of a broker', () => {
   });
 });
 
-test(
-  'G12: allAckInSyncStateSet: killing any member during sends loses no acknowledged message',
-  inDeployment(async (deployment) => {
-    const shape = { names: 1, embedded: 1, brokers: 3 };
-    const { names, brokers, admin } = await startDeployment(deployment, shape, { broker: { minInSyncReplicas: '2' } });
-    const traffic = new SteadyTraffic(addresses(names), TOPIC);
-    const hasty = deployment.producer(addresses(names), 1000);
-    await traffic.start();
-    try {
-      for (const victim of ['master', 'slave', 'master', 'both others'] as const) {
-        await groupWhen(admin, 'all in sync', inSync(3));
-        const master = await masterOf(admin, brokers);
-        const slaves = brokers.filter((one) => one !== master);
-        const victims = victim === 'master' ? [master] : victim === 'slave' ? slaves.slice(0, 1) : slaves;
-        // Once the paused slaves' socket buffers are full, an acknowledged message would exist only on the master.
-        if (victim === 'master') {
-          for (const slave of slaves) slave.freeze();
-          for (let i = 0; i < 8; i++) {
-            const body = randomBytes(9 << 18).toString('base64');
-            const acknowledged = await hasty.send({ topic: TOPIC, body }).catch(() => undefined);
-            if (acknowledged === undefined) break;
-            traffic.acknowledged.add(body);
+test.each(['1', '2'])(
+  'G12: allAckInSyncStateSet: killing any member during sends loses no acknowledged message (minInSyncReplicas=%s)',
+  (minInSyncReplicas) =>
+    onGuideDefaults(async (deployment) => {
+      const shape = { names: 1, embedded: 1, brokers: 3 };
+      const { names, brokers, admin } = await startDeployment(deployment, shape, {
+        broker: { allAckInSyncStateSet: 'true', minInSyncReplicas },
+      });
+      const traffic = new SteadyTraffic(addresses(names), TOPIC);
+      const hasty = deployment.producer(addresses(names), 1000);
+      await traffic.start();
+      try {
+        for (const victim of ['master', 'slave', 'master', 'both others'] as const) {
+          await groupWhen(admin, 'all in sync', inSync(3));
+          const master = await masterOf(admin, brokers);
+          const slaves = brokers.filter((one) => one !== master);
+          const victims = victim === 'master' ? [master] : victim === 'slave' ? slaves.slice(0, 1) : slaves;
+          // Once the paused slaves' socket buffers are full, an acknowledged message would exist only on the master.
+          if (victim === 'master') {
+            for (const slave of slaves) slave.freeze();
+            for (let i = 0; i < 8; i++) {
+              const body = randomBytes(9 << 18).toString('base64');
+              const acknowledged = await hasty.send({ topic: TOPIC, body }).catch(() => undefined);
+              if (acknowledged === undefined) break;
+              traffic.acknowledged.add(body);
+            }
           }
+          await Promise.all(victims.map((one) => one.kill()));
+          for (const slave of slaves) slave.thaw();
+          // By default the master drops its paused slaves and continues alone. Then no other replica may replace it.
+          if (victim === 'master' && minInSyncReplicas === '1')
+            await groupWhen(admin, 'it is no longer master', (group) => group.masterAddress !== master.address);
+          else await groupWhen(admin, 'the other replicas continue', inSync(3 - victims.length));
+          await startAll(victims);
         }
-        await Promise.all(victims.map((one) => one.kill()));
-        for (const slave of slaves) slave.thaw();
-        await groupWhen(admin, 'the other replicas continue', inSync(3 - victims.length));
-        await startAll(victims);
+        expect((await traffic.finish(30_000)).acknowledged).toBeGreaterThan(0);
+        expect(traffic.unwanted).toEqual([]);
+      } finally {
+        await traffic.stop();
       }
-      expect((await traffic.finish(30_000)).acknowledged).toBeGreaterThan(0);
-      expect(traffic.unwanted).toEqual([]);
-    } finally {
-      await traffic.stop();
-    }
-  }),
+    })(),
 );
 
 test(
   'G18: enableControllerMode and controllerAddr are all that a broker needs beside a name server',
-  inDeployment(async (deployment, directory) => {
+  onGuideDefaults(async (deployment, directory) => {
     const { names, controllers } = await deployment.nameServers(1, 1);
     const [listenPort = 0] = await freePorts(1, [-2, 0, 1]);
     const keys = { enableControllerMode: true, controllerAddr: controllers, namesrvAddr: addresses(names), listenPort };
@@ -152,7 +173,7 @@ describe('G20: a name server has a controller when that is enabled, and configur
 
   it(
     'enabled but misconfigured: the whole process exits with an error',
-    inDeployment(async (deployment) => {
+    onGuideDefaults(async (deployment) => {
       const wrong = { controllerDLegerSelfId: 'n7' };
       const { names, controllers } = await deployment.nameServers(1, 1, wrong);
       const [name] = names as [ServerProcess];
@@ -163,7 +184,7 @@ describe('G20: a name server has a controller when that is enabled, and configur
 
   it(
     'configured and not enabled: a name server as before',
-    inDeployment(async (deployment) => {
+    onGuideDefaults(async (deployment) => {
       const { names, controllers } = await deployment.nameServers(1, 1, { enableControllerInNamesrv: false });
       const [name] = names as [ServerProcess];
       await name.start();

@@ -3,7 +3,15 @@ import { join } from 'node:path';
 import type { Admin } from '@batonmq/admin';
 import { eventually } from '../harness/deadline';
 import { GROUP, bodyOf, groupWhen, inSync, masterOf, startAll, type ServerProcess } from '../harness/deployment';
-import { TOPIC, addresses, createTopic, failOver, inDeployment, startDeployment } from '../harness/ready-deployment';
+import {
+  TOPIC,
+  addresses,
+  createTopic,
+  failOver,
+  inDeployment,
+  onGuideDefaults,
+  startDeployment,
+} from '../harness/ready-deployment';
 
 /** The guarantees of RocketMQ's deployment guide. Test names start with the guarantee's number. */
 
@@ -20,7 +28,7 @@ const leaderAmong = async (
 
 test(
   'G1: elections continue with one controller down, stop with two down, and resume',
-  inDeployment(async (deployment) => {
+  onGuideDefaults(async (deployment) => {
     const { names, controllers } = await deployment.nameServers(3, 3);
     const brokers = await deployment.brokers(3, addresses(names), controllers);
     await startAll([...names, ...brokers]);
@@ -75,7 +83,7 @@ test.each([
   [3, 1],
   [5, 3],
 ])('G3: of %i name servers %i embed a controller', (names, embedded) =>
-  inDeployment(async (deployment) => {
+  onGuideDefaults(async (deployment) => {
     const all = await startDeployment(deployment, { names, embedded });
     await failOver(all);
   })(),
@@ -83,7 +91,7 @@ test.each([
 
 test(
   'G4: the last of three name servers with embedded controllers keeps serving routes and registrations',
-  inDeployment(async (deployment) => {
+  onGuideDefaults(async (deployment) => {
     const { names, brokers, admin, producer } = await startDeployment(deployment, {});
     const slave = brokers.find((one) => one.address !== undefined && one !== brokers[0]) as ServerProcess;
     await (names[0] as ServerProcess).kill();
@@ -103,7 +111,7 @@ test(
 
 test(
   'G5: standalone controllers give roles before there is a name server, and routes follow once there is one',
-  inDeployment(async (deployment) => {
+  onGuideDefaults(async (deployment) => {
     const { processes, controllers } = await deployment.controllers(3);
     const { names } = await deployment.nameServers(1, 0);
     const brokers = await deployment.brokers(2, addresses(names), controllers);
@@ -122,7 +130,7 @@ test(
 test.each(['leads', 'stands by'])(
   'G7: a controller that %s, and whose directory is gone, rejoins; the group keeps its state',
   (role) =>
-    inDeployment(async (deployment, directory) => {
+    onGuideDefaults(async (deployment, directory) => {
       const all = await startDeployment(deployment, {});
       const { names, admin } = all;
       const { masterEpoch } = await groupWhen(admin, 'a group', inSync(2));
@@ -143,7 +151,7 @@ test.each([
   [false, 'no master rather than a loss'],
   [true, 'a master, and the log says so'],
 ])('G8: enableElectUncleanMaster=%s: %s', (unclean) =>
-  inDeployment(async (deployment) => {
+  onGuideDefaults(async (deployment) => {
     const keys = { controller: { enableElectUncleanMaster: String(unclean) } };
     const { brokers, admin, producer } = await startDeployment(deployment, {}, keys);
     const master = await masterOf(admin, brokers);
@@ -166,14 +174,14 @@ test.each([
 
 test(
   'G9: without notifications brokers find out at the next metadata sync',
-  inDeployment(async (deployment) => {
+  onGuideDefaults(async (deployment) => {
     await failOver(await startDeployment(deployment, {}, { controller: { notifyBrokerRoleChanged: 'false' } }));
   }),
 );
 
 test(
   'G14: an async learner never enters the SyncStateSet and is never elected',
-  inDeployment(async (deployment) => {
+  onGuideDefaults(async (deployment) => {
     const { names, controllers } = await deployment.nameServers(1, 1);
     const [master, learner] = await deployment.brokers(2, addresses(names), controllers);
     (learner as ServerProcess).configure({ asyncLearner: true });
@@ -197,12 +205,8 @@ test(
 
 test(
   'G16: minInSyncReplicas=2: refused at once when the set is too small, accepted as soon as it has grown',
-  inDeployment(async (deployment) => {
-    const all = await startDeployment(
-      deployment,
-      {},
-      { broker: { minInSyncReplicas: '2', haMaxTimeSlaveNotCatchup: '3000' } },
-    );
+  onGuideDefaults(async (deployment) => {
+    const all = await startDeployment(deployment, {}, { broker: { minInSyncReplicas: '2' } });
     const { names, brokers, admin, producer } = all;
     await producer.send({ topic: TOPIC, body: bodyOf('two have it') });
     const master = await masterOf(admin, brokers);
@@ -218,7 +222,7 @@ test(
 
 test(
   'G17: brokerId and brokerRole are optional and ignored',
-  inDeployment(async (deployment) => {
+  onGuideDefaults(async (deployment) => {
     const { names, controllers } = await deployment.nameServers(1, 1);
     const brokers = await deployment.brokers(2, addresses(names), controllers);
     (brokers[1] as ServerProcess).configure({ brokerId: 7, brokerRole: 'SYNC_MASTER' });

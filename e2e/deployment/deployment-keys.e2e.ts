@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { ReplicaGroup } from '@batonmq/admin';
 import { eventually } from '../harness/deadline';
 import { bodyOf, groupWhen, inSync, masterOf, startAll, type ServerProcess } from '../harness/deployment';
-import { TOPIC, addresses, createTopic, failOver, inDeployment, startDeployment } from '../harness/ready-deployment';
+import { TOPIC, addresses, createTopic, failOver, onGuideDefaults, startDeployment } from '../harness/ready-deployment';
 
 /** The deployment guide's guarantees for individual keys. Test names start with the guarantee's number. */
 
@@ -17,7 +17,7 @@ describe('G6: controllers with mismatched peer lists are rejected without disrup
     ['no address', { controllerDLegerPeers: 'n0' }, /controllerDLegerPeers/],
     ['no list', { controllerDLegerPeers: '' }, /controllerDLegerPeers/],
   ])('a list with %s fails at startup', async (_what, keys, reason) =>
-    inDeployment(async (deployment) => {
+    onGuideDefaults(async (deployment) => {
       const { names } = await deployment.nameServers(1, 1, keys);
       await expect((names[0] as ServerProcess).start()).rejects.toThrow(reason);
     })(),
@@ -31,7 +31,7 @@ describe('G6: controllers with mismatched peer lists are rejected without disrup
       /rejected the readmission of this controller: n3 is not a group member and not among the controllerDLegerPeers/,
     ],
   ])('one %s logs the reason and does not join', async (_what, keys, reason) =>
-    inDeployment(async (deployment) => {
+    onGuideDefaults(async (deployment) => {
       const all = await startDeployment(deployment, {});
       const nonMember = await deployment.nonMemberController(all.controllers, keys);
       await nonMember.start();
@@ -49,7 +49,7 @@ describe('G6: controllers with mismatched peer lists are rejected without disrup
 describe('G11: storePathEpochFile', () => {
   it(
     'is configurable; a replica that lost the file logs the remedy, never diverges, and resyncs afterwards',
-    inDeployment(async (deployment, directory) => {
+    onGuideDefaults(async (deployment, directory) => {
       const { names, controllers } = await deployment.nameServers(1, 1);
       const nameServer = addresses(names);
       const brokers = await deployment.brokers(2, nameServer, controllers);
@@ -92,13 +92,15 @@ describe('G13: syncFromLastFile', () => {
     [false, 'an empty slave gets the whole log'],
     [true, 'an empty slave begins with the last file'],
   ])('%s: %s', async (syncFromLastFile) =>
-    inDeployment(async (deployment, directory) => {
-      const all = await startDeployment(deployment, { names: 1, embedded: 1, brokers: 1 });
+    onGuideDefaults(async (deployment, directory) => {
+      // The promise needs five files.
+      const broker = { mappedFileSizeCommitLog: String(4 << 20) };
+      const all = await startDeployment(deployment, { names: 1, embedded: 1, brokers: 1 }, { broker });
       const { admin, producer } = all;
       const body = randomBytes(256 << 10); // the producer compresses large bodies
       const logOf = (name: string): string => join(directory, name, 'store', 'commitlog');
       while (filesOf(logOf('broker-1')).length < 5) await producer.send({ topic: TOPIC, body });
-      const [slave] = await deployment.brokers(1, addresses(all.names), all.controllers);
+      const [slave] = await deployment.brokers(1, addresses(all.names), all.controllers, broker);
       (slave as ServerProcess).configure({ syncFromLastFile });
       await (slave as ServerProcess).start();
       await groupWhen(admin, 'in sync', inSync(2));
@@ -116,8 +118,8 @@ describe('G15: inSyncReplicas', () => {
     [2, 1, 2],
     [3, 0, 1],
   ])('%i of three: with %i slaves hung a send is acknowledged, with %i it is not', async (replicas, fine, tooMany) =>
-    inDeployment(async (deployment) => {
-      const keys = { allAckInSyncStateSet: 'false', inSyncReplicas: String(replicas) };
+    onGuideDefaults(async (deployment) => {
+      const keys = { inSyncReplicas: String(replicas) };
       const all = await startDeployment(deployment, { names: 1, embedded: 1, brokers: 3 }, { broker: keys });
       const { admin, brokers, names } = all;
       const master = await masterOf(admin, brokers);

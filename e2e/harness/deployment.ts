@@ -12,6 +12,12 @@ type Keys = Readonly<Record<string, string | number | boolean>>;
 
 const HOST = LOOPBACK.host;
 const LIMIT_MS = 30_000;
+/** No loss at a failover, and small files. */
+const TEST_BROKER_KEYS: Keys = {
+  allAckInSyncStateSet: true,
+  mappedFileSizeCommitLog: 4 << 20,
+  mappedFileSizeConsumeQueue: 60_000,
+};
 export const GROUP = 'broker-a';
 
 /** One server process of a deployment. It keeps its configuration and directory across restarts. */
@@ -100,7 +106,11 @@ export class Deployment {
   private readonly admins: Admin[] = [];
   private readers = 0;
 
-  constructor(private readonly directory: string) {}
+  /** @param brokerKeys what every broker gets besides its name, addresses and directory */
+  constructor(
+    private readonly directory: string,
+    private readonly brokerKeys = TEST_BROKER_KEYS,
+  ) {}
 
   /** Adds name servers; the first `embedded` of them also run a controller. */
   async nameServers(
@@ -168,9 +178,7 @@ export class Deployment {
         brokerIP1: HOST,
         brokerIP2: HOST,
         storePathRootDir: join(this.directory, `broker-${before + index + 1}`, 'store'),
-        allAckInSyncStateSet: true,
-        mappedFileSizeCommitLog: 4 << 20,
-        mappedFileSizeConsumeQueue: 60_000,
+        ...this.brokerKeys,
         ...keys,
       }),
     );

@@ -17,16 +17,21 @@ export const TOPIC = 'Orders';
 export const addresses = (processes: readonly ServerProcess[]): string =>
   processes.map(({ address }) => address).join(';');
 
+type DeploymentTest = (deployment: Deployment, directory: string) => Promise<void>;
+
 /** Wraps a test with a fresh deployment that is cleaned up afterwards. */
-export const inDeployment = (test: (deployment: Deployment, directory: string) => Promise<void>) => () =>
+export const inDeployment = (test: DeploymentTest, brokerKeys?: Record<string, string>) => () =>
   withTemporaryDirectory('guide', async (directory) => {
-    const deployment = new Deployment(directory);
+    const deployment = new Deployment(directory, brokerKeys);
     try {
       await test(deployment, directory);
     } finally {
       await deployment.stop();
     }
   });
+
+/** Like `inDeployment`, with the defaults of the deployment guide: a broker has only the keys that the test names. */
+export const onGuideDefaults = (test: DeploymentTest) => inDeployment(test, {});
 
 export interface ReadyDeployment {
   readonly names: ServerProcess[];

@@ -3,7 +3,7 @@ import { Consumer } from '@batonmq/client';
 import { AdminQueries } from '../harness/admin-queries';
 import { eventually } from '../harness/deadline';
 import { GROUP, bodyOf, groupWhen, inSync, startAll, type Deployment, type ServerProcess } from '../harness/deployment';
-import { TOPIC, addresses, failOver, inDeployment } from '../harness/ready-deployment';
+import { TOPIC, addresses, failOver, onGuideDefaults } from '../harness/ready-deployment';
 
 /**
  * Migrates a static master/slave pair to controller mode as the deployment guide describes: stop both, add the keys,
@@ -89,7 +89,7 @@ class ClassicPair {
 
 test(
   'G24: aligned logs: messages, offsets and delayed messages are kept, and the slave can take over',
-  inDeployment(async (deployment) => {
+  onGuideDefaults(async (deployment) => {
     const pair = await ClassicPair.start(deployment);
     await pair.send(range(0, COUNT));
     const before = await pair.work((bodies) => bodies.size >= COUNT / 3);
@@ -125,7 +125,7 @@ describe('G25: logs that are not aligned', () => {
 
   test(
     'the master first: nothing is lost',
-    inDeployment(async (deployment) => {
+    onGuideDefaults(async (deployment) => {
       const pair = await unaligned(deployment);
       await pair.master.start();
       await groupWhen(pair.admin, 'it leads', inSync(1));
@@ -137,9 +137,23 @@ describe('G25: logs that are not aligned', () => {
   );
 
   test(
-    'slave first: the old master refuses to truncate, and still has all messages when elected',
-    inDeployment(async (deployment) => {
+    'slave first: the old master logs what it truncates, and where it has saved it',
+    onGuideDefaults(async (deployment) => {
       const pair = await unaligned(deployment);
+      await pair.slave.start();
+      await groupWhen(pair.admin, 'the slave leads', inSync(1));
+      await pair.master.start();
+      await groupWhen(pair.admin, 'in sync', inSync(2));
+      expect(pair.master.output).toMatch(/"bytes":\d+,"path":"[^"]*cut-tail.*truncating the log where it diverges/);
+      await pair.expectAll(range(0, 100));
+    }),
+  );
+
+  test(
+    'slave first, with allAckInSyncStateSet: the old master refuses to truncate, and has all messages when elected',
+    onGuideDefaults(async (deployment) => {
+      const pair = await unaligned(deployment);
+      for (const part of [pair.master, pair.slave]) part.configure({ allAckInSyncStateSet: true });
       await pair.slave.start();
       await groupWhen(pair.admin, 'the slave leads', inSync(1));
       await pair.master.start();

@@ -116,7 +116,7 @@ export const brokerModeKeys = {
   syncBrokerMetadataPeriod: long(5000, {
     min: 1,
     unit: 'ms',
-    doc: 'interval for fetching the role assignment from the controller',
+    doc: 'longest interval for fetching the role assignment from the controller; renewing a lease shortens it',
   }),
   checkSyncStateSetPeriod: long(5000, { min: 1, unit: 'ms', doc: 'interval for checking the SyncStateSet' }),
   syncControllerMetadataPeriod: long(10000, {

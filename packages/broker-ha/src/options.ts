@@ -1,3 +1,5 @@
+import type { Scope } from '@batonmq/host';
+
 /** RocketMQ's keys that concern HA and the broker's role. Times in ms, sizes in bytes. */
 export interface HaOptions {
   /** A send is acknowledged when all of the SyncStateSet has it. */
@@ -50,12 +52,17 @@ export interface HaOptions {
   readonly watchdogProbeFile?: string | undefined;
 }
 
-/** Callbacks for role changes. Calls never overlap; a failed call is retried. */
+/** Callbacks for role changes. A failed call is retried. A newer role does not wait for a pending `becomeMaster`. */
 export interface RoleListener {
   /** Called with this replica's id before the first role, and after registering again. */
   identified?(brokerControllerId: number): void;
-  /** Called once the tail is truncated, the epoch durable and dispatch complete. Enable writes and register as id 0. */
-  becomeMaster(epoch: number): Promise<void>;
+  /**
+   * Called once the tail is truncated, the epoch durable and dispatch complete. Enable writes and register as id 0, but
+   * only as the last step: until this resolves, the broker may give up the election as one that acknowledged nothing.
+   * Called again if the master is re-elected.
+   * @param scope ends when the broker stops being master, or fails to become it
+   */
+  becomeMaster(epoch: number, scope: Scope): Promise<void>;
   /**
    * Must stop accepting writes. Called first when leaving the master role, and for every new master or epoch.
    * `masterId` is -1 and the address empty while there is no master.

@@ -43,7 +43,6 @@ export class ReplicationService implements ReplicaGroup {
   /** The replicas of this group as registered with the controllers. */
   readonly replicas: Pick<ReplicaAddresses, 'memberAt'>;
   private readonly epochs: EpochFile;
-  private readonly mastership: Mastership;
   private readonly server: HaServer;
   private readonly client: HaClient;
   private readonly plaintextPolicy: PlaintextPolicy;
@@ -64,13 +63,6 @@ export class ReplicationService implements ReplicaGroup {
   ) {
     this.epochs = new EpochFile(host, options.storePathEpochFile);
     this.logReporter = new LogReporter(host.clock, options, log);
-    this.mastership = new Mastership(host, options, log, {
-      propose: (proposal) => this.session.propose(proposal),
-      refreshAssignment: () => this.session.readSoon(),
-      lastContactMs: () => this.session.lastContactMs,
-      setAdopted: (ids, setEpoch) => this.listener?.syncStateSetChanged?.(ids, setEpoch),
-      notifySlaves: () => this.server.notifySlaves(),
-    });
     const replicaAddresses = new ReplicaAddresses(
       () => host.clock.monotonicMs(),
       options.brokerName,
@@ -80,10 +72,8 @@ export class ReplicationService implements ReplicaGroup {
     const isUnroutable = async (address: string): Promise<boolean> =>
       (await replicaAddresses.memberAt(address))?.internalAddress === undefined && isBehindNat(host.network, options);
     const probe = new ReplicaProbe(remoting, replicaAddresses, () => this.session.brokerId, isUnroutable);
-    this.server = new HaServer(host, options, log, this.epochs, this.mastership, (id, proof) =>
-      probe.verify(id, proof),
-    );
-    this.addressPusher = new HaAddressPusher(host, remoting, replicaAddresses, options, {
+    this.server = new HaServer(host, options, log, this.epochs, (id, proof) => probe.verify(id, proof));
+    this.addressPusher = new HaAddressPusher(remoting, replicaAddresses, options, {
       selfId: () => this.session.brokerId,
       connected: () => this.server.slaves.map(({ slaveId }) => slaveId),
     });
@@ -92,7 +82,9 @@ export class ReplicationService implements ReplicaGroup {
       fetchHaInfo: (address) => this.fetchHaInfo(address),
       securityFor: (haAddress, address) => this.plaintextPolicy.securityFor(haAddress, address),
       isComplete: () => this.listener?.isComplete?.() ?? true,
+      guaranteedEnd: () => this.roles.guaranteedEnd(),
       onAligned: () => {
+        this.roles.aligned();
         if (this.logReporter.verified()) this.session.heartbeat();
       },
       beforeTransfer: (address) => this.listener?.beforeTransfer?.(address),
@@ -104,22 +96,28 @@ export class ReplicationService implements ReplicaGroup {
       epochs: this.epochs,
       server: this.server,
       client: this.client,
-      mastership: this.mastership,
+      createMastership: (scope) =>
+        new Mastership(host, scope, options, log, {
+          propose: (proposal) => this.session.propose(proposal),
+          refreshAssignment: () => this.session.readSoon(),
+          lastContactMs: () => this.session.lastContactMs,
+          setAdopted: (ids, setEpoch) => this.listener?.syncStateSetChanged?.(ids, setEpoch),
+          notifySlaves: () => this.server.notifySlaves(),
+        }),
       listener: () => this.requireListener(),
       elect: () => this.session.elect(),
-      confirm: () => this.session.confirm(),
-      changed: ({ role }) => {
-        if (role === 'master') this.logReporter.verified();
+      confirm: (declinedEpoch) => this.session.confirm(declinedEpoch),
+      changed: (masterScope) => {
+        if (masterScope !== undefined) this.logReporter.verified();
         this.session.heartbeat();
-        if (role === 'master') this.addressPusher.begin();
-        else this.addressPusher.end();
+        if (masterScope !== undefined) this.addressPusher.begin(masterScope);
       },
     });
     this.diskHealth = new DiskHealthMonitor(host, {
       failure: () => log.failure?.(),
       diskWaitMs: () => log.diskWaitMs?.() ?? 0,
-      isMaster: () => this.mastership.held,
-      isReplaceable: () => !this.mastership.held || this.mastership.set.ids.length > 1,
+      isMaster: () => this.mastership !== undefined,
+      isReplaceable: () => this.mastership === undefined || this.mastership.set.ids.length > 1,
       suspendHeartbeats: () => this.session.suspendHeartbeats(),
       resumeHeartbeats: () => this.session.resumeHeartbeats(),
     });
@@ -163,7 +161,6 @@ export class ReplicationService implements ReplicaGroup {
     this.stopped = true;
     for (const cancel of this.cancels) cancel();
     this.diskHealth.stop();
-    this.addressPusher.end();
     // Controllers remember how much a stopped replica had.
     if (this.roles.own.role === 'slave') this.session.heartbeat();
     this.session.stop();
@@ -180,9 +177,9 @@ export class ReplicationService implements ReplicaGroup {
    * @returns whether another replica became master
    */
   async stepDown(limitMs: number): Promise<boolean> {
-    if (this.roles.own.role !== 'master' || this.mastership.set.ids.length < 2) return false;
     const { mastership, roles, log } = this;
-    const lagBytes = (): number => (mastership.held ? log.maxOffset() - mastership.set.replicatedToAll() : 0);
+    if (roles.own.role !== 'master' || mastership === undefined || mastership.set.ids.length < 2) return false;
+    const lagBytes = (): number => (mastership.scope.hasEnded ? 0 : log.maxOffset() - mastership.set.replicatedToAll());
     if (!(await this.waitUntil(() => lagBytes() <= 0, limitMs)))
       this.host.log.warn({ lagBytes: lagBytes() }, 'stepping down before all in-sync replicas have caught up');
     this.session.suspendHeartbeats();
@@ -207,40 +204,41 @@ export class ReplicationService implements ReplicaGroup {
   /** The current role, epochs and log offsets (bytes). The SyncStateSet is empty unless this broker is master. */
   state(): ReplicationState {
     const { own } = this.roles;
-    const { set } = this.mastership;
-    const master = own.role === 'master';
+    const set = own.role === 'master' ? this.mastership?.set : undefined;
     return {
       role: own.role,
       brokerControllerId: this.session.brokerId,
       masterEpoch: own.epoch,
       masterAddress: own.masterAddress,
       masterBrokerId: own.masterId ?? -1,
-      syncStateSet: master ? set.ids : [],
-      syncStateSetEpoch: master ? set.epoch : 0,
+      syncStateSet: set?.ids ?? [],
+      syncStateSetEpoch: set?.epoch ?? 0,
       confirmOffset: this.log.confirmOffset(),
       maxOffset: this.log.maxOffset(),
       transferring: this.client.transferring,
       controllerLeader: this.session.leader,
-      waiting: this.mastership.waiting,
+      waiting: this.mastership?.waiting ?? 0,
     };
   }
 
   canAccept(): Acceptance {
-    return this.mastership.canAccept();
+    return this.mastership?.canAccept() ?? 'not-master';
   }
 
   /** Resolves when the ack rule holds up to `endOffset`, after `slaveTimeout`, or on losing the master role. */
   whenReplicated(endOffset: number): Promise<ReplicationOutcome> {
-    return this.mastership.whenReplicated(endOffset);
+    return this.mastership?.whenReplicated(endOffset) ?? Promise.resolve('not-master');
   }
 
   /** Callback form of `whenReplicated` for the hot path. May call back synchronously. */
   onReplicated(endOffset: number, callback: ReplicatedCallback): void {
-    this.mastership.onReplicated(endOffset, callback);
+    const { mastership } = this;
+    if (mastership === undefined) callback('not-master');
+    else mastership.onReplicated(endOffset, callback);
   }
 
   replicateToAll(start: number, end: number): Promise<ReplicationOutcome> {
-    return this.mastership.replicateToAll(start, end);
+    return this.mastership?.replicateToAll(start, end) ?? Promise.resolve('not-master');
   }
 
   /** Sets the HA address from a name server, used if the master does not report one. */
@@ -265,7 +263,7 @@ export class ReplicationService implements ReplicaGroup {
   async transferMastership(request: RemotingCommand): Promise<Response> {
     const { masterEpoch, successorId } = Requests.TransferMastership.header.of(request);
     const { role, epoch } = this.roles.own;
-    if (role !== 'master' || epoch !== masterEpoch) {
+    if (role !== 'master' || epoch !== masterEpoch || this.mastership === undefined) {
       return { code: ResponseCode.CONTROLLER_INVALID_MASTER, remark: `this broker is ${role} in epoch ${epoch}` };
     }
     const rejection = await this.mastership.prepareTransfer(successorId);
@@ -289,7 +287,7 @@ export class ReplicationService implements ReplicaGroup {
         header: Requests.ExchangeBrokerHaInfo.header.encode({ linkProven, provenBrokerId: brokerId }),
       };
     }
-    if (!this.mastership.held)
+    if (this.mastership === undefined)
       return { code: ResponseCode.SUCCESS, header: Requests.ExchangeBrokerHaInfo.header.encode({ haTls: true }) };
     const header = Requests.ExchangeBrokerHaInfo.header.encode({
       masterHaAddress: this.options.haServerAddr,
@@ -311,21 +309,25 @@ export class ReplicationService implements ReplicaGroup {
 
   runtimeInfo(): Buffer {
     const master = this.roles.own.role === 'master';
-    const { set } = this.mastership;
+    const set = this.mastership?.set;
     const nowMs = this.host.clock.monotonicMs();
     const links = this.server.slaves.map((slave) => ({
       slave,
-      inSync: set.ids.includes(slave.slaveId),
-      behindMs: set.behindMs(slave.slaveId, nowMs),
+      inSync: set?.ids.includes(slave.slaveId) === true,
+      behindMs: set?.behindMs(slave.slaveId, nowMs),
     }));
     return runtimeInfoBody(this.host.clock, {
       master,
       maxOffset: this.log.maxOffset(),
-      inSyncSlaves: master ? Math.max(0, set.ids.length - 1) : 0,
+      inSyncSlaves: master ? (set?.ids.length ?? 1) - 1 : 0,
       links: master ? links : [],
       haAddress: this.client.masterHaAddress,
       link: this.client.currentLink,
     });
+  }
+
+  private get mastership(): Mastership | undefined {
+    return this.roles.mastership;
   }
 
   private requireListener(): RoleListener {
@@ -336,7 +338,7 @@ export class ReplicationService implements ReplicaGroup {
   }
 
   private onAppended(written: number): void {
-    this.mastership.appended(written);
+    this.mastership?.appended(written);
     this.server.appended(written);
   }
 
@@ -370,7 +372,7 @@ export class ReplicationService implements ReplicaGroup {
         }
       },
       hasRole: () => this.roles.own.role !== 'none',
-      isMaster: () => this.mastership.held,
+      isMaster: () => this.mastership !== undefined,
       unsyncedTailLost: () => log.unsyncedTailLost?.() ?? false,
       clearLostTail: () => log.clearLostTail?.(),
     });

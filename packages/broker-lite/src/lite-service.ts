@@ -1,5 +1,5 @@
 import type { BrokerCore, LifecycleHooks } from '@batonmq/broker';
-import { textOf, type Cancel } from '@batonmq/host';
+import { textOf, type Scope } from '@batonmq/host';
 import { LITE_PREFIX } from '@batonmq/message';
 import { RequestRejected, ResponseCode, TaskScheduler } from '@batonmq/remoting';
 import { CURSOR_TOPIC } from './cursors/group-records';
@@ -18,7 +18,6 @@ const PERM_READ = 4;
 interface Leadership {
   readonly state: MasterState;
   readonly lag: LagMeter;
-  readonly timers: readonly Cancel[];
 }
 
 /** Connects the parts of the capability with each other, and with the broker's events. */
@@ -61,24 +60,17 @@ export class LiteService implements LifecycleHooks {
     this.deletions.start();
   }
 
-  lead(): void {
+  lead(_epoch: number, scope: Scope): void {
     const { core, settings } = this;
-    this.follow();
-    this.deletions.lead();
+    this.deletions.lead(scope);
     const state = new MasterState(core, settings, this.catalog, this.deletions);
-    const timers = [
-      core.host.timers.every(settings.liteTtlCheckInterval, () => this.sweep(state)),
-      core.host.timers.every(settings.liteSubscriptionCheckInterval, () => state.removeSilentClients()),
-    ];
-    this.leadership = { state, lag: new LagMeter(core, settings, state), timers };
-  }
-
-  follow(): void {
-    const { leadership } = this;
-    this.leadership = undefined;
-    this.deletions.follow();
-    for (const cancel of leadership?.timers ?? []) cancel();
-    leadership?.state.close();
+    scope.timers.every(settings.liteTtlCheckInterval, () => this.sweep(state));
+    scope.timers.every(settings.liteSubscriptionCheckInterval, () => state.removeSilentClients());
+    this.leadership = { state, lag: new LagMeter(core, settings, state) };
+    scope.onEnd(() => {
+      this.leadership = undefined;
+      state.close();
+    });
   }
 
   stop(): void {

@@ -1,5 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { originalTopic } from '@batonmq/protocol';
 import type { Response } from '@batonmq/remoting';
 import { InheritedInFlight } from './in-flight/inherited-in-flight';
@@ -91,7 +91,8 @@ export class PopService {
   private future: FutureCheckpoints | undefined;
   private revivers: Reviver[] = [];
   private isSyncing = false;
-  private cancelSettling: Cancel = () => {};
+  /** Set while this broker is master. */
+  private scope: Scope | undefined;
   private cancelRevival: Cancel = () => {};
 
   constructor(
@@ -183,7 +184,7 @@ export class PopService {
     this.buffer.forgetFrom(isAffected, offset);
     this.forget(isAffected);
     // Listeners must not write to the log, which a woken pop does.
-    this.deps.host.timers.after(0, () => this.wake(originalTopic(topic, group), group, queueId));
+    this.scope?.timers.after(0, () => this.wake(originalTopic(topic, group), group, queueId));
   }
 
   topicDeleted(topic: string): void {
@@ -200,10 +201,11 @@ export class PopService {
     for (const state of [this.inFlightBatches, this.out, this.ordered]) state.forget(isAffected);
   }
 
-  lead(): void {
+  lead(scope: Scope): void {
     const { makeTopic, host, store, topics, offsets, compile } = this.deps;
     const { points, counts, redelivery } = this;
     this.clear();
+    this.scope = scope;
     this.orderInfo.lead();
     this.future = new FutureCheckpoints({ clock: host.clock, store, points, redelivery }, this.reviveTopic);
     this.out.learn(this.recent.read(compile('TAG', POINT_TAG)));
@@ -213,8 +215,8 @@ export class PopService {
     const reviver = { host, store, offsets, safeEnd, points, counts, redelivery };
     const queues = topics.get(this.reviveTopic)?.readQueueNums ?? reviveQueueNum;
     this.revivers = Array.from({ length: queues }, (_, queueId) => new Reviver(reviver, this.reviveTopic, queueId));
-    this.cancelSettling = host.timers.every(SETTLE_MS, () => this.settle());
-    this.cancelRevival = host.timers.after(reviveInterval, () => this.revive());
+    scope.timers.every(SETTLE_MS, () => this.settle());
+    this.cancelRevival = scope.timers.after(reviveInterval, () => this.revive(scope));
   }
 
   /** Drops all master state. The next master redelivers the messages that have no durable checkpoint. */
@@ -224,8 +226,7 @@ export class PopService {
   }
 
   private clear(): void {
-    this.cancelSettling();
-    this.cancelRevival();
+    this.scope = undefined;
     this.revivers = [];
     this.future = undefined;
     this.orderInfo.follow();
@@ -310,13 +311,14 @@ export class PopService {
   }
 
   private reviveSoon(): void {
-    if (this.revivers.length === 0) return;
+    const { scope } = this;
+    if (scope === undefined) return;
     this.cancelRevival();
-    this.cancelRevival = this.deps.host.timers.after(0, () => this.revive());
+    this.cancelRevival = scope.timers.after(0, () => this.revive(scope));
   }
 
-  private revive(): void {
-    const { timers, log } = this.deps.host;
+  private revive(scope: Scope): void {
+    const { log } = this.deps.host;
     let more = false;
     // Restoring the FIFO locks also brings their consumer offsets up to date, so it does not wait for a pop.
     const restorer = { run: () => void this.ordered.restore() };
@@ -327,6 +329,6 @@ export class PopService {
         log.error({ error: textOf(error) }, 'failed to revive messages; retrying');
       }
     }
-    this.cancelRevival = timers.after(more ? 0 : this.settings().reviveInterval, () => this.revive());
+    this.cancelRevival = scope.timers.after(more ? 0 : this.settings().reviveInterval, () => this.revive(scope));
   }
 }

@@ -119,9 +119,9 @@ export const pop = capability(declaration, (core, settings) => {
     start: () => {
       orderInfo.start(orderFile.read(), (json) => orderFile.write(json));
     },
-    lead: () => {
+    lead: (_epoch, scope) => {
       retention.reset();
-      service.lead();
+      service.lead(scope);
     },
     follow: () => {
       retention.reset();

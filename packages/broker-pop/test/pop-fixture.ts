@@ -1,5 +1,5 @@
 import { MessageStore, type MessageInput } from '@batonmq/broker-store';
-import type { Host } from '@batonmq/host';
+import { Scope, type Host } from '@batonmq/host';
 import { Requests, markedTopic, parsePopHandle, withHandles, type PoppedMessage } from '@batonmq/protocol';
 import {
   RequestRejected,
@@ -62,6 +62,8 @@ export class PopFixture {
     this.world = new World({ seed, traceLevel: 'warn' });
   }
 
+  private scope: Scope | undefined;
+
   async start(): Promise<void> {
     this.host = this.world.machine('m').boot();
     this.store = new MessageStore(this.host, {
@@ -76,16 +78,17 @@ export class PopFixture {
     await this.until(this.store.start());
     this.pop = this.makeService();
     this.store.onArrival((...arrival) => this.pop.arrived(...arrival));
-    this.pop.lead();
+    this.pop.lead((this.scope = new Scope(this.host, 'master')));
   }
 
   /** Simulates a failover: a new master with the same log and only the persisted state. */
   takeOver(): void {
     this.role.isMaster = false;
+    this.scope?.end();
     this.pop.follow();
     this.role.isMaster = true;
     this.pop = this.makeService();
-    this.pop.lead();
+    this.pop.lead((this.scope = new Scope(this.host, 'master')));
   }
 
   private makeService(): PopService {

@@ -6,7 +6,7 @@ import { BatonError } from '@batonmq/host';
  * - TIERED_CORRUPT: an object is missing, or differs from what was uploaded
  * - TIERED_LOCAL_CORRUPT: the local commit log has an invalid record, so its segment cannot be uploaded
  * - TIERED_BUSY: the read cache is taken up by downloads in progress
- * - TIERED_STOPPED: the broker has stopped, or is no longer master
+ * - TIERED_STOPPED: the broker has stopped
  * - TIERED_RESTORE: a restore cannot start, or did not finish
  */
 export type TieredErrorCode =

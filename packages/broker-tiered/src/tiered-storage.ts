@@ -57,7 +57,6 @@ function enable(core: BrokerCore, settings: TieredSettings, openObjectStore: Ope
     );
   };
   let cancelProbe: Cancel = () => {};
-  let uploader: Uploader | undefined;
   return {
     async start() {
       if (host.files.stat(restoreMarker(config)) !== undefined)
@@ -67,11 +66,9 @@ function enable(core: BrokerCore, settings: TieredSettings, openObjectStore: Ope
       await bucket.open(openObjectStore);
       cancelProbe = host.timers.every(PROBE_MS, probe, 0);
     },
-    lead(epoch) {
-      uploader?.stop();
-      uploader = new Uploader({ core, settings, bucket, catalog, finder, health, expiryClock }, epoch);
+    lead(epoch, scope) {
+      new Uploader({ core, settings, bucket, catalog, finder, health, expiryClock }, epoch, scope).start();
     },
-    follow: () => uploader?.stop(),
     stop() {
       cancelProbe();
       bucket.close();

@@ -1,4 +1,5 @@
 import { brokerConfig, remotingServerConfig, type AnySchema, type ConfigSchema } from '@batonmq/config';
+import type { Scope } from '@batonmq/host';
 import { requestCatalog, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
 import type { BrokerCore } from './core/core';
 import { BrokerError } from './errors';
@@ -7,9 +8,12 @@ import { BrokerError } from './errors';
 export interface LifecycleHooks {
   /** Called on every replica after the store has started. */
   start?(): void | Promise<void>;
-  /** Called on becoming master, and again for each new epoch. If any hook throws, all are retried. */
-  lead?(epoch: number): void;
-  /** Called synchronously on losing the master role, and before stop. */
+  /**
+   * Called on becoming master, and again for each new epoch. If any hook throws, all are retried.
+   * @param scope ends before the next `lead` or `follow`. Give it every timer, listener and wait that acts as master.
+   */
+  lead?(epoch: number, scope: Scope): void;
+  /** Called synchronously on losing the master role, for each new master of a slave, and before stop. */
   follow?(): void;
   /** Called during shutdown, after any leadership transfer. Resolves when clients have been drained. */
   leave?(): Promise<void>;

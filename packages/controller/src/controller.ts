@@ -6,7 +6,7 @@ import {
   remotingServerConfig,
   type ControllerPeers,
 } from '@batonmq/config';
-import { textOf, type Host, type Lifecycle, type TlsClientOptions, type TlsServerOptions } from '@batonmq/host';
+import { Scope, textOf, type Host, type Lifecycle, type TlsClientOptions, type TlsServerOptions } from '@batonmq/host';
 import type { Metric } from '@batonmq/metrics';
 import {
   RemotingClient,
@@ -73,7 +73,7 @@ export class Controller implements Lifecycle {
   private readonly configuration: ControllerConfiguration;
   private readonly consensus: Consensus;
   private readonly liveness: BrokerLiveness;
-  private readonly failover: Failover;
+  private readonly executor: CommandExecutor;
   private readonly server: RemotingServer;
   private readonly fallback: AddressFallback;
   private readonly client: RemotingClient;
@@ -81,10 +81,10 @@ export class Controller implements Lifecycle {
   private readonly recent: RecentElections;
   private readonly failoverStats: FailoverStats;
   private readonly probe: BrokerProbe;
-  private preferred: PreferredMasters | undefined;
-  private hung: HungMasterDetector | undefined;
-  private epochBumper: SetEpochBumper | undefined;
-  private adoption: Adoption | undefined;
+  private readonly hung: HungMasterDetector;
+  private readonly adoption: Adoption;
+  /** Set while this controller is a ready leader. Everything that it does by its own initiative belongs to `scope`. */
+  private leadership: { readonly term: number; readonly scope: Scope; readonly failover: Failover } | undefined;
   private unlisten: () => void = () => {};
 
   /**
@@ -113,16 +113,24 @@ export class Controller implements Lifecycle {
     this.liveness = new BrokerLiveness(host, config.scanNotActiveBrokerInterval, {
       lost: (brokers) => {
         this.failoverStats.lost(brokers, this.machine.sets);
-        this.failover.lost(brokers);
+        this.leadership?.failover.lost(brokers);
       },
-      appeared: (broker) => this.failover.appeared(broker),
+      appeared: (broker) => this.leadership?.failover.appeared(broker),
       isReachable: async ({ brokerName, brokerId }, reportedAddress) => {
         const address = this.machine.sets.get(brokerName)?.members.get(brokerId)?.address ?? reportedAddress;
         return (await this.probe.statusOf(address, brokerName, brokerId)) !== 'absent';
       },
     });
-    const settings = (): ControllerSettings => this.configuration.current;
-    this.failover = new Failover(host, this.machine, this.liveness, this.consensus, settings, this.counters);
+    this.executor = new CommandExecutor(this.machine, this.consensus);
+    this.adoption = new Adoption(host, {
+      ...this.shared(),
+      enabled: () => this.configuration.current.enableAdoptBrokers,
+    });
+    this.hung = new HungMasterDetector(host, {
+      ...this.shared(),
+      leadership: () => this.leadership?.scope,
+      timeoutMs: () => this.configuration.current.hungMasterTimeoutMills,
+    });
     this.server = this.composeServer(config);
     this.machine.onEvent((event, set) => {
       try {
@@ -151,21 +159,15 @@ export class Controller implements Lifecycle {
       await this.stop();
       throw error;
     }
-    this.preferred?.start();
-    this.hung?.start();
-    this.epochBumper?.start();
-    this.adoption?.start();
+    this.hung.start();
     this.host.log.info({ id: this.group.selfId, port: this.port }, 'controller started');
   }
 
   /** Stops the background tasks, closes all connections, then stops consensus. */
   async stop(): Promise<void> {
     this.unlisten();
-    this.preferred?.stop();
-    this.hung?.stop();
-    this.epochBumper?.stop();
-    this.adoption?.stop();
-    this.failover.stop();
+    this.hung.stop();
+    this.leadership?.scope.end();
     this.liveness.stop();
     await this.server.stop();
     await this.client.stop();
@@ -207,6 +209,11 @@ export class Controller implements Lifecycle {
     ];
   }
 
+  private shared() {
+    const { machine, liveness, executor, probe, client } = this;
+    return { machine, liveness, executor, probe, client };
+  }
+
   private composeServer(config: ControllerSettings): RemotingServer {
     const { interceptor: protocolDetector, requests = [] } = this.consensus;
     const server = new RemotingServer(this.host, {
@@ -217,19 +224,10 @@ export class Controller implements Lifecycle {
       ...(protocolDetector === undefined ? {} : { protocolDetector }),
     });
     if (this.options.guard !== undefined) server.router.intercept(this.options.guard);
-    const { machine, liveness, consensus, probe, client } = this;
+    const { machine, liveness, consensus, probe, client, executor, adoption } = this;
     const { log } = this.host;
-    const executor = new CommandExecutor(machine, consensus);
     const table = new RequestTable(server, this.host.clock, this.counters);
-    const enabled = (): boolean => this.configuration.current.enableAdoptBrokers;
-    const adoption = new Adoption(this.host, { machine, liveness, executor, probe, enabled });
-    this.adoption = adoption;
-    const prefers = (): boolean => this.configuration.current.enableElectPreferredMaster;
-    this.preferred = new PreferredMasters(this.host, { machine, liveness, executor, client, enabled: prefers });
-    const timeoutMs = (): number => this.configuration.current.hungMasterTimeoutMills;
-    this.hung = new HungMasterDetector(this.host, { machine, liveness, executor, client, timeoutMs });
     this.hung.register(table);
-    this.epochBumper = new SetEpochBumper(this.host, { machine, liveness, executor });
     const unclean = (): boolean => this.configuration.current.enableElectUncleanMaster;
     new BrokerRequests({
       isBehindNat: (address) => this.fallback.isUsedFor(address),
@@ -265,16 +263,34 @@ export class Controller implements Lifecycle {
 
   private roleChanged({ role, term, leaderId, ready }: ConsensusStatus): void {
     this.host.log.info({ role, term, leaderId, ready }, `Controller ${this.group.selfId} change role to ${role}`);
-    this.failover.roleChanged();
-    if (!isReadyLeader(this.consensus.status())) return this.failoverStats.forget();
+    const status = this.consensus.status();
+    if (!isReadyLeader(status) || status.term !== this.leadership?.term) this.leadership?.scope.end();
+    if (!isReadyLeader(status)) return this.failoverStats.forget();
+    if (this.leadership === undefined) this.lead(status.term);
     for (const brokerName of this.recent.take()) this.notify(this.machine.sets.get(brokerName));
+  }
+
+  private lead(term: number): void {
+    const { host, machine, liveness, consensus, counters } = this;
+    const settings = (): ControllerSettings => this.configuration.current;
+    const scope = new Scope(host, `leader of term ${term}`);
+    const failover = new Failover(host, scope, machine, liveness, consensus, settings, counters);
+    this.leadership = { term, scope, failover };
+    scope.onEnd(() => (this.leadership = undefined));
+    failover.start();
+    new PreferredMasters(host, scope, {
+      ...this.shared(),
+      enabled: () => settings().enableElectPreferredMaster,
+    }).start();
+    new SetEpochBumper(host, scope, this.shared()).start();
+    this.adoption.lead(scope);
   }
 
   /** Called for each committed event, in order, on every controller. */
   private applied(event: Event, set: BrokerSet | undefined): void {
     this.failoverStats.applied(event, set, this.machine.elections, isReadyLeader(this.consensus.status()));
-    if (event.kind === 'brokerDataCleaned') this.failover.examine(event.brokerName);
-    if (set !== undefined) this.failover.changed(set);
+    if (event.kind === 'brokerDataCleaned') this.leadership?.failover.examine(event.brokerName);
+    if (set !== undefined) this.leadership?.failover.changed(set);
     // The master must learn that its SyncStateSet has shrunk.
     if (event.kind === 'tailLost' && isReadyLeader(this.consensus.status())) this.notify(set);
     if (event.kind !== 'masterElected' || event.masterBrokerId === undefined || set === undefined) return;

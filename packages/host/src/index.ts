@@ -3,6 +3,7 @@ export { BatonError, HostError, codeOf, textOf, type HostErrorCode } from './err
 export { freePorts } from './free-ports';
 export { parentDirectory } from './path';
 export { resolveServers } from './resolve';
+export { Scope, isScopeEnded } from './scope';
 export { startAll } from './lifecycle';
 export { Admission, type AdmissionLimits } from './node/admission';
 export { PassedSockets } from './node/passed-sockets';

@@ -45,6 +45,10 @@ interface SyncStateSetInternals {
   acksOf(ids: readonly number[]): number[];
 }
 
+interface RoleChangerInternals {
+  createMastership: (scope: unknown) => { set: SyncStateSetInternals };
+}
+
 /** Authenticates replica connections. */
 interface ReplicaAuthenticator {
   check(link: unknown): Promise<void>;
@@ -106,11 +110,16 @@ export const mutants: readonly Mutant[] = [
     name: 'one replica of the set is enough for an acknowledgement',
     rare: true,
     mutate: inBrokers(({ replication }) => {
-      const { set } = (replication as unknown as { mastership: { set: SyncStateSetInternals } }).mastership;
-      const acksOf = set.acksOf.bind(set);
-      set.acksOf = (ids) => {
-        const acks = acksOf(ids);
-        return acks.length === 0 ? acks : [Math.max(...acks)];
+      const { deps } = (replication as unknown as { roles: { deps: RoleChangerInternals } }).roles;
+      const { createMastership } = deps;
+      deps.createMastership = (scope) => {
+        const mastership = createMastership(scope);
+        const acksOf = mastership.set.acksOf.bind(mastership.set);
+        mastership.set.acksOf = (ids) => {
+          const acks = acksOf(ids);
+          return acks.length === 0 ? acks : [Math.max(...acks)];
+        };
+        return mastership;
       };
     }),
     detectedBy: /is lost$/,

@@ -1,4 +1,4 @@
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { Scope, textOf, type Cancel, type Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { ackedOffset } from '../core/ack-rule';
@@ -125,7 +125,9 @@ export class ClassicReplication implements ReplicaGroup {
       log.onAppended((written) => this.server.appended(written)),
       host.timers.every(EXPIRE_EVERY_MS, () => this.waiters.size > 0 && this.waiters.expire(host.clock.monotonicMs())),
     );
-    await listener.becomeMaster(0);
+    const scope = new Scope(host, 'master');
+    this.cancels.push(() => scope.end());
+    await listener.becomeMaster(0, scope);
     this.role = 'master';
   }
 

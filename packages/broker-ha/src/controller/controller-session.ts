@@ -122,10 +122,12 @@ export class ControllerSession {
 
   /**
    * Requests an election for this broker. If it is already elected, this confirms its role (controller.md 5.1: 2011).
+   * @param declinedEpoch gives up the election of that epoch instead. A Java controller ignores it and names the same epoch.
    */
-  async confirm(): Promise<RoleAssignment | undefined> {
+  async confirm(declinedEpoch?: number): Promise<RoleAssignment | undefined> {
     if (this.suspended) return undefined;
-    const response = await this.controller.call(electRequest(this.options, this.id, this.host.clock.wallMs()));
+    const request = electRequest(this.options, this.id, this.host.clock.wallMs(), declinedEpoch);
+    const response = await this.controller.call(request);
     const elected =
       response.code === ResponseCode.SUCCESS || response.code === ResponseCode.CONTROLLER_MASTER_STILL_EXIST;
     const assignment = elected ? assignmentOf(response) : undefined;

@@ -55,9 +55,14 @@ export function registerRequest(
   return Requests.ControllerRegisterBroker.request(values);
 }
 
-export function electRequest(names: Names, brokerId: number, invokeTime: number): OutgoingRequest {
+export function electRequest(
+  names: Names,
+  brokerId: number,
+  invokeTime: number,
+  declinedEpoch?: number,
+): OutgoingRequest {
   const { brokerClusterName: clusterName, brokerName } = names;
-  const values = { clusterName, brokerName, brokerId, designateElect: false, invokeTime };
+  const values = { clusterName, brokerName, brokerId, designateElect: false, invokeTime, declinedEpoch };
   return Requests.ControllerElectMaster.request(values);
 }
 

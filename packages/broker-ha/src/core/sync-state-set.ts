@@ -160,6 +160,15 @@ export class SyncStateSet {
     return behindMs === Infinity ? undefined : behindMs;
   }
 
+  /** Whether an effective member is disconnected, or has left data unacknowledged for more than `limitMs`. */
+  hasSilentMember(nowMs: number, limitMs: number): boolean {
+    return this.inForce.some((id) => {
+      if (id === this.start.selfId) return false;
+      const { connection, ack, lastProgressMs } = this.replicaOf(id, nowMs);
+      return connection < 0 || (ack < this.writtenEnd && nowMs - lastProgressMs > limitMs);
+    });
+  }
+
   /** Whether the adopted or the proposed set has at least `minInSyncReplicas` members. */
   enough(): boolean {
     return enoughInSync(this.options, this.localIds.length, this.pendingProposal?.ids.length ?? 0);

@@ -1,3 +1,4 @@
+import { Scope } from '@batonmq/host';
 import { World } from '@batonmq/simulator';
 import { RemotingClient, RemotingServer, RequestCode } from '@batonmq/remoting';
 import { HaAddressPusher } from './ha-address-pusher';
@@ -22,7 +23,6 @@ it('pushes the HA address only to unconnected slaves, for a limited time', async
   const own = { brokerAddr: '10.1.0.1:10911', haServerAddr: '10.1.0.1:10912' };
   const connected = [3];
   const addressPusher = new HaAddressPusher(
-    host,
     new RemotingClient(host),
     { others, refresh: async () => void (ids = [2, 3]) },
     own,
@@ -31,7 +31,7 @@ it('pushes the HA address only to unconnected slaves, for a limited time', async
       connected: () => connected,
     },
   );
-  addressPusher.begin();
+  addressPusher.begin(new Scope(host, 'master'));
   await world.run(1500);
   expect(told).toEqual(['2: 10.1.0.1:10912']);
   connected.push(2);

@@ -1,4 +1,4 @@
-import type { Cancel, Host } from '@batonmq/host';
+import type { Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { RemotingClient } from '@batonmq/remoting';
 import type { ReplicaAddresses } from '../controller/replica-addresses';
@@ -19,34 +19,28 @@ const TIMEOUT_MS = 1000;
  * name server, which takes up to 30 s.
  */
 export class HaAddressPusher {
-  private cancel: Cancel = () => {};
-  private untilMs = 0;
+  private scope: Scope | undefined;
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers'>,
     private readonly remoting: Pick<RemotingClient, 'invoke'>,
     private readonly replicaAddresses: Pick<ReplicaAddresses, 'others' | 'refresh'>,
     private readonly own: { readonly brokerAddr: string; readonly haServerAddr: string },
     private readonly ports: HaAddressPusherPorts,
   ) {}
 
-  /** Call on becoming master. */
-  begin(): void {
-    this.end();
-    this.untilMs = this.host.clock.monotonicMs() + DURATION_MS;
-    this.cancel = this.host.timers.every(PERIOD_MS, () => void this.push());
+  /** Call for each master epoch. @param master the scope of the master role */
+  begin(master: Scope): void {
+    this.scope?.end();
+    const scope = (this.scope = master.child('a new master'));
+    scope.timers.after(DURATION_MS, () => scope.end());
+    scope.timers.every(PERIOD_MS, () => scope.spawn('push the HA address', () => this.push(scope)));
   }
 
-  end(): void {
-    this.cancel();
-  }
-
-  private async push(): Promise<void> {
-    if (this.host.clock.monotonicMs() > this.untilMs) return this.end();
+  private async push(scope: Scope): Promise<void> {
     const isMissing = ([id]: readonly [number, string]): boolean => !this.ports.connected().includes(id);
     const known = this.replicaAddresses.others(this.ports.selfId());
     if (known.length > 0 && !known.some(isMissing)) return;
-    await this.replicaAddresses.refresh();
+    await scope.wait(this.replicaAddresses.refresh());
     const { haServerAddr: masterHaAddress, brokerAddr: masterAddress } = this.own;
     for (const [, address] of this.replicaAddresses.others(this.ports.selfId()).filter(isMissing)) {
       const request = Requests.ExchangeBrokerHaInfo.request({

@@ -1,4 +1,4 @@
-import { codeOf, parseAddress, textOf, type Host } from '@batonmq/host';
+import { Scope, codeOf, parseAddress, textOf, type Host } from '@batonmq/host';
 import type { EpochFile } from '../epochs/epoch-file';
 import { HaError } from '../errors';
 import type { HaOptions } from '../options';
@@ -9,7 +9,6 @@ import { Backoff } from './backoff';
 import { connectToMaster } from './connect-to-master';
 import { MasterLink } from './master-link';
 import { OncePerMinute } from './once-per-minute';
-import { InterruptibleSleep } from './interruptible-sleep';
 import type { LinkSecurity } from './plaintext-policy';
 
 export type HaClientOptions = Pick<
@@ -42,6 +41,8 @@ export interface HaClientPorts {
   securityFor(haAddress: string, brokerAddress: string): Promise<LinkSecurity>;
   /** An established connection was lost. */
   onLost(): void;
+  /** See `RoleChanger.guaranteedEnd`. */
+  guaranteedEnd(): number;
   /** The log is now a prefix of the master's. */
   onAligned(): void;
   /** See `RoleListener.beforeTransfer`. */
@@ -60,14 +61,14 @@ const UNRECORDED_EPOCH_MS = 1000;
 /** Replicates from the assigned master. Failures are retried indefinitely with backoff. */
 export class HaClient {
   private master: Master | undefined;
-  private generation = 0;
+  /** Lasts while this replica follows one master. */
+  private scope: Scope | undefined;
   /** Settles when all started truncations have finished. */
   private pendingTruncation: Promise<void> = Promise.resolve();
   private link: MasterLink | undefined;
   private haAddress = '';
   private givenHaAddress: string | undefined;
   private followedSinceMs = 0;
-  private readonly pause: InterruptibleSleep;
   private readonly backoff: Backoff;
   private readonly logLimiter: OncePerMinute;
 
@@ -79,7 +80,6 @@ export class HaClient {
     private readonly ownId: () => number,
     private readonly ports: HaClientPorts,
   ) {
-    this.pause = new InterruptibleSleep(host.timers);
     this.backoff = new Backoff(FIRST_RETRY_MS, MAX_RETRY_MS, host.random);
     this.logLimiter = new OncePerMinute(host.clock);
   }
@@ -96,20 +96,19 @@ export class HaClient {
     this.givenHaAddress = undefined;
     this.followedSinceMs = this.host.clock.monotonicMs();
     this.backoff.reset();
-    const generation = this.generation;
-    void this.whenIdle().then(() => this.run(generation));
+    const scope = (this.scope = new Scope(this.host, `a slave of ${master.address}`));
+    scope.spawn('replicate', () => this.run(scope));
   }
 
   /** Stops following at once: nothing more is appended or reported. */
   detach(): void {
-    this.generation++;
+    this.scope?.end();
     this.master = undefined;
     const { link } = this;
     if (link !== undefined) {
       link.close();
       this.trackTruncation(link.whenIdle());
     }
-    this.pause.wake();
   }
 
   /** Resolves when no truncation is in progress. */
@@ -143,22 +142,19 @@ export class HaClient {
     return this.link;
   }
 
-  private async run(generation: number): Promise<void> {
-    while (generation === this.generation) {
-      try {
-        await this.session(generation);
-      } catch (error) {
-        this.logFailure(error);
-      }
-      if (generation === this.generation) await this.pause.wait(this.backoff.next());
+  private async run(scope: Scope): Promise<void> {
+    await this.whenIdle();
+    while (!scope.hasEnded) {
+      await this.session(scope).catch((error: unknown) => scope.hasEnded || this.logFailure(error));
+      await scope.sleep(this.backoff.next());
     }
   }
 
-  private async session(generation: number): Promise<void> {
+  private async session(scope: Scope): Promise<void> {
     const master = this.master as Master;
     const haInfo = await this.ports.fetchHaInfo(master.address).catch(() => undefined);
     const address = haInfo?.haAddress ?? this.givenHaAddress;
-    if (generation !== this.generation) return;
+    scope.throwIfEnded();
     const target = address === undefined ? undefined : parseAddress(address);
     if (target === undefined) {
       throw new HaError('HA_NO_ADDRESS', `broker ${master.id} at ${master.address} did not report its HA address`, {
@@ -167,11 +163,11 @@ export class HaClient {
     }
     this.haAddress = address as string;
     const security = await this.ports.securityFor(this.haAddress, master.address);
-    if (generation !== this.generation) return;
+    scope.throwIfEnded();
     await this.truncateTail();
-    if (generation !== this.generation) return;
+    scope.throwIfEnded();
     const connection = await connectToMaster(this.host.network, target, security);
-    if (generation !== this.generation) return connection.destroy();
+    if (scope.hasEnded) return connection.destroy();
     const link = new MasterLink(this.host, connection, this.log, this.epochs, {
       handshake: {
         brokerId: this.ownId(),
@@ -188,7 +184,7 @@ export class HaClient {
     });
     this.link = link;
     link.open();
-    await this.untilClosed(link, generation);
+    await this.untilClosed(link, scope);
   }
 
   private maySkipOldFiles(master: HaInfo | undefined): boolean {
@@ -217,15 +213,15 @@ export class HaClient {
     this.pendingTruncation = this.pendingTruncation.then(() => settled);
   }
 
-  private async untilClosed(link: MasterLink, generation: number): Promise<void> {
+  private async untilClosed(link: MasterLink, scope: Scope): Promise<void> {
     const cancelPoll = this.ports.isComplete()
       ? undefined
-      : this.host.timers.every(COMPLETE_POLL_MS, () => link.closeIfLearnerChanged());
+      : scope.timers.every(COMPLETE_POLL_MS, () => link.closeIfLearnerChanged());
     const reason = await link.done;
     cancelPoll?.();
     await link.whenIdle();
     if (this.link === link) this.link = undefined;
-    if (generation === this.generation) this.ports.onLost();
+    if (!scope.hasEnded) this.ports.onLost();
     if (reason !== undefined) throw reason;
   }
 
@@ -236,7 +232,7 @@ export class HaClient {
       epochs: this.epochs.entries,
       minOffset: log.minOffset(),
       maxOffset: log.maxOffset(),
-      confirmOffset: log.confirmedEnd?.() ?? log.confirmOffset(),
+      confirmOffset: this.ports.guaranteedEnd(),
       assignedEpoch: this.master?.epoch ?? -1,
       acceptUnrecorded: queriedMaster && graceElapsed,
       confirmIsGuaranteed: options.allAckInSyncStateSet,

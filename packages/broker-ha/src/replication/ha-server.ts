@@ -1,4 +1,4 @@
-import { codeOf, textOf, type Cancel, type Host, type Lifecycle, type Listener } from '@batonmq/host';
+import { codeOf, textOf, type Cancel, type Host, type Lifecycle, type Listener, type Scope } from '@batonmq/host';
 import type { EpochFile } from '../epochs/epoch-file';
 import { HaError } from '../errors';
 import type { HaOptions } from '../options';
@@ -36,7 +36,8 @@ export class HaServer implements Lifecycle {
   private readonly authenticator: LinkAuthenticator;
   private readonly logLimiter: OncePerMinute;
   private listener: Listener | undefined;
-  private serving = false;
+  /** Set while this broker is master. */
+  private serving: { readonly scope: Scope; readonly watcher: SlaveListener } | undefined;
   private nextLinkId = 1;
   private writtenEnd = 0;
   private resumedAt = Infinity;
@@ -50,7 +51,6 @@ export class HaServer implements Lifecycle {
     private readonly options: HaServerOptions,
     private readonly log: ReplicaLog,
     private readonly epochs: EpochFile,
-    private readonly watcher: SlaveListener,
     /** Asks the broker registered under an id whether a connection is its own. */
     probe: (id: number, proof: number) => Promise<ProbeResult>,
   ) {
@@ -77,7 +77,7 @@ export class HaServer implements Lifecycle {
     const { haBindAddress: host, haListenPort: port } = this.options;
     const address = { host, port, tls: 'host', plainFrom: this.plainFrom } as const;
     this.listener = await this.host.network.listen(address, (connection) => {
-      if (!this.serving || !this.makeRoom()) {
+      if (this.serving === undefined || !this.makeRoom()) {
         connection.destroy();
         return;
       }
@@ -98,37 +98,37 @@ export class HaServer implements Lifecycle {
   }
 
   /**
-   * Starts serving slaves.
+   * Serves slaves until `scope` ends; then all connections close.
    * @param resumedAt the log end at restart, if the master resumes its epoch. Data above it was lost and will be
    * overwritten, so each slave's first handshake advertises this offset.
    */
-  serve(written: number, resumedAt: number | undefined): void {
-    this.serving = true;
+  serve(scope: Scope, watcher: SlaveListener, written: number, resumedAt: number | undefined): void {
+    this.serving = { scope, watcher };
+    this.notifyPending = false;
     this.writtenEnd = written;
     this.resumedAt = resumedAt ?? Infinity;
     this.resumed.clear();
+    scope.onEnd(() => this.stopServing());
   }
 
-  /** Stops serving; all connections close. */
-  stopServing(): void {
-    this.serving = false;
+  private stopServing(): void {
+    this.serving = undefined;
     for (const link of [...this.links]) link.close();
   }
 
   /** Sends newly written bytes in the current tick. */
   appended(written: number): void {
-    if (!this.serving) return;
     this.writtenEnd = written;
     for (const link of this.links) link.pump();
   }
 
   /** Schedules a heartbeat to idle slaves after the confirm offset or epoch changed. */
   notifySlaves(): void {
-    if (this.notifyPending || !this.serving || this.links.size === 0) return;
+    if (this.notifyPending || this.serving === undefined || this.links.size === 0) return;
     this.notifyPending = true;
-    this.host.timers.after(NOTIFY_DELAY_MS, () => {
+    this.serving.scope.timers.after(NOTIFY_DELAY_MS, () => {
       this.notifyPending = false;
-      if (this.serving) for (const link of this.links) link.heartbeatIfChanged();
+      for (const link of this.links) link.heartbeatIfChanged();
     });
   }
 
@@ -143,7 +143,7 @@ export class HaServer implements Lifecycle {
   /** A replica has one connection: older ones with the same id are closed. */
   private admit(link: SlaveLink): void {
     for (const other of this.slaves) if (other.slaveId === link.slaveId) other.close();
-    this.watcher.connected(link.slaveId, link.id, link.learner, link.advertised);
+    this.serving?.watcher.connected(link.slaveId, link.id, link.learner, link.advertised);
     link.admit();
   }
 
@@ -172,7 +172,7 @@ export class HaServer implements Lifecycle {
   }
 
   private makeContext(): LinkContext {
-    const { host, log, options, watcher } = this;
+    const { host, log, options } = this;
     return {
       host,
       log,
@@ -183,9 +183,9 @@ export class HaServer implements Lifecycle {
       advertisedMaxOffset: (id) => (this.resumed.has(id) ? this.writtenEnd : Math.min(this.writtenEnd, this.resumedAt)),
       handshakeReceived: (link) => void this.authenticator.check(link),
       proof: (link, proof) => this.authenticator.proofReceived(link, proof),
-      sent: (link, sent) => watcher.sent(link.slaveId, link.id, sent),
+      sent: (link, sent) => this.serving?.watcher.sent(link.slaveId, link.id, sent),
       reported: (link, offset) => {
-        if (!watcher.reported(link.slaveId, link.id, offset)) return false;
+        if (this.serving?.watcher.reported(link.slaveId, link.id, offset) !== true) return false;
         this.resumed.add(link.slaveId);
         return true;
       },
@@ -193,7 +193,7 @@ export class HaServer implements Lifecycle {
         if (reason !== undefined) this.logClose(link, reason);
         this.links.delete(link);
         this.authenticator.closed(link);
-        if (link.admitted) watcher.closed(link.slaveId, link.id);
+        if (link.admitted) this.serving?.watcher.closed(link.slaveId, link.id);
       },
       schedulePump: (link) => host.timers.endOfTick(() => link.pump()),
     };

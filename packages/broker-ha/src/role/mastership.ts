@@ -1,4 +1,4 @@
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { ConfirmBarriers } from '../core/confirm-barriers';
 import { ReplicationWaiters, type ReplicatedCallback, type ReplicationOutcome } from '../core/replication-waiters';
 import { SyncStateSet, type MastershipStart, type Proposal, type ProposalOutcome } from '../core/sync-state-set';
@@ -38,12 +38,14 @@ const SHORT_LEASE_MS = 800;
 /** A successor that lags more cannot catch up within the transfer timeout. */
 const MAX_TRANSFER_LAG_BYTES = 16 << 20;
 
-/** The master role: tracks slaves, proposes SyncStateSet changes, advances the confirm offset and completes sends. */
+/**
+ * One period as master: tracks slaves, proposes SyncStateSet changes, advances the confirm offset and completes sends.
+ * It spans re-elections of the same broker, and does nothing once its scope has ended.
+ */
 export class Mastership implements SlaveListener {
   readonly set: SyncStateSet;
   private readonly waiters = new ReplicationWaiters();
-  private barriers = new ConfirmBarriers();
-  private holding = false;
+  private readonly barriers = new ConfirmBarriers();
   private accepting = false;
   /** A new epoch of this mastership is being confirmed. */
   private renewing = false;
@@ -51,14 +53,14 @@ export class Mastership implements SlaveListener {
   private durable = -1;
   private syncing = false;
   /** Target of the transfer in progress; sends are paused while it is set. */
-  private successor: { readonly id: number; ready: () => void } | undefined;
+  private successor: { readonly id: number; settle: (caughtUp: boolean) => void } | undefined;
   private cancelTransferTimer: Cancel = () => {};
   private nextTransferMs = Number.NEGATIVE_INFINITY;
-  private cancelDeadline: Cancel | undefined;
-  private cancelCheck: Cancel = () => {};
+  private isDeadlineArmed = false;
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers' | 'log'>,
+    private readonly host: Pick<Host, 'clock' | 'log'>,
+    readonly scope: Scope,
     private readonly options: HaOptions,
     private readonly log: ReplicaLog,
     private readonly ports: MastershipPorts,
@@ -76,27 +78,18 @@ export class Mastership implements SlaveListener {
     });
   }
 
-  /** Whether this broker holds the master role. */
-  get held(): boolean {
-    return this.holding;
-  }
   get waiting(): number {
     return this.waiters.size;
   }
 
   /** Enters the master role without accepting sends yet. A sole member confirms its whole log. */
   begin(start: Omit<MastershipStart, 'nowMs'>): void {
-    this.holding = true;
-    this.renewing = false;
-    this.durable = -1;
+    const { scope } = this;
     this.set.begin({ ...start, nowMs: this.now() }, false);
     // The unconfirmed tail of a restarted master may contain ranges that were passed to `replicateToAll`.
-    this.barriers = new ConfirmBarriers();
     if (start.confirm < start.written) this.barriers.add(start.confirm, start.written);
-    this.cancelCheck();
-    this.cancelCheck = this.host.timers.every(Math.min(CHECK_INTERVAL_MS, this.options.checkSyncStateSetPeriod), () =>
-      this.check(),
-    );
+    scope.timers.every(Math.min(CHECK_INTERVAL_MS, this.options.checkSyncStateSetPeriod), () => this.check());
+    scope.onEnd(() => this.fence());
     this.settle();
   }
 
@@ -108,8 +101,7 @@ export class Mastership implements SlaveListener {
   /** Starts a new epoch, keeping connections and acks. */
   renew(start: Omit<MastershipStart, 'nowMs'>): void {
     this.renewing = false;
-    this.successor = undefined;
-    this.cancelTransferTimer();
+    this.endTransfer();
     this.set.begin({ ...start, nowMs: this.now() }, true);
     this.settle();
     this.check();
@@ -130,9 +122,9 @@ export class Mastership implements SlaveListener {
     if (!this.set.ids.includes(id)) return `broker ${id} is not in the SyncStateSet`;
     const lagBytes = this.set.written - this.set.ackOf(id);
     if (lagBytes > MAX_TRANSFER_LAG_BYTES) return `broker ${id} lacks ${lagBytes} B`;
-    const { timers } = this.host;
+    const { timers } = this.scope;
     const caughtUp = await new Promise<boolean>((resolve) => {
-      this.successor = { id, ready: () => resolve(true) };
+      this.successor = { id, settle: resolve };
       this.cancelTransferTimer = timers.after(TRANSFER_TIMEOUT_MS, () => resolve(false));
       this.checkSuccessorCaughtUp();
     });
@@ -150,32 +142,30 @@ export class Mastership implements SlaveListener {
 
   private checkSuccessorCaughtUp(): void {
     const { successor, set } = this;
-    if (successor !== undefined && set.ackOf(successor.id) >= set.written) successor.ready();
+    if (successor !== undefined && set.ackOf(successor.id) >= set.written) successor.settle(true);
+  }
+
+  private endTransfer(): void {
+    this.successor?.settle(false);
+    this.successor = undefined;
+    this.cancelTransferTimer();
   }
 
   private abortTransfer(): void {
-    this.successor = undefined;
+    this.endTransfer();
     this.nextTransferMs = this.now() + TRANSFER_COOLDOWN_MS;
   }
 
   /** Immediately stops accepting and acknowledging sends. Slaves are still tracked. */
   fence(): void {
     this.accepting = false;
-    this.successor = undefined;
-    this.cancelTransferTimer();
+    this.endTransfer();
     this.barriers.fail();
     this.waiters.failAll('not-master');
   }
 
-  /** Leaves the master role. */
-  end(): void {
-    this.fence();
-    this.holding = false;
-    this.cancelCheck();
-  }
-
   canAccept(): Acceptance {
-    if (!this.accepting || this.successor !== undefined || !this.hasLease()) return 'not-master';
+    if (!this.accepting || this.successor !== undefined || this.isCutOff()) return 'not-master';
     return this.set.enough() ? 'ok' : 'not-enough-in-sync';
   }
 
@@ -193,7 +183,7 @@ export class Mastership implements SlaveListener {
 
   /** Callback form of `whenReplicated`. Calls back synchronously if the outcome is known. */
   onReplicated(endOffset: number, callback: ReplicatedCallback): void {
-    if (!this.accepting || !this.hasLease()) return callback('not-master');
+    if (!this.accepting) return callback('not-master');
     if (endOffset <= this.acked()) return callback('ok');
     if (this.waiters.size >= MAX_WAITING) return callback('timeout');
     this.waiters.add(endOffset, this.now() + this.options.slaveTimeout, callback);
@@ -203,29 +193,26 @@ export class Mastership implements SlaveListener {
 
   /** Records the new end of the written log. */
   appended(written: number): void {
-    if (!this.holding) return;
     this.set.appended(written);
     this.settle();
   }
 
   /** A set read from the controller. @param readSentMs when the read was sent */
   adopt(ids: readonly number[], setEpoch: number, readSentMs?: number): void {
-    if (!this.holding) return;
     if (this.set.adopt(ids, setEpoch, readSentMs)) this.adopted();
     this.settle();
     this.check();
   }
 
   connected(slaveId: number, link: number, learner: boolean, advertisedEnd: number): void {
-    if (this.holding) this.set.connected(slaveId, link, learner, advertisedEnd);
+    this.set.connected(slaveId, link, learner, advertisedEnd);
   }
 
   sent(slaveId: number, link: number, sent: number): void {
-    if (this.holding) this.set.sent(slaveId, link, sent, this.set.written, this.now());
+    this.set.sent(slaveId, link, sent, this.set.written, this.now());
   }
 
   reported(slaveId: number, link: number, offset: number): boolean {
-    if (!this.holding) return false;
     if (!this.set.report(slaveId, link, offset, this.now())) return false;
     this.settle();
     this.checkSuccessorCaughtUp();
@@ -234,49 +221,59 @@ export class Mastership implements SlaveListener {
   }
 
   closed(slaveId: number, link: number): void {
-    if (!this.holding) return;
     this.set.closed(slaveId, link);
     this.settle();
     this.check();
   }
 
-  /**
-   * Without allAck, a master must stop after the controller's heartbeat timeout, because a successor may be serving.
-   * With allAck, the successor's missing acks already fence it.
-   */
+  private msSinceContact(): number {
+    return this.now() - this.ports.lastContactMs();
+  }
+
+  /** Whether the last controller contact is recent enough to rule out that a successor was elected for silence. */
   private hasLease(): boolean {
-    if (this.options.allAckInSyncStateSet) return true;
-    return this.now() - this.ports.lastContactMs() <= this.options.controllerHeartBeatTimeoutMills;
+    const { controllerHeartBeatTimeoutMills: timeoutMs, watchdogProbeFile } = this.options;
+    return this.msSinceContact() <= (watchdogProbeFile === undefined ? timeoutMs : Math.min(SHORT_LEASE_MS, timeoutMs));
+  }
+
+  /**
+   * Neither the controller nor some member responds, so a send could only time out. Rejecting it lets the client try
+   * another broker.
+   */
+  private isCutOff(): boolean {
+    const { controllerHeartBeatTimeoutMills, slaveTimeout } = this.options;
+    return (
+      this.msSinceContact() > controllerHeartBeatTimeoutMills && this.set.hasSilentMember(this.now(), slaveTimeout)
+    );
+  }
+
+  /**
+   * The offset beyond which nothing may be acknowledged or shown to consumers, whatever the ack rule allows. Without
+   * the lease it is what all members have: any successor is among them, and has stopped acknowledging this master.
+   */
+  private fenceOffset(): number {
+    return this.options.allAckInSyncStateSet || this.hasLease() ? Infinity : this.set.replicatedToAll();
   }
 
   private settle(): void {
+    if (this.scope.hasEnded) return;
     if (this.barriers.limit !== Infinity) {
       this.barriers.truncate(this.log.maxOffset());
       this.barriers.release(this.set.replicatedToAll());
     }
-    const confirmOffset = Math.min(this.set.confirmOffset, this.barriers.limit);
+    const confirmOffset = Math.min(this.set.confirmOffset, this.barriers.limit, this.fenceOffset());
     if (confirmOffset > this.log.confirmOffset()) {
       this.log.setConfirmOffset(confirmOffset);
       this.ports.notifySlaves();
     }
     if (this.waiters.size === 0) return;
-    if (this.hasLease()) this.waiters.resolveUpTo(this.acked());
-    else this.waiters.failAll('not-master');
-    if (this.waiters.size > 0 && this.waitsForDisk() && this.set.ackedOffset > this.durable) void this.syncForAcks();
-  }
-
-  /** Whether the last controller contact is recent enough to rule out a watchdog-triggered election. */
-  private hasShortLease(): boolean {
-    const { allAckInSyncStateSet, watchdogProbeFile } = this.options;
-    if (allAckInSyncStateSet || watchdogProbeFile === undefined) return true;
-    return this.now() - this.ports.lastContactMs() <= SHORT_LEASE_MS;
+    this.waiters.resolveUpTo(this.acked());
+    if (this.waiters.size > 0 && this.waitsForDisk() && this.set.ackedOffset > this.durable) this.syncForAcks();
   }
 
   /** Offset up to which sends may be acknowledged now. */
   private acked(): number {
-    // Without the lease, require all members: any successor is among them and has stopped acknowledging.
-    const ackedOffset = this.hasShortLease() ? this.set.ackedOffset : this.set.replicatedToAll();
-    return this.waitsForDisk() ? Math.min(ackedOffset, this.durable) : ackedOffset;
+    return Math.min(this.set.ackedOffset, this.fenceOffset(), this.waitsForDisk() ? this.durable : Infinity);
   }
 
   /** While the set may be shrinking, acks also need a local sync: this may be its only member (`lazy-flush`). */
@@ -284,31 +281,28 @@ export class Mastership implements SlaveListener {
     return (this.renewing || this.set.mayHaveShrunk) && this.log.sync !== undefined;
   }
 
-  private async syncForAcks(): Promise<void> {
+  /** A failed sync is retried at the next periodic check. */
+  private syncForAcks(): void {
     if (this.syncing) return;
     this.syncing = true;
-    try {
-      await this.makeDurable();
-      this.syncing = false;
-      if (this.holding) this.settle();
-    } catch (error) {
-      // Retried at the next periodic check.
-      this.syncing = false;
-      this.host.log.warn({ error: textOf(error) }, 'failed to sync the log; acknowledgements are delayed');
-    }
+    this.scope.spawn('sync the log; acknowledgements are delayed', async () => {
+      await this.makeDurable().finally(() => (this.syncing = false));
+      this.settle();
+    });
   }
 
   private async makeDurable(): Promise<void> {
     const { written } = this.set;
-    await this.log.sync?.();
+    await this.scope.wait(this.log.sync?.());
     this.durable = Math.max(this.durable, written);
   }
 
   private armDeadline(): void {
-    if (this.cancelDeadline !== undefined) return;
+    if (this.isDeadlineArmed) return;
+    this.isDeadlineArmed = true;
     const delay = Math.max(1, this.waiters.firstDeadline() - this.now());
-    this.cancelDeadline = this.host.timers.after(delay, () => {
-      this.cancelDeadline = undefined;
+    this.scope.timers.after(delay, () => {
+      this.isDeadlineArmed = false;
       this.settle();
       this.waiters.expire(this.now());
       if (this.waiters.size > 0) this.armDeadline();
@@ -316,21 +310,20 @@ export class Mastership implements SlaveListener {
   }
 
   private check(): void {
-    if (!this.holding) return;
     const proposal = this.set.takeProposal(this.now());
     this.settle();
-    if (proposal !== undefined) void this.send(proposal);
+    if (proposal !== undefined) this.scope.spawn('change the SyncStateSet', () => this.send(proposal));
   }
 
   private async send(proposal: Proposal): Promise<void> {
     const before = this.set.epoch;
     const outcome = await this.propose(proposal);
+    this.scope.throwIfEnded();
     this.host.log.info(
       { wanted: proposal.ids, base: proposal.baseSetEpoch, outcome: outcome.kind },
       'SyncStateSet change',
     );
     this.set.proposalCompleted(proposal, outcome, this.now());
-    if (!this.holding) return;
     if (this.set.epoch !== before) this.adopted();
     if (outcome.kind !== 'accepted') this.ports.refreshAssignment();
     this.settle();
@@ -343,6 +336,7 @@ export class Mastership implements SlaveListener {
     try {
       if (shrinks) await this.makeDurable();
     } catch (error) {
+      this.scope.throwIfEnded();
       this.host.log.error({ error: textOf(error) }, 'failed to sync the log; not shrinking the SyncStateSet');
       return { kind: 'refused' };
     }

@@ -1,5 +1,5 @@
-import { codeOf, textOf, type Host } from '@batonmq/host';
-import { decideRole, mustFence, type RoleAssignment, type OwnRole, type RoleDecision } from '../core/role-machine';
+import { Scope, codeOf, isScopeEnded, textOf, type Host } from '@batonmq/host';
+import { decideRole, mustFence, type RoleAssignment, type OwnRole } from '../core/role-machine';
 import type { EpochFile } from '../epochs/epoch-file';
 import { HaError } from '../errors';
 import type { RoleListener } from '../options';
@@ -8,15 +8,15 @@ import { Backoff } from '../replication/backoff';
 import type { HaClient } from '../replication/ha-client';
 import type { HaServer } from '../replication/ha-server';
 import { OncePerMinute } from '../replication/once-per-minute';
-import { InterruptibleSleep } from '../replication/interruptible-sleep';
 import type { Mastership } from './mastership';
+import { TakeoverWatch } from './takeover-watch';
 
 export interface RoleChangerDeps {
   readonly log: ReplicaLog;
   readonly epochs: EpochFile;
   readonly server: HaServer;
   readonly client: HaClient;
-  readonly mastership: Mastership;
+  createMastership(scope: Scope): Mastership;
   /** Set before the first assignment arrives. */
   listener(): RoleListener;
   /**
@@ -24,17 +24,16 @@ export interface RoleChangerDeps {
    * @returns the assignment, if there is a master now
    */
   elect(): Promise<RoleAssignment | undefined>;
-  /** Confirms this broker's election, which makes it final. */
-  confirm(): Promise<RoleAssignment | undefined>;
-  changed(role: OwnRole): void;
+  /** Confirms this broker's election, or with `declinedEpoch` gives it up. */
+  confirm(declinedEpoch?: number): Promise<RoleAssignment | undefined>;
+  /** @param masterScope set if the role is master */
+  changed(masterScope: Scope | undefined): void;
 }
-
-/** A newer assignment arrived during a role change. */
-class Superseded extends Error {}
 
 /**
  * Executes role assignments one at a time, whatever their source or arrival order. Fencing is immediate; the remaining
- * steps are queued. A failed change is retried until it succeeds or is superseded.
+ * steps are queued. A failed change is retried until it succeeds or is superseded, and an elected broker that makes no
+ * progress towards serving gives up its election.
  */
 export class RoleChanger {
   private role: OwnRole = { role: 'none', epoch: 0, masterId: undefined, masterAddress: '' };
@@ -43,16 +42,22 @@ export class RoleChanger {
   private target: RoleAssignment | undefined;
   private working = false;
   private stopped = false;
-  private readonly pause: InterruptibleSleep;
+  /** The attempt in progress. A newer assignment ends it. */
+  private attempt: Scope | undefined;
+  private current: Mastership | undefined;
+  /** An epoch that this broker has begun to give up. The request may take effect at any time, so it must not serve. */
+  private declinedEpoch: number | undefined;
+  /** See `guaranteedEnd`. */
+  private confirmedBeforeElection: number | undefined;
+  private readonly watch: TakeoverWatch;
   private readonly backoff: Backoff;
   private readonly logLimiter: OncePerMinute;
-  private supersede: () => void = () => {};
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'log'>,
     private readonly deps: RoleChangerDeps,
   ) {
-    this.pause = new InterruptibleSleep(host.timers);
+    this.watch = new TakeoverWatch(host, () => deps.log.dispatchedOffset?.() ?? 0);
     this.backoff = new Backoff(50, 2000, host.random);
     this.logLimiter = new OncePerMinute(host.clock);
   }
@@ -60,6 +65,25 @@ export class RoleChanger {
   /** The role after the last completed change. */
   get own(): OwnRole {
     return this.role;
+  }
+
+  /** Set from the confirmation of an election until the master role has ended. */
+  get mastership(): Mastership | undefined {
+    return this.current;
+  }
+
+  /**
+   * The end of what every later master has, if the ack rule guarantees that. An elected broker confirms its whole log by
+   * itself, which guarantees nothing unless it goes on to serve.
+   */
+  guaranteedEnd(): number {
+    const { log } = this.deps;
+    return this.confirmedBeforeElection ?? log.confirmedEnd?.() ?? log.confirmOffset();
+  }
+
+  /** Call when the log has been aligned with a master's. */
+  aligned(): void {
+    this.confirmedBeforeElection = undefined;
   }
 
   /** Assignments are ignored until this is called. */
@@ -74,8 +98,7 @@ export class RoleChanger {
     if (pending !== undefined && !isNewer(assignment, pending)) return;
     const decision = decideRole(assignment, this.role, this.selfId);
     if (decision.kind === 'adopt-set') {
-      if (assignment.set !== undefined)
-        this.deps.mastership.adopt(assignment.set, assignment.setEpoch ?? -1, readSentMs);
+      if (assignment.set !== undefined) this.current?.adopt(assignment.set, assignment.setEpoch ?? -1, readSentMs);
       return;
     }
     if (decision.kind === 'ignore') {
@@ -84,21 +107,20 @@ export class RoleChanger {
       return;
     }
     if (mustFence(decision)) {
-      this.deps.mastership.fence();
+      this.current?.fence();
       this.deps.client.detach();
     }
     this.next = assignment;
-    this.supersede();
-    this.pause.wake();
+    this.attempt?.end();
     if (!this.working) void this.work();
   }
 
   stop(): void {
     this.stopped = true;
     this.next = undefined;
-    this.supersede();
-    this.pause.wake();
-    this.deps.mastership.end();
+    this.attempt?.end();
+    this.watch.stop();
+    this.current?.scope.end();
   }
 
   private async work(): Promise<void> {
@@ -107,35 +129,40 @@ export class RoleChanger {
       const assignment = this.next;
       this.next = undefined;
       this.target = assignment;
+      const attempt = (this.attempt = new Scope(this.host, `changing the role for epoch ${assignment.epoch}`));
       try {
-        await this.execute(decideRole(assignment, this.role, this.selfId), assignment);
+        await this.execute(assignment, attempt);
         this.backoff.reset();
       } catch (error) {
-        if (this.role.role !== 'master') this.deps.mastership.fence();
-        if (!(error instanceof Superseded)) {
+        if (this.role.role !== 'master') this.current?.scope.end();
+        if (!isScopeEnded(error)) {
           this.logFailure(codeOf(error) ?? 'failed', assignment, textOf(error));
-          await this.pause.wait(this.backoff.next());
-          this.next ??= assignment;
+          await attempt.sleep(this.backoff.next()).catch(() => {});
         }
+        this.next ??= assignment;
       }
+      attempt.end();
       this.target = undefined;
     }
     this.working = false;
   }
 
-  private async execute(decision: RoleDecision, assignment: RoleAssignment): Promise<void> {
+  private async execute(assignment: RoleAssignment, attempt: Scope): Promise<void> {
+    const decision = decideRole(assignment, this.role, this.selfId);
+    if (decision.kind !== 'become-master') this.watch.stop();
     switch (decision.kind) {
       case 'ignore':
       case 'adopt-set':
         return;
       case 'elect':
-        return this.elect(assignment);
+        return this.elect(assignment, attempt);
       case 'become-master':
-        return this.becomeMaster(assignment);
+        if (assignment.epoch === this.declinedEpoch) return this.decline(assignment, attempt);
+        return this.becomeMaster(assignment, attempt);
       case 'renew-mastership':
-        return this.renewMastership(assignment);
+        return this.renewMastership(assignment, attempt);
       case 'become-slave':
-        return this.becomeSlave(assignment);
+        return this.becomeSlave(assignment, attempt);
       case 'follow-on':
         return this.updateMaster(assignment);
       default:
@@ -144,14 +171,14 @@ export class RoleChanger {
   }
 
   /** Requests an election. If it fails, the broker has no role until the controller assigns a master. */
-  private async elect(assignment: RoleAssignment): Promise<void> {
-    const elected = await this.unlessSuperseded(this.deps.elect().catch(() => undefined));
+  private async elect(assignment: RoleAssignment, attempt: Scope): Promise<void> {
+    const elected = await attempt.wait(this.deps.elect().catch(() => undefined));
     if (elected?.masterId !== undefined) {
       this.next ??= elected;
       return;
     }
     const { role, epoch } = this.role;
-    if (role === 'none' && epoch === assignment.epoch && !this.deps.mastership.held) return; // already without a role
+    if (role === 'none' && epoch === assignment.epoch && this.current === undefined) return; // already without a role
     await this.leaveMastership(-1, '', assignment.epoch);
     this.setRole({ role: 'none', epoch: assignment.epoch, masterId: undefined, masterAddress: '' });
   }
@@ -160,14 +187,28 @@ export class RoleChanger {
    * Until the confirmation, the controller may elect another member of the previous set. Afterwards this broker is the
    * only member, so its log is synced first (`lazy-flush`).
    */
-  private async confirm(assignment: RoleAssignment): Promise<RoleAssignment> {
-    const { log, confirm } = this.deps;
-    await this.unlessSuperseded(log.sync?.() ?? Promise.resolve());
-    const now = await this.unlessSuperseded(confirm());
-    if (now === undefined) throw new HaError('HA_CONTROLLER', `epoch ${assignment.epoch} could not be confirmed`);
-    if (now.epoch === assignment.epoch && now.masterId === this.selfId) return now;
-    if (now.epoch > assignment.epoch) this.next ??= now;
-    throw new Superseded();
+  private async confirm(assignment: RoleAssignment, attempt: Scope): Promise<RoleAssignment> {
+    await attempt.wait(this.deps.log.sync?.());
+    return this.requireOwn(assignment, await attempt.wait(this.watch.excusing(this.deps.confirm())), attempt);
+  }
+
+  /** Ends the attempt unless the controller's response `now` still names this broker in the assigned epoch. */
+  private requireOwn({ epoch }: RoleAssignment, now: RoleAssignment | undefined, attempt: Scope): RoleAssignment {
+    if (now === undefined || now.epoch < epoch)
+      throw new HaError('HA_CONTROLLER', `epoch ${epoch} could not be confirmed`);
+    if (now.epoch > epoch || now.masterId !== this.selfId) {
+      this.next ??= now;
+      attempt.end();
+    }
+    attempt.throwIfEnded();
+    return now;
+  }
+
+  /** Our controllers respond with a later epoch. RocketMQ's cannot elect another broker, so this one tries again. */
+  private async decline(assignment: RoleAssignment, attempt: Scope): Promise<void> {
+    this.requireOwn(assignment, await attempt.wait(this.deps.confirm(assignment.epoch)), attempt);
+    this.declinedEpoch = undefined;
+    this.next ??= assignment;
   }
 
   /**
@@ -178,23 +219,31 @@ export class RoleChanger {
    * 4. Dispatch all confirmed messages before serving consumers.
    * 5. Record the new role and epoch last.
    */
-  private async becomeMaster(assignment: RoleAssignment): Promise<void> {
-    const { log, epochs, server, client, mastership } = this.deps;
+  private async becomeMaster(assignment: RoleAssignment, attempt: Scope): Promise<void> {
+    const { log, epochs, server, client } = this.deps;
+    const { epoch, masterAddress } = assignment;
     this.checkEpoch(assignment);
     this.leaveRole();
     client.detach();
-    server.stopServing();
-    await client.whenIdle();
-    this.checkSuperseded();
+    this.watch.start(epoch, (waitedMs) => {
+      this.host.log.warn({ epoch, waitedMs }, 'no progress towards serving as master; giving up the election');
+      this.declinedEpoch = epoch;
+      this.attempt?.end();
+    });
+    await attempt.wait(client.whenIdle());
+    // Not abandoned, because the next role must not begin during a truncation.
     epochs.truncateSuffix(await log.truncateIncompleteTail());
-    const { set, setEpoch } = await this.confirm(assignment);
-    this.checkSuperseded();
+    attempt.throwIfEnded();
+    const { set, setEpoch } = await this.confirm(assignment, attempt);
+    attempt.throwIfEnded();
     const end = log.maxOffset();
-    const resumed = epochs.lastEpoch() === assignment.epoch;
-    if (!resumed) epochs.append(assignment.epoch, end);
+    const resumed = epochs.lastEpoch() === epoch;
+    if (!resumed) epochs.append(epoch, end);
+    this.confirmedBeforeElection ??= Math.min(log.confirmOffset(), log.dispatchedOffset?.() ?? Infinity);
+    const mastership = this.beginMastership();
     mastership.begin({
       selfId: this.selfId,
-      masterEpoch: assignment.epoch,
+      masterEpoch: epoch,
       set: set ?? [this.selfId],
       setEpoch: setEpoch ?? 0,
       written: end,
@@ -202,26 +251,30 @@ export class RoleChanger {
       epochStart: epochs.entries.at(-1)?.startOffset ?? end,
     });
     log.rebuildQueueOffsets();
-    server.serve(end, resumed ? end : undefined);
-    await this.unlessSuperseded(log.whenDispatched?.(log.confirmOffset()) ?? Promise.resolve());
+    server.serve(mastership.scope, mastership, end, resumed ? end : undefined);
+    await attempt.wait(log.whenDispatched?.(log.confirmOffset()));
+    attempt.throwIfEnded();
     mastership.accept();
-    await this.notifyMaster(assignment.epoch);
-    this.checkSuperseded();
-    this.setRole({
-      role: 'master',
-      epoch: assignment.epoch,
-      masterId: this.selfId,
-      masterAddress: assignment.masterAddress,
-    });
+    await this.notifyMaster(mastership, attempt);
+    this.watch.succeeded();
+    this.confirmedBeforeElection = undefined;
+    this.setRole({ role: 'master', epoch, masterId: this.selfId, masterAddress });
+  }
+
+  private beginMastership(): Mastership {
+    const scope = new Scope(this.host, 'master');
+    scope.onEnd(() => (this.current = undefined));
+    return (this.current = this.deps.createMastership(scope));
   }
 
   /** Synchronous after the confirmation, so that nothing is appended between reading the log end and the new epoch. */
-  private async renewMastership(assignment: RoleAssignment): Promise<void> {
-    const { log, epochs, server, mastership } = this.deps;
+  private async renewMastership(assignment: RoleAssignment, attempt: Scope): Promise<void> {
+    const { log, epochs, server } = this.deps;
+    const mastership = this.current as Mastership;
     this.checkEpoch(assignment);
     mastership.beginRenewal();
-    const { set, setEpoch } = await this.confirm(assignment);
-    this.checkSuperseded();
+    const { set, setEpoch } = await this.confirm(assignment, attempt);
+    attempt.throwIfEnded();
     const end = log.maxOffset();
     epochs.append(assignment.epoch, end);
     mastership.renew({
@@ -235,26 +288,26 @@ export class RoleChanger {
     });
     mastership.accept();
     server.notifySlaves();
-    await this.notifyMaster(assignment.epoch);
+    await this.notifyMaster(mastership, attempt);
     this.setRole({ ...this.role, epoch: assignment.epoch, masterAddress: assignment.masterAddress });
   }
 
-  private async notifyMaster(epoch: number): Promise<void> {
+  private async notifyMaster({ set, scope }: Mastership, attempt: Scope): Promise<void> {
     const listener = this.deps.listener();
-    const { ids, epoch: setEpoch } = this.deps.mastership.set;
-    listener.syncStateSetChanged?.(ids, setEpoch);
-    await listener.becomeMaster(epoch);
+    listener.syncStateSetChanged?.(set.ids, set.epoch);
+    await attempt.wait(listener.becomeMaster(set.masterEpoch, scope));
+    attempt.throwIfEnded();
   }
 
-  private async becomeSlave(assignment: RoleAssignment): Promise<void> {
+  private async becomeSlave(assignment: RoleAssignment, attempt: Scope): Promise<void> {
     const { client } = this.deps;
     this.checkEpoch(assignment);
     const masterId = assignment.masterId as number;
     const master = { id: masterId, address: assignment.masterAddress, epoch: assignment.epoch };
-    const wasMaster = this.deps.mastership.held;
+    const wasMaster = this.current !== undefined;
     if (!wasMaster) client.follow(master);
     await this.leaveMastership(masterId, assignment.masterAddress, assignment.epoch);
-    this.checkSuperseded();
+    attempt.throwIfEnded();
     if (wasMaster) client.follow(master);
     this.setRole({ role: 'slave', epoch: assignment.epoch, masterId, masterAddress: assignment.masterAddress });
   }
@@ -268,11 +321,9 @@ export class RoleChanger {
 
   /** Stops writes, disconnects the slaves, then waits for this tick's appends to reach the log. */
   private async leaveMastership(masterId: number, address: string, epoch: number): Promise<void> {
-    const { server, mastership } = this.deps;
     this.leaveRole();
     await this.deps.listener().becomeSlave(masterId, address, epoch);
-    mastership.end();
-    server.stopServing();
+    this.current?.scope.end();
     await new Promise<void>((resolve) => this.host.timers.endOfTick(resolve));
   }
 
@@ -293,19 +344,7 @@ export class RoleChanger {
     this.role = role;
     const { masterId, masterAddress, epoch } = role;
     this.host.log.info({ role: role.role, epoch, masterId, masterAddress, id: this.selfId }, 'role changed');
-    this.deps.changed(role);
-  }
-
-  private checkSuperseded(): void {
-    if (this.next !== undefined || this.stopped) throw new Superseded();
-  }
-
-  private unlessSuperseded<T>(work: Promise<T>): Promise<T> {
-    return new Promise((resolve, reject) => {
-      this.supersede = () => reject(new Superseded());
-      work.then(resolve, reject).finally(() => (this.supersede = () => {}));
-      if (this.next !== undefined || this.stopped) this.supersede();
-    });
+    this.deps.changed(role.role === 'master' ? this.current?.scope : undefined);
   }
 
   private logFailure(kind: string, assignment: RoleAssignment, error: string): void {

@@ -1,5 +1,5 @@
 import type { BrokerCore } from '@batonmq/broker';
-import { textOf } from '@batonmq/host';
+import { textOf, type Scope } from '@batonmq/host';
 import { LITE_PREFIX, SYSTEM_PREFIX } from '@batonmq/message';
 import { TaskScheduler, type Steps } from '@batonmq/remoting';
 import { appendRecord, readRecord } from '../system-record';
@@ -47,13 +47,12 @@ export class DeletionLog {
     this.isRunning = false;
   }
 
-  lead(): void {
+  lead(scope: Scope): void {
     this.inheritedEnd = this.core.store.log.maxOffset();
-  }
-
-  follow(): void {
-    this.pending.clear();
-    this.inheritedEnd = 0;
+    scope.onEnd(() => {
+      this.pending.clear();
+      this.inheritedEnd = 0;
+    });
   }
 
   /** False if `isPending` is false for every LMQ. */

@@ -1,4 +1,5 @@
 import type { BrokerCore, MetadataChange } from '@batonmq/broker';
+import type { Scope } from '@batonmq/host';
 import type { Steps } from '@batonmq/remoting';
 import type { Catalog } from '../catalog';
 import { TieredError } from '../errors';
@@ -10,9 +11,8 @@ import { newHistory } from '../format/paths';
  */
 const EPOCHS_PER_MASTER = 10_000;
 
-/** The time in which this broker is master in one epoch. Its methods throw TIERED_STOPPED once that is over. */
+/** The time in which this broker is master in one epoch. Its methods throw SCOPE_ENDED once that is over. */
 export class Tenure {
-  isOver = false;
   /** The log has no catalog change that is still to be confirmed. */
   private isSettled = false;
 
@@ -20,10 +20,11 @@ export class Tenure {
     private readonly core: Pick<BrokerCore, 'host' | 'metadataLog'>,
     private readonly catalog: Catalog,
     private readonly masterEpoch: number,
+    private readonly scope: Scope,
   ) {}
 
   check(): void {
-    if (this.isOver) throw new TieredError('TIERED_STOPPED', 'this broker is no longer master');
+    this.scope.throwIfEnded();
   }
 
   /** Lets the event loop serve requests. */

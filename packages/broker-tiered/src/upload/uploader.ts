@@ -1,6 +1,6 @@
 import type { BrokerCore } from '@batonmq/broker';
 import type { ExpiryClock } from '@batonmq/broker-store';
-import type { Cancel } from '@batonmq/host';
+import type { Scope } from '@batonmq/host';
 import type { Bucket } from '../bucket';
 import type { Catalog } from '../catalog';
 import type { Health } from '../health';
@@ -51,35 +51,34 @@ export class Uploader {
   private readonly tasks: readonly Task[];
   /** An upload that has failed before its commit, and can be continued. */
   private unfinished: SegmentUpload | undefined;
-  private cancel: Cancel;
   /** Monotonic time before which nothing expires, so that a clock that was wrong at startup can be corrected first. */
   private readonly expiresFromMs: number;
 
   constructor(
     private readonly deps: UploaderDeps,
     masterEpoch: number,
+    private readonly scope: Scope,
   ) {
     const task = (name: Task['name'], run: Task['run']): Task => ({ name, run, dueMs: 0, retryMs: FIRST_RETRY_MS });
-    this.tenure = new Tenure(deps.core, deps.catalog, masterEpoch);
+    this.tenure = new Tenure(deps.core, deps.catalog, masterEpoch, scope);
     this.expiresFromMs = deps.core.host.clock.monotonicMs() + deps.settings.tieredStoreDeleteFileInterval;
     this.snapshots = new SnapshotWriter(deps, this.tenure);
     this.snapshotTask = task('snapshot', () => this.snapshots.write().then(() => deps.settings.tieredSnapshotInterval));
     this.tasks = [this.snapshotTask, task('upload', () => this.upload()), task('cleanup', () => this.cleanUp())];
-    this.cancel = deps.core.host.timers.after(POLL_MS, () => void this.runDueTasks());
   }
 
-  stop(): void {
-    this.tenure.isOver = true;
-    this.cancel();
-    for (const { name } of this.tasks) this.deps.health.forget(name);
+  /** Runs until the scope ends. */
+  start(): void {
+    const { scope, deps } = this;
+    scope.timers.after(POLL_MS, () => void this.runDueTasks());
+    for (const { name } of this.tasks) scope.onEnd(() => deps.health.forget(name));
   }
 
   private async runDueTasks(): Promise<void> {
-    const { clock, timers } = this.deps.core.host;
-    for (const task of this.tasks) if (task.dueMs <= clock.monotonicMs() && !this.tenure.isOver) await this.run(task);
-    if (this.tenure.isOver) return;
+    const { clock } = this.deps.core.host;
+    for (const task of this.tasks) if (task.dueMs <= clock.monotonicMs() && !this.scope.hasEnded) await this.run(task);
     const waitMs = Math.min(...this.tasks.map(({ dueMs }) => dueMs)) - clock.monotonicMs();
-    this.cancel = timers.after(Math.max(0, waitMs), () => void this.runDueTasks());
+    this.scope.timers.after(Math.max(0, waitMs), () => void this.runDueTasks());
   }
 
   private async run(task: Task): Promise<void> {
@@ -92,7 +91,7 @@ export class Uploader {
       health.succeeded(task.name);
     } catch (error) {
       task.retryMs = Math.min(2 * task.retryMs, MAX_RETRY_MS);
-      if (!this.tenure.isOver) health.failed(task.name, error);
+      if (!this.scope.hasEnded) health.failed(task.name, error);
     }
     task.dueMs = core.host.clock.monotonicMs() + waitMs;
   }

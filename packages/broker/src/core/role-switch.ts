@@ -1,5 +1,5 @@
 import type { RoleListener } from '@batonmq/broker-ha';
-import { textOf, type Lifecycle } from '@batonmq/host';
+import { Scope, textOf, type Lifecycle } from '@batonmq/host';
 import type { LifecycleHooks } from '../capability';
 import { generateKey } from './metadata/metadata-key';
 import { recoverTopics } from './topics/recover-topics';
@@ -11,8 +11,12 @@ const RESTART_RETRY_MS = 1000;
 
 /** Applies role changes to everything except replication (broker.md 21.3). */
 export class RoleSwitch implements RoleListener, Lifecycle {
-  /** Counts role changes, so that a pending restart can tell that it is obsolete. */
-  private changes = 0;
+  /** The scope of the present role. It owns what capabilities do as master, and a slave's state transfer. */
+  private scope: Scope | undefined;
+  /** A takeover or restart as master that is in progress. */
+  private change: Scope | undefined;
+  /** The replica group's scope of the master role. */
+  private mastership: Scope | undefined;
 
   constructor(
     private readonly core: BrokerCore,
@@ -38,7 +42,6 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     store.fence(true);
     this.follow();
     metadataSync.stop();
-    this.core.admission.stop();
     await group.stop();
   }
 
@@ -50,21 +53,23 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     this.core.role.replicaId = id;
   }
 
-  async becomeMaster(epoch: number): Promise<void> {
-    this.changes++;
+  async becomeMaster(epoch: number, mastership: Scope): Promise<void> {
+    const change = this.beginChange(mastership);
+    if (!this.core.role.isMaster) this.scope?.end();
     this.core.admission.lead();
     const { role, store, metadataSync, topics, groups, offsets, registration, replication, metadataLog, host } =
       this.core;
     metadataSync.stop();
     // Dispatch all confirmed messages first, so that consumers never see a queue shrink.
-    await store.whenDispatched(store.log.confirmOffset());
-    await this.prepareMetadata();
+    await change.wait(store.whenDispatched(store.log.confirmOffset()));
+    await this.prepareMetadata(change);
+    change.throwIfEnded();
     metadataSync.hasProgress = true;
     Object.assign(role, { current: 'master', brokerId: 0, epoch, masterAddress: '' });
     offsets.clampTo((topic, queueId) => store.maxOffsetInQueue(topic, queueId));
     store.fence(false);
     for (const table of [topics, groups, offsets]) table.enterEpoch(epoch);
-    for (const one of this.lifecycleHooks) one.lead?.(epoch);
+    this.lead(mastership);
     registration.activate();
     // Hooks may have created rows, such as the first user, that the first request needs.
     if (replication === undefined) await metadataLog.whenApplied();
@@ -81,8 +86,10 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     // With a controller, the sync starts in `beforeTransfer`.
     if (knowsMaster && replication === undefined) void metadataSync.follow(masterAddress);
     else if (metadataSync.master !== masterAddress) metadataSync.stop();
-    if (knowsMaster) this.core.admission.follow(masterAddress);
-    else this.core.admission.stop();
+    if (knowsMaster) {
+      this.scope = new Scope(host, `a slave of ${masterAddress}`);
+      this.core.admission.follow(masterAddress, this.scope);
+    }
     registration.activate();
     host.log.info(
       { epoch, masterId, masterAddress },
@@ -102,7 +109,8 @@ export class RoleSwitch implements RoleListener, Lifecycle {
    * Tables that do not derive from the log, such as those polled from a Java master, become the base for records under
    * a new key. That invalidates all earlier records and makes every slave fetch a snapshot.
    */
-  private async prepareMetadata(): Promise<void> {
+  private async prepareMetadata(change: Scope): Promise<void> {
+    change.throwIfEnded();
     const { host, store, topics, metadata, metadataApplier, snapshots } = this.core;
     const { isRestricted } = snapshots.access;
     metadataApplier.catchUp();
@@ -110,7 +118,8 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     if (metadata.key?.isRestricted === isRestricted) return;
     metadata.dropKey();
     metadata.apply(topics.updates(recoverTopics(store, topics, metadata.position)), store.log.maxOffset());
-    await metadata.flush();
+    await change.wait(metadata.flush());
+    change.throwIfEnded();
     metadata.setKey(generateKey(host, isRestricted));
     host.log.info({ position: metadata.position }, 'started the metadata log from the current tables');
   }
@@ -119,9 +128,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   private async transferLeadership(): Promise<void> {
     const { role, store, acks, group, host } = this.core;
     if (!role.isMaster || role.inSync.length < 2 || group.stepDown === undefined) return;
-    Object.assign(role, { current: 'none', masterAddress: '' });
-    store.fence(true);
-    this.follow();
+    this.stopLeading();
     // Sends that wait for the disk must be acknowledged before the role is lost.
     await new Promise<void>((resolve) => acks.whenSafe(store.log.maxOffset(), false, () => resolve()));
     const done = await group.stepDown(TRANSFER_TIMEOUT_MS);
@@ -134,31 +141,48 @@ export class RoleSwitch implements RoleListener, Lifecycle {
    */
   private restartAsMaster(logEnd: number): void {
     const { role, store, host } = this.core;
-    role.current = 'none';
-    store.fence(true);
-    this.follow();
-    const { changes } = this;
-    const lead = (): void => {
-      if (changes !== this.changes) return;
-      role.current = 'master';
-      store.fence(false);
-      for (const one of this.lifecycleHooks) one.lead?.(role.epoch);
-    };
-    store
-      .whenDispatched(logEnd)
-      .then(lead)
+    const mastership = this.mastership as Scope;
+    this.stopLeading();
+    const change = this.beginChange(mastership);
+    change
+      .wait(store.whenDispatched(logEnd))
+      .then(() => {
+        change.throwIfEnded();
+        role.current = 'master';
+        store.fence(false);
+        this.lead(mastership);
+      })
       .catch((error: unknown) => {
-        if (changes !== this.changes) return;
+        if (change.hasEnded) return;
         host.log.error({ error: textOf(error) }, 'failed to resume as master after a write failure; retrying');
-        host.timers.after(
-          RESTART_RETRY_MS,
-          () => changes === this.changes && this.restartAsMaster(store.log.maxOffset()),
-        );
+        change.timers.after(RESTART_RETRY_MS, () => this.restartAsMaster(store.log.maxOffset()));
       });
   }
 
+  private beginChange(mastership: Scope): Scope {
+    // A takeover that fails in a hook has already enabled writes.
+    if (mastership !== this.mastership) mastership.onEnd(() => this.core.role.isMaster && this.stopLeading());
+    this.mastership = mastership;
+    this.change?.end();
+    return (this.change = mastership.child('becoming master'));
+  }
+
+  private lead(mastership: Scope): void {
+    const { epoch } = this.core.role;
+    this.scope?.end();
+    this.scope = mastership.child(`master of epoch ${epoch}`);
+    for (const one of this.lifecycleHooks) one.lead?.(epoch, this.scope);
+  }
+
+  private stopLeading(): void {
+    Object.assign(this.core.role, { current: 'none', masterAddress: '' });
+    this.core.store.fence(true);
+    this.follow();
+  }
+
   private follow(): void {
-    this.changes++;
+    this.change?.end();
+    this.scope?.end();
     this.core.metadataLog.stepDown();
     this.core.snapshots.stop();
     for (const one of this.lifecycleHooks) one.follow?.();

@@ -37,6 +37,11 @@ export interface BrokerSet {
    */
   readonly electorate?: readonly number[] | undefined;
   /**
+   * The electorate of a master that has confirmed and not yet changed the SyncStateSet. These members still have all
+   * acknowledged messages if that master declares that it has not served.
+   */
+  readonly formerElectorate?: readonly number[] | undefined;
+  /**
    * Members removed for a lost log tail while no master was serving. They become candidates again if all lost theirs.
    */
   readonly doubtful?: readonly number[] | undefined;

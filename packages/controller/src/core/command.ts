@@ -30,6 +30,8 @@ export interface ElectMasterCommand {
   readonly cause?: ElectionCause | undefined;
   /** Replace a live master that has not confirmed its election, if there is another candidate. */
   readonly passOver?: boolean | undefined;
+  /** `brokerId` gives up its election of this epoch, in which it has not served. */
+  readonly declinedEpoch?: number | undefined;
   readonly live: LiveView;
 }
 

@@ -21,6 +21,7 @@ export function decideElection(set: BrokerSet | undefined, command: ElectMasterC
   if (ifMasterEpoch !== undefined && ifMasterEpoch !== set.masterEpoch) {
     return refuse(ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, `decided meanwhile, in epoch ${set.masterEpoch}`);
   }
+  if (command.declinedEpoch === set.masterEpoch && brokerId === set.masterBrokerId) return decline(set, command);
   const { elected, because } = command.passOver === true ? chooseAnother(set, command) : choose(set, command);
   if (elected === undefined && command.passOver === true) {
     return refuse(
@@ -29,10 +30,25 @@ export function decideElection(set: BrokerSet | undefined, command: ElectMasterC
     );
   }
   if (elected === undefined) return noCandidate(set, brokerId, because);
-  if (elected === set.masterBrokerId) return keepMaster(set, brokerId);
+  // A repeated refusal of an earlier epoch must not confirm this one.
+  if (elected === set.masterBrokerId)
+    return keepMaster(set, command.declinedEpoch === undefined ? brokerId : ANY_BROKER);
   const event = electionOf(set, elected, live, because);
   const next = applyEvent(set, event) as BrokerSet;
   return accept({ header: electionHeader(next), body: electionBody(next) }, event);
+}
+
+/**
+ * Always begins a new epoch, with the same broker if there is no other. The broker then knows that no delayed copy of its
+ * request can depose it after it has served.
+ */
+function decline(set: BrokerSet, command: ElectMasterCommand): Decision {
+  const declined: Event = { kind: 'electionDeclined', brokerName: set.brokerName };
+  const open = applyEvent(set, declined) as BrokerSet;
+  const { elected = command.brokerId, because } = chooseAnother(open, command);
+  const event = electionOf(open, elected, command.live, because);
+  const next = applyEvent(open, event) as BrokerSet;
+  return accept({ header: electionHeader(next), body: electionBody(next) }, declined, event);
 }
 
 /**
@@ -83,11 +99,11 @@ function choose(set: BrokerSet, command: ElectMasterCommand): ElectionChoice {
 }
 
 /** The replaced broker stays a candidate, since the next one may also fail to confirm. */
-function chooseAnother(set: BrokerSet, { live }: ElectMasterCommand): ElectionChoice {
+function chooseAnother(set: BrokerSet, { live, unclean, declinedEpoch }: ElectMasterCommand): ElectionChoice {
   const { masterBrokerId, electorate = [] } = set;
   return electMaster({
     syncStateSet: electorate.filter((id) => id !== masterBrokerId),
-    others: [],
+    others: unclean && declinedEpoch !== undefined ? [...set.members.keys()].filter((id) => id !== masterBrokerId) : [],
     presentMaster: undefined,
     designated: undefined,
     live: (id) => liveBroker(live, set, id),

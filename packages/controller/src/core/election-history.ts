@@ -7,7 +7,7 @@ import type { LiveView } from './live-view';
  * What triggered an election. These values are stored and sent; users see them through `electionTerm`.
  * - master-lost: the master's connection closed or its heartbeats expired.
  * - master-restarted: the recorded master registered again.
- * - office-not-taken: the elected broker was alive but did not confirm.
+ * - office-not-taken: the elected broker was alive, but did not confirm or gave up.
  * - broker-asked: a broker found no master and requested an election.
  * - operator: mqadmin electMaster.
  * - preferred: a broker with a lower brokerElectionPriority caught up.
@@ -110,7 +110,7 @@ function causeOf(command: Command): ElectionCause {
   if (command.kind === 'registerBroker') return 'master-restarted';
   if (command.kind !== 'electMaster') return 'adopted';
   if (command.cause !== undefined) return command.cause;
-  if (command.passOver === true) return 'office-not-taken';
+  if (command.passOver === true || command.declinedEpoch !== undefined) return 'office-not-taken';
   if (command.designateElect) return 'operator';
   return command.brokerId < 0 ? 'master-lost' : 'broker-asked';
 }

@@ -30,6 +30,8 @@ export type Event =
     }
   /** The elected broker has synced its log and starts serving. */
   | { readonly kind: 'masterConfirmed'; readonly brokerName: string }
+  /** The elected broker has not served and never will in this epoch, so its confirmation is void. */
+  | { readonly kind: 'electionDeclined'; readonly brokerName: string }
   /** A member may have lost confirmed messages in a power failure. */
   | { readonly kind: 'tailLost'; readonly brokerName: string; readonly brokerId: number }
   /** From another controller or a saved state; replaces any existing set. */
@@ -56,22 +58,31 @@ export function applyEvent(set: BrokerSet | undefined, event: Event): BrokerSet 
       return withMember(set, { ...member, address, internalAddress, confirmsMastership });
     }
     case 'syncStateSetAltered':
-      return set && withSyncStateSet({ ...confirmed(set), untaken: undefined }, event.syncStateSet);
+      return (
+        set &&
+        withSyncStateSet({ ...confirmed(set), formerElectorate: undefined, untaken: undefined }, event.syncStateSet)
+      );
     case 'masterElected': {
       if (set === undefined) return undefined;
       const { masterBrokerId, masterEpoch, unconfirmed } = event;
       if (masterBrokerId === undefined) return { ...vacant(set), masterEpoch };
       const electorate = unconfirmed === true ? candidatesOf(set) : undefined;
-      return withSyncStateSet({ ...set, masterBrokerId, masterEpoch, electorate }, [masterBrokerId]);
+      return withSyncStateSet({ ...set, masterBrokerId, masterEpoch, electorate, formerElectorate: undefined }, [
+        masterBrokerId,
+      ]);
     }
     case 'masterConfirmed':
-      return set && confirmed(set);
+      return set && { ...confirmed(set), formerElectorate: set.electorate };
+    case 'electionDeclined':
+      return set && { ...set, electorate: set.formerElectorate ?? candidatesOf(set), formerElectorate: undefined };
     case 'tailLost':
-      return set && withoutTail(set, event.brokerId);
+      return set && withoutTail(withoutFormer(set, [event.brokerId]), event.brokerId);
     case 'setAdopted':
       return { ...event.set, members: new Map(event.set.members.map((member) => [member.brokerId, member])) };
     case 'brokerDataCleaned':
-      return event.brokerIds === undefined || set === undefined ? undefined : without(set, event.brokerIds);
+      return event.brokerIds === undefined || set === undefined
+        ? undefined
+        : without(withoutFormer(set, event.brokerIds), event.brokerIds);
     default:
       return event satisfies never;
   }
@@ -109,8 +120,12 @@ function confirmed(set: BrokerSet): BrokerSet {
 
 /** Clears the master and restores the SyncStateSet from before an unconfirmed election. */
 function vacant(set: BrokerSet): BrokerSet {
-  const next = { ...set, masterBrokerId: undefined, electorate: undefined };
+  const next = { ...set, masterBrokerId: undefined, electorate: undefined, formerElectorate: undefined };
   return set.electorate === undefined ? next : withSyncStateSet(next, set.electorate);
+}
+
+function withoutFormer(set: BrokerSet, ids: readonly number[]): BrokerSet {
+  return { ...set, formerElectorate: set.formerElectorate?.filter((id) => !ids.includes(id)) };
 }
 
 function withCandidates(set: BrokerSet, ids: readonly number[]): BrokerSet {

@@ -21,6 +21,10 @@ class Scenario {
     const command = { brokerName: NAME, brokerId: -1, designateElect: false, unclean: false, passOver: true };
     return this.apply(decideElection(this.set, { kind: 'electMaster', ...command, live: liveView(alive) }));
   }
+  decline(brokerId: number, declinedEpoch: number, alive: number[]): Decision {
+    const command = { brokerName: NAME, brokerId, designateElect: false, unclean: false, declinedEpoch };
+    return this.apply(decideElection(this.set, { kind: 'electMaster', ...command, live: liveView(alive) }));
+  }
   register(brokerId: number, alive: number[], unsyncedTailLost: boolean): Decision {
     const place = { clusterName: CLUSTER, brokerName: NAME, brokerId, brokerAddress: addressOf(brokerId) };
     const command = { ...place, confirmsMastership: true, unsyncedTailLost, live: liveView(alive) };
@@ -172,5 +176,51 @@ describe('known-losses: lazy-flush, a member lost its unsynced tail with the pow
     expect(story.set).toMatchObject({ masterBrokerId: 2, syncStateSet: [2], doubtful: undefined });
     story.register(2, [1], true);
     expect(story.set).toMatchObject({ syncStateSet: [2] });
+  });
+});
+
+describe('a broker that gives up after its confirmation', () => {
+  /** Broker 1 has died, and broker 2 is elected and has confirmed. */
+  function confirmed(): { scenario: Scenario; epoch: number } {
+    const scenario = threeInSync();
+    scenario.elect(-1, [2, 3]);
+    scenario.elect(2, [2, 3]);
+    expect(scenario.set).toMatchObject({ masterBrokerId: 2, syncStateSet: [2], electorate: undefined });
+    return { scenario, epoch: scenario.set.masterEpoch };
+  }
+
+  it('is replaced by a member of the set that it was elected from, also after a snapshot', () => {
+    const { scenario, epoch } = confirmed();
+    const content = { sets: new Map([[NAME, scenario.set]]), elections: new ElectionHistory(), cleaned: new Set([]) };
+    scenario.set = decodeSnapshot(encodeSnapshot(content)).sets.get(NAME) as BrokerSet;
+    scenario.decline(2, epoch, [2, 3]);
+    expect(scenario.set).toMatchObject({ masterBrokerId: 3, masterEpoch: epoch + 1, electorate: [1, 2, 3] });
+  });
+
+  it('gets a new epoch if no other member is alive, in which a repeated request does nothing', () => {
+    const { scenario, epoch } = confirmed();
+    scenario.decline(2, epoch, [2]);
+    expect(scenario.set).toMatchObject({ masterBrokerId: 2, masterEpoch: epoch + 1 });
+    expect(scenario.decline(2, epoch, [2, 3]).events).toEqual([]);
+  });
+
+  it('is not replaced by a member that has lost its log tail or was removed meanwhile', () => {
+    const { scenario, epoch } = confirmed();
+    scenario.register(3, [2, 3], true);
+    scenario.clean([1]);
+    scenario.decline(2, epoch, [1, 2, 3]);
+    expect(scenario.master).toBe(2);
+  });
+
+  it('is replaced only from its own SyncStateSet once it has changed that', () => {
+    const { scenario, epoch } = confirmed();
+    scenario.alter([2, 3]);
+    scenario.decline(2, epoch, [1, 2]);
+    expect(scenario.master).toBe(2);
+  });
+
+  it('cannot be given up by another broker', () => {
+    const { scenario, epoch } = confirmed();
+    expect(scenario.decline(3, epoch, [2, 3]).events).toEqual([]);
   });
 });

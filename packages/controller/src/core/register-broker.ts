@@ -43,7 +43,8 @@ export function registerBroker(set: BrokerSet | undefined, command: RegisterBrok
     });
   }
   if (set.masterBrokerId === brokerId) events.push(successorEvent(set, command));
-  if (unsyncedTailLost && candidatesOf(set).includes(brokerId)) events.push({ kind: 'tailLost', brokerName, brokerId });
+  const isElectable = candidatesOf(set).includes(brokerId) || set.formerElectorate?.includes(brokerId) === true;
+  if (unsyncedTailLost && isElectable) events.push({ kind: 'tailLost', brokerName, brokerId });
   const next = events.reduce<BrokerSet | undefined>(applyEvent, set) as BrokerSet;
   const { masterBrokerId } = next;
   const named = masterBrokerId !== undefined && mayBeAlive(live, next, masterBrokerId);

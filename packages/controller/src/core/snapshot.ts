@@ -31,6 +31,7 @@ export function encodeSnapshot({ sets, elections, cleaned }: SnapshotContent): B
     syncStateSet: set.syncStateSet,
     syncStateSetEpoch: set.syncStateSetEpoch,
     electorate: set.electorate,
+    formerElectorate: set.formerElectorate,
     doubtful: set.doubtful,
     adopted: set.adopted,
     untaken: set.untaken,

@@ -1,4 +1,4 @@
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { textOf, type Host, type Scope } from '@batonmq/host';
 import { ADOPTED_SET_EPOCH_STEP } from '../core/adopt-brokers';
 import { planAdoption, type AdoptionPlan, type ReportedState, type UnregisteredBroker } from '../core/plan-adoption';
 import type { ControllerStateMachine } from '../core/state-machine';
@@ -41,26 +41,22 @@ export class Adoption {
     PendingRegistration & { readonly sinceMs: number; readonly heardMs: number }
   >();
   private readonly logged = new Set<string>();
-  private cancel: Cancel = () => {};
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers' | 'log'>,
+    private readonly host: Pick<Host, 'clock' | 'log'>,
     private readonly deps: AdoptionDeps,
   ) {}
 
-  start(): void {
-    this.cancel = this.host.timers.every(CHECK_INTERVAL_MS, () => void this.adoptMissedBrokers());
-  }
-
-  stop(): void {
-    this.cancel();
+  lead(scope: Scope): void {
+    scope.timers.every(CHECK_INTERVAL_MS, () => scope.spawn('adopt brokers', () => this.adoptMissedBrokers(scope)));
   }
 
   /** A broker that hung during adoption does not register again, so it is found by its heartbeats. */
-  private async adoptMissedBrokers(): Promise<void> {
+  private async adoptMissedBrokers(scope: Scope): Promise<void> {
     for (const { brokerName, clusterName, members, adopted } of this.deps.machine.sets.values()) {
-      if (adopted !== true || !this.deps.executor.isLeader) continue;
+      if (adopted !== true) continue;
       for (const { brokerId, brokerAddr: address, ...heartbeat } of this.deps.liveness.heartbeatsOf(brokerName)) {
+        scope.throwIfEnded();
         if (members.has(brokerId) || heartbeat.clusterName !== clusterName) continue;
         await this.consider({ clusterName, brokerName, brokerId, address }).catch((error: unknown) => {
           this.host.log.warn({ brokerName, brokerId, error: textOf(error) }, 'failed to adopt a broker');

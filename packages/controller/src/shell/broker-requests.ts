@@ -109,7 +109,7 @@ export class BrokerRequests {
     fields: RequestHeader<typeof Requests.ControllerElectMaster>,
     peer: Peer,
   ): Promise<Outcome> {
-    const { clusterName, brokerName, brokerId, designateElect, unclean } = fields;
+    const { clusterName, brokerName, brokerId, designateElect, unclean, declinedEpoch } = fields;
     if (this.executor.isLeader && !designateElect) this.markRequesterAlive(clusterName, brokerName, brokerId, peer);
     if (designateElect) await this.deps.adoption.choose(brokerName, brokerId);
     if (designateElect && (await this.isUnreachable(brokerName, brokerId))) {
@@ -135,6 +135,7 @@ export class BrokerRequests {
       unclean: this.deps.unclean() || isForced,
       // Replace only the master that prepared the transfer, or that was checked above.
       ifMasterEpoch: isForced ? set?.masterEpoch : plannedEpoch,
+      declinedEpoch,
       live,
     });
     this.deps.counters.elected(brokerName, outcome);

@@ -1,11 +1,11 @@
-import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
+import { codeOf, textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { ResponseCode } from '@batonmq/remoting';
 import { encodeCommand, type ElectMasterCommand } from '../core/command';
 import type { BrokerSet } from '../core/broker-set';
 import type { BrokerKey } from '../core/liveness-table';
 import { mayBeAlive } from '../core/live-view';
 import { decodeOutcome, type ControllerStateMachine } from '../core/state-machine';
-import { isReadyLeader, type Consensus } from '../consensus';
+import type { Consensus } from '../consensus';
 import type { BrokerLiveness } from './broker-liveness';
 import type { ControllerCounters } from './counters';
 
@@ -32,20 +32,19 @@ const MAX_CONFIRM_TIMEOUT_MS = 80_000;
 
 /**
  * Automatic elections by the controller leader (controller.md 5.3). An election is proposed in the tick in which the
- * master's connection closes; periodic scans are a fallback.
+ * master's connection closes; periodic scans are a fallback. One instance serves one term as leader.
  */
 export class Failover {
-  private leading = false;
-  private cancels: Cancel[] = [];
   /** Sets queued for examination. */
   private readonly waiting = new Set<string>();
   private readonly running = new Set<string>();
-  private readonly appearing = new Map<string, Cancel>();
+  private readonly appearing = new Set<string>();
   /** Sets whose elected master has not confirmed. */
   private readonly unconfirmed = new Map<string, ConfirmationTimer>();
 
   constructor(
-    private readonly host: Pick<Host, 'timers' | 'log'>,
+    private readonly host: Pick<Host, 'log'>,
+    private readonly scope: Scope,
     private readonly machine: ControllerStateMachine,
     private readonly liveness: BrokerLiveness,
     private readonly consensus: Consensus,
@@ -53,21 +52,12 @@ export class Failover {
     private readonly counters: ControllerCounters,
   ) {}
 
-  /** Call on every role change. Failover runs only on a ready leader. */
-  roleChanged(): void {
-    const isLeader = isReadyLeader(this.consensus.status());
-    if (isLeader === this.leading) return;
-    this.leading = isLeader;
-    this.stop();
-    if (!isLeader) return;
-    this.leading = true;
+  start(): void {
     const listenMs = this.liveness.startGracePeriod();
     for (const set of this.machine.sets.values()) this.changed(set);
-    const { timers } = this.host;
-    this.cancels = [
-      timers.every(this.settings().scanInactiveMasterInterval, () => this.scan()),
-      timers.after(listenMs + 1, () => this.scan()),
-    ];
+    const { timers } = this.scope;
+    timers.every(this.settings().scanInactiveMasterInterval, () => this.scan());
+    timers.after(listenMs + 1, () => this.scan());
     // Wait until the entries of earlier leaders are applied.
     this.consensus.readIndex(ATTEMPT_TIMEOUT_MS).then(
       () => this.scan(),
@@ -76,21 +66,10 @@ export class Failover {
     );
   }
 
-  stop(): void {
-    this.leading = false;
-    for (const cancel of [...this.cancels, ...this.appearing.values()]) cancel();
-    for (const { cancel } of this.unconfirmed.values()) cancel();
-    this.unconfirmed.clear();
-    this.cancels = [];
-    this.waiting.clear();
-    this.appearing.clear();
-  }
-
   lost(brokers: readonly BrokerKey[]): void {
     for (const { clusterName, brokerName, brokerId } of brokers) {
       const set = this.machine.sets.get(brokerName);
       const wasMaster = set?.masterBrokerId === brokerId && set.clusterName === clusterName;
-      if (!this.leading) continue;
       this.host.log.info(
         { clusterName, brokerName, brokerId, wasMaster },
         'Controller Manager received broker inactive event',
@@ -100,12 +79,13 @@ export class Failover {
   }
 
   appeared({ brokerName }: BrokerKey): void {
-    if (!this.leading || this.appearing.has(brokerName) || this.wanted(brokerName) === undefined) return;
+    if (this.appearing.has(brokerName) || this.wanted(brokerName) === undefined) return;
     const examine = (): void => {
       this.appearing.delete(brokerName);
       this.examine(brokerName);
     };
-    this.appearing.set(brokerName, this.host.timers.after(APPEARED_TIMEOUT_MS, examine));
+    this.appearing.add(brokerName);
+    this.scope.timers.after(APPEARED_TIMEOUT_MS, examine);
   }
 
   /** Call after each committed change. Each election restarts the confirmation timer; a confirmation cancels it. */
@@ -113,7 +93,7 @@ export class Failover {
     const pending = this.unconfirmed.get(brokerName);
     if (electorate !== undefined && pending?.masterEpoch === masterEpoch) return;
     pending?.cancel();
-    if (!this.leading || electorate === undefined) {
+    if (electorate === undefined) {
       this.unconfirmed.delete(brokerName);
       return;
     }
@@ -122,7 +102,7 @@ export class Failover {
 
   private await(brokerName: string, masterEpoch: number, wantedMs: number): void {
     const timeoutMs = Math.min(MAX_CONFIRM_TIMEOUT_MS, wantedMs);
-    const cancel = this.host.timers.after(timeoutMs, () => {
+    const cancel = this.scope.timers.after(timeoutMs, () => {
       const set = this.machine.sets.get(brokerName);
       if (set?.masterEpoch !== masterEpoch || set.electorate === undefined) return;
       this.await(brokerName, masterEpoch, timeoutMs);
@@ -137,7 +117,7 @@ export class Failover {
 
   /** Elects a master for a set that has none, or a dead one, if that would change anything. */
   examine(brokerName: string): void {
-    if (!this.leading) return;
+    if (this.scope.hasEnded) return;
     if (this.running.has(brokerName) || this.running.size >= MAX_ELECTIONS_AT_ONCE) {
       this.waiting.add(brokerName);
       return;
@@ -190,7 +170,7 @@ export class Failover {
 
   private async elect(brokerName: string, first: ElectMasterCommand): Promise<void> {
     let command: ElectMasterCommand | undefined = first;
-    for (let attempt = 1; command !== undefined && this.leading; attempt++) {
+    for (let attempt = 1; command !== undefined && !this.scope.hasEnded; attempt++) {
       try {
         const outcome = decodeOutcome(await this.consensus.propose(encodeCommand(command), ATTEMPT_TIMEOUT_MS));
         this.counters.elected(brokerName, outcome);

@@ -1,4 +1,4 @@
-import type { Cancel, Host } from '@batonmq/host';
+import type { Cancel, Host, Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient, type RequestHeader } from '@batonmq/remoting';
 import { masterAddressOf, type BrokerSet } from '../core/broker-set';
@@ -8,13 +8,13 @@ import { isHung } from '../core/hang-detection';
 import type { ControllerStateMachine } from '../core/state-machine';
 import type { BrokerLiveness } from './broker-liveness';
 import { isAnother, parseProbeResult } from './broker-probe';
-import type { CommandExecutor } from './command-executor';
 import type { RequestTable } from './request-table';
 
 export interface HungMasterDetectorDeps {
   readonly machine: ControllerStateMachine;
   readonly liveness: BrokerLiveness;
-  readonly executor: CommandExecutor;
+  /** The scope of this controller's term as leader; undefined on a follower. */
+  readonly leadership: () => Scope | undefined;
   readonly client: Pick<RemotingClient, 'invoke'>;
   /** hungMasterTimeoutMills; 0 disables detection. */
   readonly timeoutMs: () => number;
@@ -75,14 +75,15 @@ export class HungMasterDetector {
     const nowMs = this.host.clock.monotonicMs();
     this.activeMs += Math.min(nowMs - this.lastMs, MAX_CHECK_GAP_MS);
     this.lastMs = nowMs;
-    const { executor, machine, timeoutMs } = this.deps;
+    const { machine, timeoutMs } = this.deps;
+    const scope = this.deps.leadership();
     const limitMs = timeoutMs() - PROBE_TIMEOUT_MS;
     for (const [brokerName, lastBeats] of this.lastBeats) {
       const set = machine.sets.get(brokerName);
       if (set === undefined) this.lastBeats.delete(brokerName);
-      if (set === undefined || limitMs <= 0 || !executor.isLeader || this.probing.has(brokerName)) continue;
+      if (set === undefined || limitMs <= 0 || scope === undefined || this.probing.has(brokerName)) continue;
       const silenceOf = (brokerId: number): number | undefined => this.silenceOf(set, lastBeats, brokerId);
-      if (isHung(set, { silenceOf, limitMs })) void this.probe(set);
+      if (isHung(set, { silenceOf, limitMs })) scope.spawn('probe a master', () => this.probe(set, scope));
     }
   }
 
@@ -96,7 +97,7 @@ export class HungMasterDetector {
   }
 
   /** Probes the master before deposing it, so that forged requests cannot trigger a failover. */
-  private async probe(set: BrokerSet): Promise<void> {
+  private async probe(set: BrokerSet, scope: Scope): Promise<void> {
     const { client, liveness } = this.deps;
     const { clusterName, brokerName, masterBrokerId, masterEpoch } = set;
     const key: BrokerKey = { clusterName, brokerName, brokerId: masterBrokerId as number };
@@ -109,7 +110,7 @@ export class HungMasterDetector {
     } catch {
       const isSilent = (liveness.silenceOf(key) ?? 0) > PROBE_TIMEOUT_MS;
       const isSame = this.deps.machine.sets.get(brokerName)?.masterEpoch === masterEpoch;
-      if (!isSilent || !isSame) return;
+      if (!isSilent || !isSame || scope.hasEnded) return;
       this.host.log.warn({ ...key, masterEpoch }, 'watchdog heartbeats stopped; treating the master as hung');
       this.lastBeats.get(brokerName)?.delete(key.brokerId);
       liveness.markDead(key);

@@ -1,4 +1,4 @@
-import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
+import type { Host, Scope } from '@batonmq/host';
 import { ResponseCode, type RemotingClient } from '@batonmq/remoting';
 import type { BrokerSet } from '../core/broker-set';
 import { preferredOver } from '../core/preference';
@@ -30,25 +30,22 @@ interface StablePeriod {
 /** Transfers the master role back to preferred brokers that have caught up, one healthy set at a time. */
 export class PreferredMasters {
   private readonly stablePeriods = new Map<string, StablePeriod>();
-  private cancel: Cancel = () => {};
   private busy = false;
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers' | 'log'>,
+    private readonly host: Pick<Host, 'clock' | 'log'>,
+    private readonly scope: Scope,
     private readonly deps: PreferredMastersDeps,
   ) {}
 
   start(): void {
-    this.cancel = this.host.timers.every(CHECK_INTERVAL_MS, () => void this.check());
-  }
-
-  stop(): void {
-    this.cancel();
+    const { scope } = this;
+    scope.timers.every(CHECK_INTERVAL_MS, () => scope.spawn('elect the preferred broker', () => this.check()));
   }
 
   private async check(): Promise<void> {
-    const { executor, machine, enabled } = this.deps;
-    if (!executor.isLeader || !enabled()) return this.stablePeriods.clear();
+    const { machine, enabled } = this.deps;
+    if (!enabled()) return this.stablePeriods.clear();
     if (this.busy) return;
     this.busy = true;
     try {
@@ -56,8 +53,6 @@ export class PreferredMasters {
         const successor = this.isStable(set) ? preferredOver(set, this.deps.liveness.view(set.brokerName)) : undefined;
         if (successor !== undefined) return await this.change(set, successor);
       }
-    } catch (error) {
-      this.host.log.warn({ code: codeOf(error), error: textOf(error) }, 'failed to elect the preferred broker');
     } finally {
       this.busy = false;
     }
@@ -84,7 +79,7 @@ export class PreferredMasters {
       sinceMs: this.host.clock.monotonicMs(),
       neededMs,
     });
-    const readiness = await requestMasterTransfer(client, set, brokerId);
+    const readiness = await this.scope.wait(requestMasterTransfer(client, set, brokerId));
     if (readiness.kind !== 'ready') return; // an unprepared election could fail sends or lose messages
     const { code } = await executor.decide({
       kind: 'electMaster',

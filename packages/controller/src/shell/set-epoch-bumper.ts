@@ -1,4 +1,4 @@
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { textOf, type Host, type Scope } from '@batonmq/host';
 import type { BrokerSet } from '../core/broker-set';
 import type { ControllerStateMachine } from '../core/state-machine';
 import type { BrokerLiveness } from './broker-liveness';
@@ -22,27 +22,24 @@ const HIGHEST_EPOCH = 1_000_000;
 export class SetEpochBumper {
   /** By broker name: the epoch at the last check. */
   private seen = new Map<string, number>();
-  private cancel: Cancel = () => {};
 
   constructor(
-    private readonly host: Pick<Host, 'timers' | 'log'>,
+    private readonly host: Pick<Host, 'log'>,
+    private readonly scope: Scope,
     private readonly deps: SetEpochBumperDeps,
   ) {}
 
   start(): void {
-    this.cancel = this.host.timers.every(CHECK_INTERVAL_MS, () => void this.check());
-  }
-
-  stop(): void {
-    this.cancel();
+    const { scope } = this;
+    scope.timers.every(CHECK_INTERVAL_MS, () => scope.spawn('check adopted SyncStateSets', () => this.check()));
   }
 
   private async check(): Promise<void> {
-    const { executor, machine } = this.deps;
+    const { machine } = this.deps;
     const before = this.seen;
     this.seen = new Map();
-    if (!executor.isLeader) return;
     for (const set of [...machine.sets.values()].filter((one) => this.isUntaken(one))) {
+      this.scope.throwIfEnded();
       const { brokerName, syncStateSetEpoch } = set;
       if (before.get(brokerName) === syncStateSetEpoch) {
         await this.raise(set).catch((error: unknown) => {

@@ -69,6 +69,8 @@ export const ControllerElectMaster = defineRequest({
     invokeTime: optional(int64()),
     /** BatonMQ extension, with designateElect: allow a broker that lacks acknowledged messages. */
     unclean: optional(flag(false)),
+    /** BatonMQ extension: `brokerId` was elected in this master epoch, has not served in it, and never will. */
+    declinedEpoch: optional(int32()),
   },
   response: {
     header: {

@@ -46,7 +46,7 @@ export async function transferCompacted(
     await feed.queue.sync();
     copied.set(feed, start);
   }
-  master.throwIfCancelled();
+  master.scope.throwIfEnded();
   const remaining = [...copied].filter(([feed]) => feeder.isOpen(feed));
   marks.write(Object.fromEntries(remaining.map(([{ name }, offset]) => [name, offset])));
 }

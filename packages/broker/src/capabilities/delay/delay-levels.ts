@@ -54,5 +54,5 @@ export const delayLevels = capability(declaration, (core, settings) => {
     offsets.load();
     return offsets.limitTo(0, (level) => store.recoveredEndOfQueue(SCHEDULE_TOPIC, level - 1));
   };
-  return { start, lead: () => service.start(), follow: () => service.stop() };
+  return { start, lead: (_epoch, scope) => service.lead(scope) };
 });

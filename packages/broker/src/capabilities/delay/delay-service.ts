@@ -1,5 +1,5 @@
 import { CLOCK_AT_PUT, CLOCK_TOLERANCE_MS, putTime, type MessageInput, type MessageStore } from '@batonmq/broker-store';
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { textOf, type Host, type Scope } from '@batonmq/host';
 import {
   SCHEDULE_TOPIC,
   decodeMessage,
@@ -23,15 +23,13 @@ const BATCH_BYTES = 4 * 1024 * 1024;
  * @source ScheduleMessageService
  */
 export class DelayService {
-  private readonly cancels = new Map<number, Cancel>();
   /** The levels whose next message has a future timestamp, and when that was detected. */
   private readonly aheadSinceMs = new Map<number, number>();
   /** The levels whose next message a previous master or process may have delivered. */
   private readonly inDoubt = new Set<number>();
-  private running = false;
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers' | 'log'>,
+    private readonly host: Pick<Host, 'clock' | 'log'>,
     private readonly store: MessageStore,
     private readonly ackWaiter: AckWaiter,
     private readonly levels: readonly number[],
@@ -48,40 +46,27 @@ export class DelayService {
     );
   }
 
-  start(): void {
-    if (this.running) return;
-    this.running = true;
+  lead(scope: Scope): void {
     // Repeat the previous master's deliveries that were not replicated here.
     this.offsets.truncateTo(this.store.log.maxOffset());
     for (let level = 1; level <= this.levels.length; level += 1) {
       this.inDoubt.add(level);
-      this.lookAgain(level, 0);
+      this.schedule(scope, level, 0);
     }
   }
 
-  stop(): void {
-    this.running = false;
-    for (const cancel of this.cancels.values()) cancel();
-    this.cancels.clear();
+  private schedule(scope: Scope, level: number, delayMs: number): void {
+    scope.timers.after(Math.min(Math.max(delayMs, 0), LOOK_AT_LEAST_EVERY_MS), () => this.poll(scope, level));
   }
 
-  private lookAgain(level: number, delayMs: number): void {
-    if (!this.running) return;
-    const pause = Math.min(Math.max(delayMs, 0), LOOK_AT_LEAST_EVERY_MS);
-    this.cancels.set(
-      level,
-      this.host.timers.after(pause, () => this.look(level)),
-    );
-  }
-
-  private look(level: number): void {
+  private poll(scope: Scope, level: number): void {
     let pauseMs = LOOK_AT_LEAST_EVERY_MS;
     try {
       pauseMs = this.deliverDue(level);
     } catch (error) {
       this.host.log.error({ level, error: textOf(error) }, 'failed to deliver delayed messages; retrying');
     }
-    this.lookAgain(level, pauseMs);
+    this.schedule(scope, level, pauseMs);
   }
 
   /** @returns milliseconds until the next message of the level may be due */

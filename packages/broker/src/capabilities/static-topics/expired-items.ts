@@ -1,3 +1,4 @@
+import type { Scope } from '@batonmq/host';
 import type { MappingTable } from './mapping-table';
 import type { PhysicalQueues } from './physical-queues';
 
@@ -7,7 +8,7 @@ import type { PhysicalQueues } from './physical-queues';
  * @throws Error if a broker does not respond; safe to retry
  * @source TopicQueueMappingCleanService
  */
-export async function dropExpired(table: MappingTable, physical: PhysicalQueues): Promise<void> {
+export async function dropExpired(table: MappingTable, physical: PhysicalQueues, scope: Scope): Promise<void> {
   for (const { topic, hostedQueues } of [...table.all()])
     for (const id of Object.keys(hostedQueues)) {
       const queue = table.leaderQueue(topic, Number(id));
@@ -18,8 +19,10 @@ export async function dropExpired(table: MappingTable, physical: PhysicalQueues)
         const isOnlyThere =
           (await physical.progress(topic, oldest, group)) !== undefined &&
           (await physical.progress(topic, next, group)) === undefined;
+        scope.throwIfEnded();
         if (isOnlyThere) await physical.commit(topic, next, group, next.startOffset);
       }
+      scope.throwIfEnded();
       await table.dropOldest(queue);
     }
 }

@@ -1,6 +1,5 @@
 import { NameServers, Routes } from '@batonmq/cluster-client';
 import { brokerConfig, part } from '@batonmq/config';
-import { textOf } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { capability } from '../../capability';
@@ -51,16 +50,11 @@ export const staticTopics = capability(declaration, (core, settings) => {
     registered: () => ({ topicQueueMappingInfoMap: table.infos() }),
   });
 
-  const clean = async (): Promise<void> => {
-    if (role.isMaster) await dropExpired(table, physical);
-  };
-  let stop = (): void => {};
   return {
-    start: () => {
-      stop = host.timers.every(CLEAN_MS, () => {
-        clean().catch((error: unknown) => host.log.warn({ error: textOf(error) }, 'failed to clean up queue mappings'));
-      });
+    lead: (_epoch, scope) => {
+      scope.timers.every(CLEAN_MS, () =>
+        scope.spawn('clean up queue mappings', () => dropExpired(table, physical, scope)),
+      );
     },
-    stop: () => stop(),
   };
 });

@@ -1,4 +1,4 @@
-import { textOf, type Cancel } from '@batonmq/host';
+import { textOf, type Cancel, type Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { OutgoingRequest, Peer } from '@batonmq/remoting';
 import {
@@ -39,7 +39,6 @@ const BYTES_PER_ROUND = 16 << 20;
  * @source TransactionalMessageServiceImpl.check, AbstractTransactionalMessageCheckListener
  */
 export class TransactionCheck {
-  private cancelRound: Cancel = () => {};
   private cancelTick: Cancel = () => {};
   private nextProducer = 0;
   private bytesLeft = 0;
@@ -50,33 +49,24 @@ export class TransactionCheck {
     private readonly options: TransactionCheckOptions,
   ) {}
 
-  start(): void {
-    this.stop();
-    this.scheduleRound();
-  }
-
-  stop(): void {
-    this.cancelRound();
-    this.cancelTick();
-  }
-
-  private scheduleRound(): void {
-    this.cancelRound = this.deps.host.timers.after(this.options.transactionCheckInterval, () => {
-      this.scheduleRound();
-      this.round();
+  lead(scope: Scope): void {
+    // Not `every`: the interval can change at runtime.
+    scope.timers.after(this.options.transactionCheckInterval, () => {
+      this.lead(scope);
+      this.round(scope);
     });
   }
 
-  private round(): void {
+  private round(scope: Scope): void {
     const { masterState, ready } = this.transactions;
     if (masterState === undefined || !ready || this.deps.acks.rejection() !== undefined) return;
     this.cancelTick();
     this.bytesLeft = BYTES_PER_ROUND;
-    this.scan(masterState.tracker.open());
+    this.scan(masterState.tracker.open(), scope);
   }
 
   /** Transactions that start during the round come last and are not yet due. */
-  private scan(halves: IterableIterator<OpenHalf>): void {
+  private scan(halves: IterableIterator<OpenHalf>, scope: Scope): void {
     let checked = 0;
     for (let looked = 0; looked < SCANNED_PER_TICK && checked < CHECKS_PER_TICK; looked++) {
       const next = halves.next();
@@ -87,9 +77,7 @@ export class TransactionCheck {
         this.deps.host.log.error({ error: textOf(error) }, 'transaction check failed; retrying next round');
       }
     }
-    this.cancelTick = this.deps.host.timers.after(1, () => {
-      if (this.transactions.ready) this.scan(halves);
-    });
+    this.cancelTick = scope.timers.after(1, () => this.scan(halves, scope));
   }
 
   /** Store timestamps stay in the future after a clock was ahead, so the time observed by this master counts too. */

@@ -1,4 +1,4 @@
-import { textOf, type Cancel } from '@batonmq/host';
+import { textOf, type Scope } from '@batonmq/host';
 import { decodeMessage, HALF_TOPIC, OP_TOPIC, type StoredMessage } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';
@@ -36,27 +36,25 @@ export class TransactionService {
   /** Ended transactions whose op message could not be written yet. */
   private unwrittenOps: number[] = [];
   private waiting: (() => void)[] = [];
-  private cancel: Cancel = () => {};
 
   constructor(private readonly deps: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'offsets'>) {}
 
   /** Called on becoming master, after the consumer offsets have been clamped. */
-  lead(): void {
-    if (this.current !== undefined) return;
-    const { store, offsets, host } = this.deps;
+  lead(scope: Scope): void {
+    const { store, offsets } = this.deps;
     const progress = (topic: string): number =>
       Math.max(offsets.query(topic, TRANSACTION_GROUP, 0) ?? 0, store.minOffsetInQueue(topic, 0), 0);
     this.opPosition = progress(OP_TOPIC);
-    this.current = {
+    const state = (this.current = {
       tracker: new TransactionTracker(progress(HALF_TOPIC), this.opPosition),
       logEnd: store.log.maxOffset(),
-    };
+    });
     this.isLoaded = false;
-    this.cancel = host.timers.after(0, () => this.tick());
+    scope.timers.after(0, () => this.tick(state, scope));
+    scope.onEnd(() => this.clear());
   }
 
-  follow(): void {
-    this.cancel();
+  private clear(): void {
     this.current = undefined;
     this.unsafe = [];
     this.unwrittenOps = [];
@@ -114,15 +112,14 @@ export class TransactionService {
     return result.status === 'PUT_OK' ? result.endOffset : undefined;
   }
 
-  private tick(): void {
-    if (this.current === undefined) return;
+  private tick(state: MasterState, scope: Scope): void {
     let more = false;
     try {
-      more = this.read(this.current);
+      more = this.read(state);
     } catch (error) {
       this.deps.host.log.error({ error: textOf(error) }, 'failed to read transaction queues; retrying');
     }
-    this.cancel = this.deps.host.timers.after(more ? 0 : READ_MS, () => this.tick());
+    scope.timers.after(more ? 0 : READ_MS, () => this.tick(state, scope));
   }
 
   /** @returns whether there is more to read now */

@@ -38,9 +38,9 @@ export const transactions = capability(declaration, (core, settings) => {
   core.putHooks.add(new HalfMessages(service, settings, core.putHooks));
   core.requests.handle(Requests.EndTransaction, new EndTransaction(core, service, counts).handle);
   return {
-    start: () => check.start(),
-    lead: () => service.lead(),
-    follow: () => service.follow(),
-    stop: () => check.stop(),
+    lead: (_epoch, scope) => {
+      service.lead(scope);
+      check.lead(scope);
+    },
   };
 });

@@ -1,5 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { textOf, type Host, type Scope } from '@batonmq/host';
 import { TransferSource, type TransferSourceDeps } from './transfer-source';
 
 const FIRST_RETRY_MS = 100;
@@ -9,7 +9,7 @@ const MAX_RETRY_MS = 5000;
 export type Transfer = (master: TransferSource) => Promise<void>;
 
 export interface AdmissionDeps extends TransferSourceDeps {
-  readonly host: Pick<Host, 'timers' | 'log'>;
+  readonly host: Pick<Host, 'log'>;
   readonly store: Pick<MessageStore, 'dispatchedOffset' | 'log'>;
 }
 
@@ -23,9 +23,6 @@ export class Admission {
   private transfers: { readonly name: string; readonly run: Transfer }[] = [];
   /** The log does not start at offset 0, so the transfers are needed. */
   private lacksLogStart = false;
-  private source: TransferSource | undefined;
-  /** Cancels the wait for the first bytes of the log, or for a retry. */
-  private cancelWait: Cancel = () => {};
 
   constructor(private readonly deps: AdmissionDeps) {}
 
@@ -61,25 +58,25 @@ export class Admission {
     return [...unmet, ...(this.needsTransfer ? this.transfers : [])].map(({ name }) => name);
   }
 
-  /** This broker is a slave of `masterAddress`: copies what is missing from there. */
-  follow(masterAddress: string): void {
-    this.stop();
+  /** This broker is a slave of `masterAddress` until `scope` ends: copies what is missing from there. */
+  follow(masterAddress: string, scope: Scope): void {
     const { log } = this.deps.store;
-    if (log.minOffset() < 0) this.cancelWait = log.onAppended(() => log.minOffset() >= 0 && this.follow(masterAddress));
-    else if (!this.needsTransfer) this.transfers = [];
-    else void this.transfer((this.source = new TransferSource(this.deps, masterAddress)), FIRST_RETRY_MS);
+    if (log.minOffset() < 0) {
+      const waiting = scope.child('waiting for the log');
+      const onAppended = (): void => {
+        if (log.minOffset() < 0) return;
+        waiting.end();
+        this.follow(masterAddress, scope);
+      };
+      waiting.onEnd(log.onAppended(onAppended));
+    } else if (!this.needsTransfer) this.transfers = [];
+    else void this.transfer(new TransferSource(this.deps, masterAddress, scope), FIRST_RETRY_MS);
   }
 
   /** This broker is master: its state is the group's from now on. */
   lead(): void {
-    this.stop();
     // An empty log may yet be filled by another master, from any offset.
     if (this.deps.store.log.minOffset() >= 0) this.transfers = [];
-  }
-
-  stop(): void {
-    if (this.source !== undefined) this.source.isCancelled = true;
-    this.cancelWait();
   }
 
   private meetsRequirements(): boolean {
@@ -87,20 +84,21 @@ export class Admission {
   }
 
   private async transfer(source: TransferSource, retryMs: number): Promise<void> {
-    const { log, timers } = this.deps.host;
+    const { log } = this.deps.host;
+    const { scope } = source;
     try {
       await source.until(() => this.meetsRequirements());
       for (const { run } of [...this.transfers]) {
         await run(source);
-        source.throwIfCancelled();
+        scope.throwIfEnded();
         this.transfers.shift();
       }
       log.info({ master: source.address }, 'state transfer complete');
     } catch (error) {
-      if (source.isCancelled) return;
+      if (scope.hasEnded) return;
       const fields = { master: source.address, missing: this.missing(), error: textOf(error) };
       log.warn(fields, 'state transfer failed; staying out of the SyncStateSet and retrying');
-      this.cancelWait = timers.after(retryMs, () => void this.transfer(source, Math.min(2 * retryMs, MAX_RETRY_MS)));
+      scope.timers.after(retryMs, () => void this.transfer(source, Math.min(2 * retryMs, MAX_RETRY_MS)));
     }
   }
 }

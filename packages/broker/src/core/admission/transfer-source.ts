@@ -1,5 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import type { Host } from '@batonmq/host';
+import type { Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingClient, type RemotingCommand } from '@batonmq/remoting';
 import { BrokerError } from '../../errors';
@@ -8,27 +8,25 @@ const TIMEOUT_MS = 10_000;
 const POLL_MS = 20;
 
 export interface TransferSourceDeps {
-  readonly host: Pick<Host, 'timers'>;
   readonly store: Pick<MessageStore, 'dispatchedOffset'>;
   readonly remoting: Pick<RemotingClient, 'invoke'>;
 }
 
-/** The master that a slave copies state from. Every method rejects with TRANSFER_FAILED once the slave's role has changed. */
+/** The master that a slave copies state from. Every method rejects with SCOPE_ENDED once the slave's role has changed. */
 export class TransferSource {
-  isCancelled = false;
-
   constructor(
     private readonly deps: TransferSourceDeps,
     readonly address: string,
+    readonly scope: Scope,
   ) {}
 
   /** @param accepted response codes other than SUCCESS that the caller handles @throws BrokerError; RemotingError */
   async invoke(request: OutgoingRequest, accepted: readonly number[] = []): Promise<RemotingCommand> {
-    this.throwIfCancelled();
+    this.scope.throwIfEnded();
     // Replicas share physical queues: the master must not translate the offsets of static topics.
     const header = { ...request.header, lo: 'false' };
     const response = await this.deps.remoting.invoke(this.address, { ...request, header }, TIMEOUT_MS);
-    this.throwIfCancelled();
+    this.scope.throwIfEnded();
     const { code, remark = '' } = response;
     if (code === ResponseCode.SUCCESS || accepted.includes(code)) return response;
     throw new BrokerError('TRANSFER_FAILED', `request ${request.code} failed with code ${code}: ${remark}`);
@@ -47,11 +45,6 @@ export class TransferSource {
   }
 
   async until(condition: () => boolean): Promise<void> {
-    for (this.throwIfCancelled(); !condition(); this.throwIfCancelled())
-      await new Promise<void>((resolve) => void this.deps.host.timers.after(POLL_MS, resolve));
-  }
-
-  throwIfCancelled(): void {
-    if (this.isCancelled) throw new BrokerError('TRANSFER_FAILED', `no longer a slave of ${this.address}`);
+    for (this.scope.throwIfEnded(); !condition(); this.scope.throwIfEnded()) await this.scope.sleep(POLL_MS);
   }
 }

@@ -1,4 +1,4 @@
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { Scope, textOf, type Host } from '@batonmq/host';
 import {
   RequestRejected,
   ResponseCode,
@@ -19,8 +19,8 @@ const TEMPORARY_CODES: readonly number[] = [ResponseCode.SERVICE_NOT_AVAILABLE, 
 
 /** A slave's requests to one master. Once it is closed, every step throws, so late responses change nothing. */
 export class SyncSession {
-  private closed = false;
-  private readonly timers = new Map<string, Cancel>();
+  private readonly scope: Scope;
+  private readonly running = new Set<string>();
   private readonly scheduler: TaskScheduler;
 
   constructor(
@@ -28,20 +28,20 @@ export class SyncSession {
     private readonly client: Pick<RemotingClient, 'invoke'>,
     readonly master: string,
   ) {
+    this.scope = new Scope(host, `following ${master}`);
     this.scheduler = new TaskScheduler(host.timers);
   }
 
   get isClosed(): boolean {
-    return this.closed;
+    return this.scope.hasEnded;
   }
 
   close(): void {
-    this.closed = true;
-    for (const cancel of this.timers.values()) cancel();
+    this.scope.end();
   }
 
   checkOpen(): void {
-    if (this.closed) throw new Error(`no longer following ${this.master}`);
+    this.scope.throwIfEnded();
   }
 
   /** @throws RequestRejected unless the master responds with success */
@@ -64,7 +64,7 @@ export class SyncSession {
 
   /** Runs long work across event-loop ticks. */
   async run(steps: Steps<void>): Promise<void> {
-    if (steps.next().done !== true) await this.scheduler.run(steps, () => !this.closed);
+    if (steps.next().done !== true) await this.scheduler.run(steps, () => !this.isClosed);
     this.checkOpen();
   }
 
@@ -73,7 +73,7 @@ export class SyncSession {
    * @param task resolves with the milliseconds until its next run
    */
   repeat(name: string, task: () => Promise<number>): void {
-    if (this.timers.has(name)) return;
+    if (this.running.has(name)) return;
     const { host, master } = this;
     let failures = 0;
     const run = async (): Promise<void> => {
@@ -86,13 +86,9 @@ export class SyncSession {
         const level = (failures += 1) % WARN_EVERY_FAILURES === 0 ? 'warn' : 'debug';
         host.log[level]({ master, error: textOf(error) }, `failed to sync ${name} from master; retrying`);
       }
-      if (!this.closed)
-        this.timers.set(
-          name,
-          host.timers.after(delayMs, () => void run()),
-        );
+      this.scope.timers.after(delayMs, () => void run());
     };
-    this.timers.set(name, () => {});
+    this.running.add(name);
     void run();
   }
 }

@@ -4,7 +4,7 @@ import { startAll, type ServerProcess } from '../harness/deployment';
 import { javaNameServer } from '../harness/java-member';
 import { MarkedTable } from '../harness/marked-table';
 import { E2E_ROOT } from '../harness/paths';
-import { inDeployment } from '../harness/ready-deployment';
+import { onGuideDefaults } from '../harness/ready-deployment';
 import { interopSuite } from '../support/interop-suite';
 
 const WORKS = 'works';
@@ -43,7 +43,7 @@ interopSuite('the compatibility matrix', ['jdk', 'maven'], () => {
 
   it(
     'G22: every combination of broker and name server behaves as documented',
-    inDeployment(async (deployment, directory) => {
+    onGuideDefaults(async (deployment, directory) => {
       const pairs = new BrokerPairs(deployment, directory);
       const old = await javaNameServer(join(directory, 'java-old'), { artifacts: 'server-4.9.7' });
       const javaOn = await javaNameServer(join(directory, 'java-on'), { withController: true });

@@ -21,7 +21,10 @@ interopSuite('G19: the official Go client', NEEDS, () => {
   beforeAll(async () => {
     directory = await temporaryDirectory('go-client');
     await builtGoPrograms();
-    cluster = await openCluster({ directory: join(directory, 'cluster') });
+    cluster = await openCluster({
+      directory: join(directory, 'cluster'),
+      brokerProperties: { allAckInSyncStateSet: 'false' },
+    });
   });
 
   afterAll(async () => {

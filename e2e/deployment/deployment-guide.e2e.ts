@@ -3,15 +3,7 @@ import { join } from 'node:path';
 import type { Admin } from '@batonmq/admin';
 import { eventually } from '../harness/deadline';
 import { GROUP, bodyOf, groupWhen, inSync, masterOf, startAll, type ServerProcess } from '../harness/deployment';
-import {
-  TOPIC,
-  addresses,
-  createTopic,
-  failOver,
-  inDeployment,
-  onGuideDefaults,
-  startDeployment,
-} from '../harness/ready-deployment';
+import { TOPIC, addresses, createTopic, failOver, onGuideDefaults, startDeployment } from '../harness/ready-deployment';
 
 /** The guarantees of RocketMQ's deployment guide. Test names start with the guarantee's number. */
 
@@ -58,7 +50,7 @@ test(
 
 test(
   'G2: a single controller supports failover, brokers keep serving without it, and it recovers its state',
-  inDeployment(async (deployment) => {
+  onGuideDefaults(async (deployment) => {
     const all = await startDeployment(deployment, { names: 1, embedded: 1 });
     const { names, brokers, admin, producer } = all;
     const victim = await failOver(all);

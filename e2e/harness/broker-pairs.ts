@@ -38,6 +38,7 @@ export class BrokerPairs {
     const name = `pair-${++this.count}`;
     const keys = (brokerId: string, brokerRole: string): Record<string, string> => ({
       brokerName: name,
+      allAckInSyncStateSet: 'false',
       mappedFileSizeCommitLog: String(4 << 20),
       ...(controllerMode ? {} : { enableControllerMode: 'false', controllerAddr: '', brokerId, brokerRole }),
     });

@@ -4,7 +4,7 @@ import { eventually } from '../harness/deadline';
 import { groupWhen, inSync, startAll, type Deployment, type ServerProcess } from '../harness/deployment';
 import { javaMember, javaNameServer, type JavaProcess } from '../harness/java-member';
 import { SteadyTraffic } from '../harness/steady-traffic';
-import { addresses, createTopic, failOver, inDeployment } from '../harness/ready-deployment';
+import { addresses, createTopic, failOver, onGuideDefaults } from '../harness/ready-deployment';
 import { interopSuite } from '../support/interop-suite';
 
 const BUSY = 'busy-topic';
@@ -74,7 +74,7 @@ interopSuite(
   () => {
     it(
       'each name server is replaced by one of ours that has a controller',
-      inDeployment(async (deployment, directory) => {
+      onGuideDefaults(async (deployment, directory) => {
         const { names, controllers } = await deployment.nameServers(3, 3);
         const old = await OldDeployment.start(
           deployment,
@@ -98,7 +98,7 @@ interopSuite(
 
     it(
       'name servers stay as they are, and controllers are added beside them',
-      inDeployment(async (deployment, directory) => {
+      onGuideDefaults(async (deployment, directory) => {
         const { processes, controllers } = await deployment.controllers(3);
         const old = await OldDeployment.start(deployment, directory, await freePorts(1));
         try {

@@ -31,6 +31,8 @@ const SIZES = {
   maxHashSlotNum: '100000',
   maxIndexNum: '400000',
 };
+/** `LocalCluster` departs from the guide's default. The sizes are those of the store that is taken over. */
+const GUIDE_KEYS = { ...SIZES, allAckInSyncStateSet: 'false' };
 
 interface Consumed extends ProgramEvent {
   readonly n: number;
@@ -194,7 +196,7 @@ interopSuite('a Java master and slave become a group of ours, on the same files'
       await pair.aligned();
     });
 
-    const cluster = new LocalCluster({ directory: stores().cluster, brokers: 2, brokerProperties: SIZES });
+    const cluster = new LocalCluster({ directory: stores().cluster, brokers: 2, brokerProperties: GUIDE_KEYS });
     await cluster.start();
     try {
       await expectAllThere(cluster.namesrvAddress, sent, consumed);
@@ -220,7 +222,7 @@ interopSuite('a Java master and slave become a group of ours, on the same files'
       await pair.stopSlave();
     });
 
-    const first = new LocalCluster({ directory: stores().cluster, brokers: 1, brokerProperties: SIZES });
+    const first = new LocalCluster({ directory: stores().cluster, brokers: 1, brokerProperties: GUIDE_KEYS });
     await first.start();
     let second: OurBroker | undefined;
     try {
@@ -273,7 +275,7 @@ interopSuite('a Java master and slave become a group of ours, on the same files'
       await cp(kept, join(store, 'config'), { recursive: true });
     }
 
-    const ours = new LocalCluster({ directory: cluster, brokers: 2, brokerProperties: SIZES });
+    const ours = new LocalCluster({ directory: cluster, brokers: 2, brokerProperties: GUIDE_KEYS });
     await ours.start();
     try {
       const namesrv = ours.namesrvAddress;

@@ -3,6 +3,9 @@ import { RequestCode, ResponseCode, type ExtFields } from '@batonmq/remoting';
 import { COMPACTED, Group } from './in-sync/group';
 
 const SUCCEEDED = { code: ResponseCode.SUCCESS };
+const UNREPLICATED = { WAIT: 'false' };
+const HALF = { ...UNREPLICATED, TRAN_MSG: 'true', PGROUP: 'shop' };
+const SLOW_SHRINK = { haMaxTimeSlaveNotCatchup: '5000' };
 
 const offsetOf = ({ msgId }: ExtFields) => parseOffsetMessageId(String(msgId)).physicalOffset;
 
@@ -10,6 +13,27 @@ const deadLetter = (group: Group, offset: number, more: ExtFields = {}) =>
   group.invoke(RequestCode.CONSUMER_SEND_MSG_BACK, { group: 'billing', offset, delayLevel: -1, ...more });
 
 describe('the commit log offset of a real message is accepted', () => {
+  it('before its half message is dispatched', async () => {
+    const group = await Group.start(SLOW_SHRINK);
+    await group.createTopic('Orders');
+    group.cluster.partition([group.master.name], [group.slave.name]);
+    const half = await group.send('Orders', 1, HALF, { sysFlag: 4 });
+    const commitLogOffset = offsetOf(half);
+    expect(group.store.dispatchedOffset()).toBeLessThanOrEqual(commitLogOffset);
+    const end = { producerGroup: 'shop', tranStateTableOffset: half['queueOffset'], commitOrRollback: 8 };
+    expect(await group.invoke(RequestCode.END_TRANSACTION, { ...end, commitLogOffset })).toMatchObject(SUCCEEDED);
+    await group.cluster.until('the message is visible', 10_000, () => group.count('Orders') === 1);
+  });
+
+  it('before it is dispatched', async () => {
+    const group = await Group.start(SLOW_SHRINK);
+    await group.createTopic('Orders');
+    group.cluster.partition([group.master.name], [group.slave.name]);
+    const offset = offsetOf(await group.send('Orders', 1, UNREPLICATED));
+    expect(group.store.dispatchedOffset()).toBeLessThanOrEqual(offset);
+    expect(await group.invoke(RequestCode.VIEW_MESSAGE_BY_ID, { offset })).toMatchObject(SUCCEEDED);
+  });
+
   it('in a batch queue', async () => {
     const group = await Group.start();
     await group.createTopic('Batches', '+queue.type=BatchCQ');

@@ -15,7 +15,7 @@ import {
   transactions,
   type Capability,
 } from '@batonmq/broker';
-import { liteTopics } from '@batonmq/broker-lite';
+import { liteTopics } from '@batonmq/broker-lite-topics';
 import { pop } from '@batonmq/broker-pop';
 import { sqlFilters } from '@batonmq/broker-sql';
 

@@ -5,6 +5,7 @@ export { parentDirectory } from './path';
 export { resolveServers } from './resolve';
 export { Scope, isScopeEnded } from './scope';
 export { startAll } from './lifecycle';
+export { TaskScheduler, runToCompletion, type Steps } from './task-scheduler';
 export { Admission, type AdmissionLimits } from './node/admission';
 export { PassedSockets } from './node/passed-sockets';
 export { nodeScheduler } from './node/clock';

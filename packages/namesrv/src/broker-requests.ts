@@ -1,4 +1,4 @@
-import type { Host } from '@batonmq/host';
+import type { Host, Steps } from '@batonmq/host';
 import { NO_TOPICS, Requests } from '@batonmq/protocol';
 import {
   RequestRejected,
@@ -7,7 +7,6 @@ import {
   type RequestHeader,
   type RequestRouter,
   type Response,
-  type Steps,
 } from '@batonmq/remoting';
 import { sameVersion, toVersion } from '@batonmq/message';
 import type { AwaitedMasters } from './awaited-masters';

@@ -1,10 +1,9 @@
-import { textOf, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
+import { textOf, TaskScheduler, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
 import type { Metric } from '@batonmq/metrics';
 import { Requests, standardRequests } from '@batonmq/protocol';
 import {
   RemotingClient,
   RemotingServer,
-  TaskScheduler,
   type RequestInterceptor,
   type Peer,
   type RemotingClientOptions,

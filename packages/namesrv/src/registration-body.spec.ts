@@ -1,6 +1,5 @@
 import { deflateSync } from 'node:zlib';
-import { nodeCompression } from '@batonmq/host';
-import { runToCompletion } from '@batonmq/remoting';
+import { nodeCompression, runToCompletion } from '@batonmq/host';
 import { readRegistrationBody, type BodyForm } from './registration-body';
 
 const form = { compressed: false, version: 479, wallMs: 99 };

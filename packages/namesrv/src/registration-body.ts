@@ -1,5 +1,5 @@
-import type { Compression } from '@batonmq/host';
-import { MAX_SYNC_JSON_BYTES, memberNames, readJson, type Steps } from '@batonmq/remoting';
+import type { Compression, Steps } from '@batonmq/host';
+import { MAX_SYNC_JSON_BYTES, memberNames, readJson } from '@batonmq/remoting';
 import { toVersion } from '@batonmq/message';
 import { NamesrvError } from './errors';
 import type { TopicMapping, TopicRegistration, TopicTableRegistration } from './registration';

@@ -1,4 +1,5 @@
-import type { Response, Steps, TaskScheduler } from '@batonmq/remoting';
+import type { Steps, TaskScheduler } from '@batonmq/host';
+import type { Response } from '@batonmq/remoting';
 
 type MaybeAsyncResponse = Response | Promise<Response>;
 

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Mutator, World } from '@batonmq/simulator';
-import { RequestRouter, TaskScheduler, runToCompletion, decodeFrame, type Peer } from '@batonmq/remoting';
+import { TaskScheduler, runToCompletion } from '@batonmq/host';
+import { RequestRouter, decodeFrame, type Peer } from '@batonmq/remoting';
 import { AwaitedMasters } from '../src/awaited-masters';
 import { handleBrokerRequests } from '../src/broker-requests';
 import { KvConfig } from '../src/kv-config';

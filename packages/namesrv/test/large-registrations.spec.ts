@@ -1,6 +1,6 @@
-import { nodeCompression } from '@batonmq/host';
+import { nodeCompression, runToCompletion, type Steps } from '@batonmq/host';
 import { NO_TOPICS, Requests } from '@batonmq/protocol';
-import { RemotingClient, RequestCode, runToCompletion, readJson, writeJson, type Steps } from '@batonmq/remoting';
+import { RemotingClient, RequestCode, readJson, writeJson } from '@batonmq/remoting';
 import { World } from '@batonmq/simulator';
 import { NameServer } from '../src';
 import { readRegistrationBody } from '../src/registration-body';

@@ -1,4 +1,5 @@
-import { runToCompletion, readJson } from '@batonmq/remoting';
+import { runToCompletion } from '@batonmq/host';
+import { readJson } from '@batonmq/remoting';
 import type { Registration } from '../src/registration';
 import { routeBody } from '../src/route-responses';
 import { RouteTable, type MinBrokerIdChange } from '../src/route-table';

@@ -35,7 +35,6 @@ export {
 export { MAX_SYNC_JSON_BYTES, readJson, writeJson } from './json';
 export { memberNames } from './json-reader';
 export { bodyOfFragments, jsonFragments, chunksPerTick, type JsonContent } from './json-stream';
-export { TaskScheduler, runToCompletion, type Steps } from './task-scheduler';
 export {
   ACCESS_KEY,
   SIGNATURE,

@@ -1,10 +1,9 @@
-import type { Timers } from '@batonmq/host';
+import { TaskScheduler, type Timers } from '@batonmq/host';
 import type { RemotingCommand } from './command';
 import { RequestRejected } from './errors';
 import { MAX_SYNC_JSON_BYTES, looksLikeJson, preparseJson } from './json';
 import type { BodyCodec } from './request-type';
 import { ResponseCode } from './response-code';
-import { TaskScheduler } from './task-scheduler';
 
 /**
  * Maximum members per array or object in a request body. Handlers process them in one event-loop tick, which should

@@ -1,6 +1,6 @@
 import { ensureTopic, type BrokerCore } from '@batonmq/broker';
 import { TransactionCheck } from '@batonmq/broker/internals';
-import { Cursors, DeletionLog, GroupSession } from '@batonmq/broker-lite/internals';
+import { Cursors, DeletionLog, GroupSession } from '@batonmq/broker-lite-topics/internals';
 import type { Host } from '@batonmq/host';
 import { decodeMessage, isSystemTopic, propertyOf } from '@batonmq/message';
 import { ForwardingHeader, Requests } from '@batonmq/protocol';

@@ -1,9 +1,8 @@
 import { Broker, type BrokerCore, type BrokerSettings, type Capability } from '@batonmq/broker';
 import { EpochFile } from '@batonmq/broker-ha';
 import { storePaths } from '@batonmq/config';
-import type { Host } from '@batonmq/host';
+import { runToCompletion, type Host } from '@batonmq/host';
 import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message';
-import { runToCompletion } from '@batonmq/remoting';
 import { Bucket } from '../bucket';
 import { TABLES, type CatalogState, type RemoteSegment } from '../catalog';
 import { TieredError } from '../errors';

@@ -1,6 +1,6 @@
 import type { BrokerCore, MetadataChange } from '@batonmq/broker';
 import type { QueueEnd } from '@batonmq/broker-store';
-import type { Steps } from '@batonmq/remoting';
+import type { Steps } from '@batonmq/host';
 import type { Bucket } from '../bucket';
 import type { Catalog } from '../catalog';
 import { snapshotName, snapshotsFolder } from '../format/paths';

@@ -1,6 +1,5 @@
 import type { BrokerCore } from '@batonmq/broker';
-import type { Checksums } from '@batonmq/host';
-import type { Steps } from '@batonmq/remoting';
+import type { Checksums, Steps } from '@batonmq/host';
 import type { RemoteQueue } from '../catalog';
 import { encodeFrame } from '../format/frame';
 import {

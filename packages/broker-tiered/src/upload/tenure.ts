@@ -1,6 +1,5 @@
 import type { BrokerCore, MetadataChange } from '@batonmq/broker';
-import type { Scope } from '@batonmq/host';
-import type { Steps } from '@batonmq/remoting';
+import type { Scope, Steps } from '@batonmq/host';
 import type { Catalog } from '../catalog';
 import { TieredError } from '../errors';
 import { newHistory } from '../format/paths';

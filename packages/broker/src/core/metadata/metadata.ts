@@ -1,5 +1,4 @@
-import type { Host } from '@batonmq/host';
-import type { Steps } from '@batonmq/remoting';
+import type { Host, Steps } from '@batonmq/host';
 import { BrokerError } from '../../errors';
 import { KeyFile, type MetadataKey } from './metadata-key';
 import { MetadataTable, type MetadataChange, type TableDefinition } from './metadata-table';

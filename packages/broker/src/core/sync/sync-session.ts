@@ -1,12 +1,10 @@
-import { Scope, textOf, type Host } from '@batonmq/host';
+import { Scope, textOf, TaskScheduler, type Host, type Steps } from '@batonmq/host';
 import {
   RequestRejected,
   ResponseCode,
-  TaskScheduler,
   type ExtFields,
   type RemotingClient,
   type RemotingCommand,
-  type Steps,
 } from '@batonmq/remoting';
 
 const TIMEOUT_MS = 5000;

@@ -1,7 +1,6 @@
 import type { BrokerCore } from '@batonmq/broker';
-import { textOf } from '@batonmq/host';
+import { textOf, TaskScheduler, type Steps } from '@batonmq/host';
 import { liteQueueName } from '@batonmq/message';
-import { TaskScheduler, type Steps } from '@batonmq/remoting';
 import { committedOf } from './cursors/cursor';
 import type { MasterState } from './delivery/master-state';
 import type { LiteSettings } from './settings';

@@ -1,7 +1,7 @@
 import type { BrokerCore, LifecycleHooks } from '@batonmq/broker';
-import { textOf, type Scope } from '@batonmq/host';
+import { textOf, TaskScheduler, type Scope } from '@batonmq/host';
 import { LITE_PREFIX } from '@batonmq/message';
-import { RequestRejected, ResponseCode, TaskScheduler } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { CURSOR_TOPIC } from './cursors/group-records';
 import type { GroupSession } from './delivery/group-session';
 import { MasterState } from './delivery/master-state';

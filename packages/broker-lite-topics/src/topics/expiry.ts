@@ -1,7 +1,7 @@
 import type { BrokerCore } from '@batonmq/broker';
 import type { LmqInfo } from '@batonmq/broker-store';
 import { LITE_PREFIX, parseLiteQueueName } from '@batonmq/message';
-import type { Steps } from '@batonmq/remoting';
+import type { Steps } from '@batonmq/host';
 import { parseCursorQueueName } from '../cursors/group-records';
 import type { MasterState } from '../delivery/master-state';
 import { WILDCARD } from '../delivery/wildcard-scan';

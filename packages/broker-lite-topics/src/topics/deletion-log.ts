@@ -1,7 +1,6 @@
 import type { BrokerCore } from '@batonmq/broker';
-import { textOf, type Scope } from '@batonmq/host';
+import { textOf, TaskScheduler, type Scope, type Steps } from '@batonmq/host';
 import { LITE_PREFIX, SYSTEM_PREFIX } from '@batonmq/message';
-import { TaskScheduler, type Steps } from '@batonmq/remoting';
 import { appendRecord, readRecord } from '../system-record';
 
 export const DELETION_TOPIC = `${SYSTEM_PREFIX}BATON_LITE_DELETIONS`;

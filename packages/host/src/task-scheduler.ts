@@ -1,4 +1,4 @@
-import type { Timers } from '@batonmq/host';
+import type { Timers } from './host';
 
 /** A long-running task that yields every few milliseconds. */
 export type Steps<T> = Generator<undefined, T, undefined>;

@@ -125,7 +125,7 @@ interopSuite('every subcommand of mqadmin 5.4.0, at RocketMQ and at BatonMQ', ['
       // Our tool names an alternative.
       if (tool === 'ours' && / here: /.test(java.join('\n'))) return expect(ours).toEqual(java);
       const hasFailed = /SubCommandException|^error/m.test(java.join('\n'));
-      expect(hasFailed).toBe(command.refused === true);
+      expect(hasFailed).toBe(command.rejected === true);
       expect(differences(java, ours)).toEqual([]);
     });
   });

@@ -42,7 +42,7 @@ const APPLICATIONS = [
 class KindTracker extends DeliveryTracker {
   /** The queue of each number, in the order of first delivery. */
   readonly queues = new Map<number, number>();
-  refused = 0;
+  rejected = 0;
 
   constructor() {
     super(Infinity);
@@ -50,7 +50,7 @@ class KindTracker extends DeliveryTracker {
 
   record({ event, n, queue }: ProgramEvent): void {
     if (event === 'acked') this.acknowledge({ n: Number(n), sentAt: 0, at: 0, by: undefined });
-    if (event === 'refused') this.refused++;
+    if (event === 'rejected') this.rejected++;
     if (event !== 'consumed') return;
     this.deliver(Number(n));
     this.queues.set(Number(n), Number(queue));
@@ -94,7 +94,7 @@ describe.each(APPLICATIONS)('$name', ({ name, artifacts, main, kinds, orderedKin
       );
       await program.stop();
       for (const [kind, one] of trackers)
-        reportMeasurements('spring', { name, kind, refused: one.refused, ...one.report() });
+        reportMeasurements('spring', { name, kind, rejected: one.rejected, ...one.report() });
     });
 
     afterAll(async () => {

@@ -159,7 +159,7 @@ function atBroker(version: '5.4.0' | '4.9.7'): void {
       expect((await consumer.receive({ timeoutMs: 120_000 })).map(text)).toEqual(['new']);
     });
 
-  it('rejects the start of a consumer whose filter the broker refuses', async () => {
+  it('rejects the start of a consumer whose filter the broker rejects', async () => {
     await expect(consume('filtered', { subscription: { sql: 'n = 1' } }, () => {})).rejects.toThrow('SQL92');
   });
 

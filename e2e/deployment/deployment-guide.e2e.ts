@@ -196,7 +196,7 @@ test(
 );
 
 test(
-  'G16: minInSyncReplicas=2: refused at once when the set is too small, accepted as soon as it has grown',
+  'G16: minInSyncReplicas=2: rejected at once when the set is too small, accepted as soon as it has grown',
   onGuideDefaults(async (deployment) => {
     const all = await startDeployment(deployment, {}, { broker: { minInSyncReplicas: '2' } });
     const { names, brokers, admin, producer } = all;

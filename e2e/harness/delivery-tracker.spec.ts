@@ -40,7 +40,7 @@ describe('DeliveryTracker', () => {
     expect(tracker.report()).toMatchObject({ unacknowledged: 1, consumed: 2, lost: [] });
   });
 
-  it('refuses to count an acknowledgement twice', () => {
+  it('does not count an acknowledgement twice', () => {
     expect(() => trackerOf([1, 1], [])).toThrow('number 1 was acknowledged twice');
   });
 
@@ -60,7 +60,7 @@ describe('storedBy', () => {
     expect(storedBy('7F00000100002A9F0000000000000000')).toBe('127.0.0.1:10911');
   });
 
-  it('refuses what is not an id of the IPv4 form', () => {
+  it('rejects what is not an id of the IPv4 form', () => {
     expect(() => storedBy('7F000001')).toThrow('not an offset message id');
   });
 });

@@ -23,7 +23,7 @@ export interface FailoverOutcome extends DeliveryReport {
   readonly toAllSentMs: number;
   readonly toAllConsumedMs: number;
   /** Send attempts that failed or timed out. */
-  readonly refused: number;
+  readonly rejected: number;
   /** Distinct failure reasons. */
   readonly rejections: readonly string[];
   readonly epochBefore: number;
@@ -94,7 +94,7 @@ export async function runFailover(cluster: Cluster, client: Client, plan: Failov
       toBackInSyncMs,
       toAllSentMs,
       toAllConsumedMs,
-      refused: [...rejections.values()].reduce((sum, times) => sum + times, 0),
+      rejected: [...rejections.values()].reduce((sum, times) => sum + times, 0),
       rejections: [...rejections.keys()],
       epochBefore: before.masterEpoch,
       epochAfter: after.masterEpoch,
@@ -118,7 +118,7 @@ function recordEvent(tracker: DeliveryTracker, rejections: Map<string, number>, 
     case 'gaveUp':
       tracker.giveUp();
       return;
-    case 'refused': {
+    case 'rejected': {
       const why = normalizeReason(String(event['why']));
       if (rejections.size < 20 || rejections.has(why)) rejections.set(why, (rejections.get(why) ?? 0) + 1);
     }

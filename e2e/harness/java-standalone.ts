@@ -25,7 +25,7 @@ export class JavaBrokerOnStore {
     readonly logEnd: number,
   ) {}
 
-  /** @param properties of the broker; file sizes must be those with which the store was written: Java refuses to load others */
+  /** @param properties of the broker; file sizes must be those with which the store was written: Java does not load others */
   static async open(
     store: string,
     directory: string,

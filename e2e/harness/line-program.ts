@@ -112,7 +112,7 @@ export class LineProgram {
     try {
       this.options.onEvent?.(event);
     } catch (error) {
-      this.errorTail += `\nits line ${line} was refused: ${String(error)}`;
+      this.errorTail += `\nits line ${line} was rejected: ${String(error)}`;
       this.kill(); // pending waits reject with the error tail
       return;
     }

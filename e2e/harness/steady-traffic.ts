@@ -15,7 +15,7 @@ export class SteadyTraffic {
   readonly acknowledged = new Set<string>();
   readonly consumed = new Map<string, number>();
   /** Sends that failed after all retries. */
-  readonly refused: string[] = [];
+  readonly rejected: string[] = [];
   private readonly producer: Producer;
   private readonly consumer: Consumer;
   private sending: Promise<unknown> = Promise.resolve();
@@ -44,7 +44,7 @@ export class SteadyTraffic {
   }
 
   /** Stops sending and waits until all acknowledged messages are consumed. `twice` counts duplicate deliveries. */
-  async finish(limitMs: number): Promise<{ acknowledged: number; twice: number; refused: number }> {
+  async finish(limitMs: number): Promise<{ acknowledged: number; twice: number; rejected: number }> {
     this.stopped = true;
     await this.sending;
     await eventually(limitMs, 'all that was acknowledged is consumed', () => {
@@ -56,7 +56,7 @@ export class SteadyTraffic {
     return {
       acknowledged: this.acknowledged.size,
       twice: deliveries - this.consumed.size,
-      refused: this.refused.length,
+      rejected: this.rejected.length,
     };
   }
 
@@ -78,7 +78,7 @@ export class SteadyTraffic {
         if (kind.endsWith('paid')) await this.producer.sendInTransaction(message, async () => this.decide(text));
         else await this.producer.send(message).then(() => this.acknowledged.add(text));
       } catch (error) {
-        this.refused.push(`${text}: ${String(error)}`);
+        this.rejected.push(`${text}: ${String(error)}`);
       }
       await new Promise((resolve) => setTimeout(resolve, pauseMs));
     }

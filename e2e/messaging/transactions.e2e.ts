@@ -61,7 +61,7 @@ interopSuite('transactions of the Java client 5.4.0', ['jdk', 'maven'], () => {
       reportMeasurements('transactions', {
         halves: halves.length,
         committed: numbers.length,
-        refused: numbersOf(events, 'refused').length,
+        rejected: numbersOf(events, 'rejected').length,
         asked: asked.length,
       });
     } finally {

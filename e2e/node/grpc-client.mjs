@@ -25,7 +25,7 @@ const consumer = new PushConsumer({
       const text = String(body);
       emit('received', { body: text, attempt, corrupted });
       seen.add(text);
-      return text === 'refused once' && attempt === 1 ? ConsumeResult.FAILURE : ConsumeResult.SUCCESS;
+      return text === 'rejected once' && attempt === 1 ? ConsumeResult.FAILURE : ConsumeResult.SUCCESS;
     },
   },
 });
@@ -53,7 +53,7 @@ while (!TOPICS.every((topic) => seen.has(`begin ${topic}`))) {
   await new Promise((resolve) => setTimeout(resolve, 500));
 }
 emit('ready');
-await send('orders', 'refused once');
+await send('orders', 'rejected once');
 for (let n = 0; n < 5; n += 1) await send('steps', `step ${n}`, { messageGroup: 'g' });
 await send('later', 'in 2 s', { deliveryTimestamp: new Date(Date.now() + 2000) });
 await (await transaction('paid')).commit();

@@ -21,7 +21,7 @@ export async function expectEveryKind(
   const program = await client.start('client', directory, args, onEvent);
   try {
     await program.first('sent', 120_000);
-    const wanted = ['refused once/1', 'refused once/2', 'in 2 s/1', 'paid/1', 'forgotten/1', 'step 4/1'];
+    const wanted = ['rejected once/1', 'rejected once/2', 'in 2 s/1', 'paid/1', 'forgotten/1', 'step 4/1'];
     await eventually(60_000, `${wanted.join(', ')} of ${args.group}`, () =>
       wanted.every((one) => received.includes(one)),
     );

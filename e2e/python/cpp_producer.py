@@ -39,7 +39,7 @@ def send(number):
             why = result.status.name
         except Exception as error:  # whatever the library reports
             why = str(error).splitlines()[0][:300]
-        emit("refused", n=number, why=why)
+        emit("rejected", n=number, why=why)
         if time.monotonic() > give_up_at:
             emit("gaveUp", n=number)
             return "gaveUp"

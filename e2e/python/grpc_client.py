@@ -29,8 +29,8 @@ class Listener(MessageListener):
         body = message.body.decode()
         emit("received", body=body, attempt=message.delivery_attempt, corrupted=bool(message.corrupted))
         seen.add(body)
-        refused = body == "refused once" and message.delivery_attempt == 1
-        return ConsumeResult.FAILURE if refused else ConsumeResult.SUCCESS
+        rejected = body == "rejected once" and message.delivery_attempt == 1
+        return ConsumeResult.FAILURE if rejected else ConsumeResult.SUCCESS
 
 
 class Checker(TransactionChecker):
@@ -69,7 +69,7 @@ while not all(f"begin {topic}" in seen for topic in TOPICS):
     transaction("begin payments").commit()
     time.sleep(0.5)
 emit("ready")
-producer.send(message("orders", "refused once"))
+producer.send(message("orders", "rejected once"))
 for n in range(5):
     producer.send(message("steps", f"step {n}", group="g"))
 producer.send(message("later", "in 2 s", deliver_at=time.time() + 2))

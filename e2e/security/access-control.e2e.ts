@@ -95,5 +95,5 @@ interopSuite('access control with the Java client and mqadmin', ['jdk', 'maven']
     ['an anonymous client', { topic: 'orders' }],
     ['a wrong secret', { topic: 'orders', ...shop, secretKey: 'guessed' }],
     ['a user without permission on the topic', { topic: 'bills', ...shop }],
-  ])('refuses %s', async (_, args) => expect(await send(args)).toBe(0));
+  ])('rejects %s', async (_, args) => expect(await send(args)).toBe(0));
 });

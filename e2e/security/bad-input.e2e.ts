@@ -82,7 +82,7 @@ describe('bad input produces a one-line error', () => {
       `controllerStorePath=${join(directory, name)}.d`,
     ]);
 
-  const refused: [string, () => [Program, readonly string[]], RegExp][] = [
+  const rejected: [string, () => [Program, readonly string[]], RegExp][] = [
     [
       'a missing file',
       () => ['mqnamesrv', ['-c', join(directory, 'nowhere.conf')]],
@@ -124,7 +124,7 @@ describe('bad input produces a one-line error', () => {
     ],
   ];
 
-  it.each(refused)('%s', async (_what, command, expected) => {
+  it.each(rejected)('%s', async (_what, command, expected) => {
     const one = start(...command());
     const code = await within(LIMIT_MS, 'the program ends', one.exit);
     expect(one.output).toMatch(expected);

@@ -97,7 +97,7 @@ interopSuite('TLS with the Java client', ['jdk', 'maven'], () => {
     }
   });
 
-  it('is refused in plain text', async () => {
+  it('is rejected in plain text', async () => {
     const java = await clientWith(file('java-plain'), {});
     const target = { namesrv: cluster.namesrvAddress, topic: 'secret', group: 'plain' };
     const producer = java.producer({ ...target, count: 1, rate: 1, giveUpMs: 3000 }, () => {});

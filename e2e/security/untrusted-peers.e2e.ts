@@ -254,7 +254,7 @@ describe.each([
         transfer: true,
       } as const;
       const before = await groupState();
-      await eventually(LIMIT_MS, 'it is refused', () => {
+      await eventually(LIMIT_MS, 'it is rejected', () => {
         transport.send('n0', vote);
         transport.send('n0', { kind: 'heartbeat', term: 6000, commitIndex: 1e12, round: 1 });
         transport.send('n0', { kind: 'append', term: 6000, prevIndex: 0, prevTerm: 0, entries: [], commitIndex: 1e12 });

@@ -150,7 +150,7 @@ describe('G25: logs that are not aligned', () => {
   );
 
   test(
-    'slave first, with allAckInSyncStateSet: the old master refuses to truncate, and has all messages when elected',
+    'slave first, with allAckInSyncStateSet: the old master does not truncate, and has all messages when elected',
     onGuideDefaults(async (deployment) => {
       const pair = await unaligned(deployment);
       for (const part of [pair.master, pair.slave]) part.configure({ allAckInSyncStateSet: true });

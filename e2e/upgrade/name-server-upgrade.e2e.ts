@@ -49,7 +49,10 @@ class OldDeployment {
   async expectUndisturbed(): Promise<void> {
     const { acknowledged } = await this.traffic.finish(LIMIT_MS);
     expect(acknowledged).toBeGreaterThan(0);
-    expect({ refused: this.traffic.refused, unwanted: this.traffic.unwanted }).toEqual({ refused: [], unwanted: [] });
+    expect({ rejected: this.traffic.rejected, unwanted: this.traffic.unwanted }).toEqual({
+      rejected: [],
+      unwanted: [],
+    });
   }
 
   async stop(): Promise<void> {

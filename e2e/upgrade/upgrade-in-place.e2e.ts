@@ -25,7 +25,7 @@ const GROUP = 'upgrade-group';
 const LIMIT_MS = LONG ? 1_200_000 : 300_000;
 /** Per-step timeout, so a failure identifies its step before the whole test times out. */
 const STEP_MS = LIMIT_MS / 4;
-/** Java refuses to load other sizes than it wrote; ours too. */
+/** Java does not load other sizes than it wrote; ours too. */
 const SIZES = {
   mappedFileSizeCommitLog: String(LONG ? 64 << 20 : 4 << 20),
   maxHashSlotNum: '100000',
@@ -66,16 +66,16 @@ interopSuite('a Java master and slave become a group of ours, on the same files'
     return started;
   };
 
-  /** @returns how often a send was refused, and sent again: the store may have that message twice */
+  /** @returns how often a send was rejected, and sent again: the store may have that message twice */
   const send = async (namesrv: string, first: number, count: number): Promise<number> => {
     const what = { topic: TOPIC, first, count, bodyBytes: 300, rate: 20_000 };
-    let refused = 0;
+    let rejected = 0;
     // The client does not retry within this time.
     const args = { namesrv, group: 'upgrade-p', sendTimeoutMs: 30_000, ...what };
-    const producer = run('Producer', args, ({ event }) => (refused += event === 'refused' ? 1 : 0));
+    const producer = run('Producer', args, ({ event }) => (rejected += event === 'rejected' ? 1 : 0));
     expect(await producer.first('done', STEP_MS)).toMatchObject({ acked: count, gaveUp: 0 });
     await producer.stop();
-    return refused;
+    return rejected;
   };
 
   const sendDelayed = async (namesrv: string): Promise<void> => {
@@ -129,10 +129,10 @@ interopSuite('a Java master and slave become a group of ours, on the same files'
     return numbers.sort((a, b) => a - b);
   };
 
-  /** @param refused the result of `send`: the maximum number of duplicates */
-  const expectEachOnce = (numbers: readonly number[], count: number, refused = 0): void => {
+  /** @param rejected the result of `send`: the maximum number of duplicates */
+  const expectEachOnce = (numbers: readonly number[], count: number, rejected = 0): void => {
     expect(new Set(numbers).size).toBe(count);
-    expect(numbers.length).toBeLessThanOrEqual(count + refused);
+    expect(numbers.length).toBeLessThanOrEqual(count + rejected);
   };
 
   /** Creates topics, messages, a partly caught-up group and delayed messages. @returns the numbers in the topic */
@@ -141,9 +141,9 @@ interopSuite('a Java master and slave become a group of ours, on the same files'
     try {
       await pair.createTopic(TOPIC, 4);
       await pair.createTopic(DELAYED_TOPIC, 2);
-      const refused = await send(pair.namesrvAddress, 0, MESSAGES);
+      const rejected = await send(pair.namesrvAddress, 0, MESSAGES);
       const sent = await readNumbers(pair.namesrvAddress, TOPIC);
-      expectEachOnce(sent, MESSAGES, refused);
+      expectEachOnce(sent, MESSAGES, rejected);
       await consumeHalfway(pair.namesrvAddress, consumed);
       await before(pair);
       await sendDelayed(pair.namesrvAddress);
@@ -200,13 +200,13 @@ interopSuite('a Java master and slave become a group of ours, on the same files'
     await cluster.start();
     try {
       await expectAllThere(cluster.namesrvAddress, sent, consumed);
-      const refused = await send(cluster.namesrvAddress, MESSAGES, 500);
+      const rejected = await send(cluster.namesrvAddress, MESSAGES, 500);
       const master = await cluster.masterNode();
       await cluster.kill(master.name);
       await eventually(60_000, 'another master', async () => (await cluster.masterNode()).name !== master.name);
       await eventually(STEP_MS, 'all messages on it', async () => {
         const numbers = await readNumbers(cluster.namesrvAddress, TOPIC);
-        expectEachOnce(numbers, MESSAGES + 500, sent.length - MESSAGES + refused);
+        expectEachOnce(numbers, MESSAGES + 500, sent.length - MESSAGES + rejected);
         return numbers.length >= sent.length + 500;
       });
     } finally {
@@ -290,10 +290,10 @@ interopSuite('a Java master and slave become a group of ours, on the same files'
         if (event.event === 'consumed') queues.add(Number(event['queue']));
       });
       await consumer.first('ready', 60_000);
-      const refused = await send(namesrv, 0, 300);
+      const rejected = await send(namesrv, 0, 300);
       await eventually(60_000, 'messages in all five queues', () => queues.size === 5);
       await consumer.stop(60_000);
-      expectEachOnce(await readNumbers(namesrv, TOPIC), 300, refused);
+      expectEachOnce(await readNumbers(namesrv, TOPIC), 300, rejected);
     } finally {
       await ours.stop();
     }

@@ -92,11 +92,11 @@ function timed(task) {
   return sum / SENDS;
 }
 const check = ({ request }) => {
-  if (guard.check(request, peer) !== undefined) throw new Error('a send was refused');
+  if (guard.check(request, peer) !== undefined) throw new Error('a send was rejected');
 };
 const checkFree = ({ request }) => {
   given = request.extFields.Signature;
-  if (freeGuard.check(request, peer) !== undefined) throw new Error('a send was refused');
+  if (freeGuard.check(request, peer) !== undefined) throw new Error('a send was rejected');
 };
 const signature = ({ secret, text }) => host.checksums.signature(secret, text, body);
 

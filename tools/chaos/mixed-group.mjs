@@ -96,7 +96,7 @@ export class MixedGroup {
   }
 
   get measurements() {
-    const { acknowledged = new Set(), consumed = new Map(), refused = [] } = this.#traffic ?? {};
+    const { acknowledged = new Set(), consumed = new Map(), rejected = [] } = this.#traffic ?? {};
     const lost = [...acknowledged].filter((text) => !consumed.has(text)).length;
     const deliveries = [...consumed.values()].reduce((sum, times) => sum + times, 0);
     const measurements = { acknowledged: acknowledged.size, consumed: consumed.size, lost };
@@ -104,7 +104,7 @@ export class MixedGroup {
       javaBrokers: this.#javaCount,
       ...measurements,
       duplicated: deliveries - consumed.size,
-      refused: refused.length,
+      rejected: rejected.length,
     };
   }
 

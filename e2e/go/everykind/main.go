@@ -89,7 +89,7 @@ func sendAll(name, topic string, send send, count, rate int) {
 			if err == nil {
 				break
 			}
-			wire.Emit(event{Event: "refused", Kind: name, N: number, Why: err.Error()})
+			wire.Emit(event{Event: "rejected", Kind: name, N: number, Why: err.Error()})
 			time.Sleep(50 * time.Millisecond)
 		}
 		wire.Emit(event{Event: "acked", Kind: name, N: number})

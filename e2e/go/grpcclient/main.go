@@ -52,7 +52,7 @@ func main() {
 			body, attempt := string(message.GetBody()), message.GetDeliveryAttempt()
 			wire.Emit(event{"received", body, attempt})
 			seen.Store(body, true)
-			if body == "refused once" && attempt == 1 {
+			if body == "rejected once" && attempt == 1 {
 				return rocketmq.FAILURE
 			}
 			return rocketmq.SUCCESS
@@ -80,7 +80,7 @@ func main() {
 		time.Sleep(500 * time.Millisecond)
 	}
 	wire.Emit(event{Event: "ready"})
-	send.message("orders", "refused once", func(*rocketmq.Message) {})
+	send.message("orders", "rejected once", func(*rocketmq.Message) {})
 	for n := 0; n < 5; n++ {
 		send.message("steps", fmt.Sprintf("step %d", n), inGroup("g"))
 	}

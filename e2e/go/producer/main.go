@@ -1,7 +1,7 @@
 // Sends the numbers first .. first+count-1 to a topic with an unmodified Go producer at a steady rate. A number whose send fails is
 // sent again until it is acknowledged (SendOK) or giveUpMs have passed since its first try.
 //
-// Events: ready; ack {n, sentAt, at, tries, offsetMsgId} (epoch ms); refused {n, why}; gaveUp {n}; done {acked, gaveUp}.
+// Events: ready; ack {n, sentAt, at, tries, offsetMsgId} (epoch ms); rejected {n, why}; gaveUp {n}; done {acked, gaveUp}.
 package main
 
 import (
@@ -32,7 +32,7 @@ type ack struct {
 	OffsetMsgID string `json:"offsetMsgId"`
 }
 
-type refused struct {
+type rejected struct {
 	Event string `json:"event"`
 	N     int    `json:"n"`
 	Why   string `json:"why,omitempty"`
@@ -108,10 +108,10 @@ func (s *sender) sendUntilAcknowledged(number int) {
 			wire.Emit(ack{"ack", number, sentAt, time.Now().UnixMilli(), tries, result.OffsetMsgID})
 			return
 		}
-		wire.Emit(refused{"refused", number, reason(result, err)})
+		wire.Emit(rejected{"rejected", number, reason(result, err)})
 		if time.Now().After(giveUpAt) {
 			s.gaveUp.Add(1)
-			wire.Emit(refused{Event: "gaveUp", N: number})
+			wire.Emit(rejected{Event: "gaveUp", N: number})
 			return
 		}
 		time.Sleep(50 * time.Millisecond) // a refused connection comes back at once: do not turn it into a busy loop

@@ -8,8 +8,8 @@ export interface AdminCommand {
   readonly compare: 'facts' | 'shape' | 'names';
   /** Stores the first id in the output under this placeholder name. */
   readonly remember?: string;
-  /** RocketMQ refuses it as well. */
-  readonly refused?: boolean;
+  /** RocketMQ rejects it as well. */
+  readonly rejected?: boolean;
   /** It prints statistics that brokers sample every 10 s. */
   readonly isSampled?: boolean;
   /** The reason for an intended difference in BatonMQ's output. */
@@ -102,7 +102,7 @@ export const COMMANDS: readonly AdminCommand[] = [
   facts('cleanUnusedTopic -b {master}'),
   facts('deleteExpiredCommitLog -b {master}'),
   facts('resetMasterFlushOffset -b {slave} -o 0', {
-    otherwise: 'refused: slaves compare their logs with the master’s by epochs, and keep no such offset',
+    otherwise: 'rejected: slaves compare their logs with the master’s by epochs, and keep no such offset',
   }),
   facts('updateColdDataFlowCtrGroupConfig -b {master} -g readers -v 1000000'),
   shape('getColdDataFlowCtrInfo -b {master}'),
@@ -126,7 +126,7 @@ export const COMMANDS: readonly AdminCommand[] = [
   facts('getControllerMetaData -a {controller}'),
   names('getControllerConfig -a {controller}', { otherwise: OTHER_KEYS }),
   facts('updateControllerConfig -a {controllers} -k scanNotActiveBrokerInterval -v 5000'),
-  facts('cleanBrokerMetadata -a {controller} -b {slaveId} -bn broker-a -c DefaultCluster', { refused: true }),
+  facts('cleanBrokerMetadata -a {controller} -b {slaveId} -bn broker-a -c DefaultCluster', { rejected: true }),
 
   // Export
   shape('exportMetadata -c DefaultCluster -f {directory}'),
@@ -173,5 +173,5 @@ export const NOT_RUN: Readonly<Record<string, string>> = {
   exportMetadataInRocksDB: 'reads local RocksDB files and sends no request',
   rocksDBConfigToJson: 'of RocksDB, which BatonMQ does not use',
   checkRocksdbCqWriteProgress: 'of RocksDB, which BatonMQ does not use',
-  switchTimerEngine: 'of RocksDB; RocketMQ’s broker refuses it too unless it is configured',
+  switchTimerEngine: 'of RocksDB; RocketMQ’s broker rejects it too unless it is configured',
 };

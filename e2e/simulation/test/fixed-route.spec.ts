@@ -72,7 +72,7 @@ describe('clients-wait-30s: a stale route', () => {
       let said: string | undefined;
       void tool
         .invoke(address, { code, header, ...(body && { body: writeJson(body) }) }, TIMEOUT_MS)
-        .then((response) => (said = response.code === 0 ? String(response.body) : `refused: ${response.remark}`));
+        .then((response) => (said = response.code === 0 ? String(response.body) : `rejected: ${response.remark}`));
       await cluster.until('a response', 60_000, () => said !== undefined);
       return said ?? '';
     };

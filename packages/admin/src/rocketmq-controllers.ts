@@ -36,7 +36,7 @@ const EPOCH_MARGIN = 100;
 const NO_MASTER = -1;
 const DUMMY_ADDRESS = '127.0.0.1:1';
 
-const isRefused = (error: unknown): boolean => {
+const isRejected = (error: unknown): boolean => {
   if (responseCodeOf(error) === ResponseCode.CONTROLLER_INVALID_CLEAN_BROKER_METADATA) return false;
   throw error;
 };
@@ -93,7 +93,7 @@ export class RocketMqControllers {
     await this.elect(group, master.brokerId, true);
     const ids = Array.from({ length: dummyBrokerId }, (_, at) => at + 1);
     const empty = ids.filter((id) => !members.some(({ brokerId }) => brokerId === id));
-    await this.until('the dummy broker is removed', () => this.clean(group, empty).then(() => true, isRefused));
+    await this.until('the dummy broker is removed', () => this.clean(group, empty).then(() => true, isRejected));
   }
 
   /** Finds the current master and its epoch, which is the stateVersion of its topic table. */

@@ -160,7 +160,7 @@ export class AccessInterceptor implements Publishers {
 
   /** The reason is only logged, so that the response cannot be used to enumerate users. */
   private rejectUnauthenticated(request: RemotingCommand, peer: Sender, because: string): Response {
-    this.audit.refused(
+    this.audit.rejected(
       { user: accessKeyOf(request), request: request.code, from: peer.remote, because },
       'unauthenticated',
     );
@@ -207,12 +207,12 @@ export class AccessInterceptor implements Publishers {
     const user = account.user.username;
     const base = { user, request: request.code, from: peer.remote };
     if (typeof denied === 'string') {
-      this.audit.refused({ ...base, because: denied });
+      this.audit.rejected({ ...base, because: denied });
       return noPermission(`User:${user} may not send request ${request.code}: ${denied}`);
     }
     const resource = `${denied.on}:${denied.name ?? '*'}`;
     const actions = actionNames(denied.oneOf);
-    this.audit.refused({ ...base, because: denied.because, resource, actions });
+    this.audit.rejected({ ...base, because: denied.because, resource, actions });
     return noPermission(
       `User:${user} has no permission to access ${resource} (${actions.join(' or ')}): ${denied.because}`,
     );

@@ -19,7 +19,7 @@ const MAX_LINES = 100;
 const MAX_CHARACTERS = 300;
 
 /** Each has its own quota, so that a flood of unauthenticated requests cannot hide the denials of a known user. */
-type Refused = 'users' | 'unauthenticated';
+type Rejected = 'users' | 'unauthenticated';
 
 /** Truncates by copying: a V8 slice would retain the whole string. */
 const short = (text: string): string =>
@@ -42,7 +42,7 @@ export class Audit {
     private readonly all: boolean = false,
   ) {}
 
-  refused(whole: Decision, who: Refused = 'users'): void {
+  rejected(whole: Decision, who: Rejected = 'users'): void {
     const { user, resource, because } = whole;
     const decision = {
       ...whole,
@@ -63,7 +63,7 @@ export class Audit {
     this.kinds.set(key, { sinceMs: nowMs, silent: 0 });
     const more = kind === undefined || kind.silent === 0 ? {} : { sameSinceLastLine: kind.silent };
     const others = leftOut === 0 ? {} : { othersLeftOut: leftOut };
-    this.host.log.warn({ audit: 'refused', ...decision, ...more, ...others }, 'request denied');
+    this.host.log.warn({ audit: 'rejected', ...decision, ...more, ...others }, 'request denied');
   }
 
   get writesGrants(): boolean {
@@ -75,14 +75,14 @@ export class Audit {
   }
 
   /** @returns the number of lines suppressed since the last one; undefined if this one is suppressed */
-  private takeLine(who: Refused, nowMs: number): number | undefined {
+  private takeLine(who: Rejected, nowMs: number): number | undefined {
     const period = this.periods[who];
     if (nowMs - period.sinceMs >= PERIOD_MS) {
       this.periods[who] = { sinceMs: nowMs, lines: 1 };
       return Math.max(0, period.lines - MAX_LINES);
     }
     if (period.lines++ === MAX_LINES) {
-      const fields = { audit: 'refused', of: who, most: MAX_LINES, seconds: PERIOD_MS / 1000 };
+      const fields = { audit: 'rejected', of: who, most: MAX_LINES, seconds: PERIOD_MS / 1000 };
       this.host.log.warn(fields, 'audit log rate limit reached; counting further denials');
     }
     return period.lines > MAX_LINES ? undefined : 0;
@@ -91,7 +91,7 @@ export class Audit {
   private forget(): void {
     let silent = 0;
     for (const kind of this.kinds.values()) silent += kind.silent;
-    if (silent > 0) this.host.log.warn({ audit: 'refused', silent }, 'too many distinct denials; resetting counters');
+    if (silent > 0) this.host.log.warn({ audit: 'rejected', silent }, 'too many distinct denials; resetting counters');
     this.kinds.clear();
   }
 }

@@ -73,7 +73,7 @@ describe('PlainAcl', () => {
     ['accounts:\n  - accessKey: rocketmq\n    secretKey: 12345678\n    topicPerms: [a=PUBLISH]', 'PUBLISH'],
     ['accounts:\n  - accessKey: rocketmq\n    secretKey: 12345678\n    topicPerms: [a]', 'invalid permission "a"'],
     ['globalWhiteRemoteAddresses: [10.0.0]', '10.0.0'],
-  ])('refuses %j', (text, expected) => {
+  ])('rejects %j', (text, expected) => {
     const read = (): unknown => PlainAcl.read([text]);
     expect(read).toThrow(expected);
     expect(read).not.toThrow('secret"');

@@ -30,7 +30,7 @@ describe('readAuthSettings', () => {
     [{ ...off, authenticationWhitelist: 'SEND' }, 'expected comma-separated request codes'],
     [{ ...off, initAuthenticationUser: '{"username":"a"}' }, 'initAuthenticationUser is not JSON like'],
     [{ ...off, innerClientAuthenticationCredentials: 'a:topsecret' }, 'innerClientAuthenticationCredentials is not'],
-  ])('refuses %j', (keys, expected) => {
+  ])('rejects %j', (keys, expected) => {
     expect(() => readAuthSettings(keys)).toThrow(expected);
     expect(() => readAuthSettings(keys)).not.toThrow('topsecret');
   });

@@ -23,8 +23,8 @@ export async function example(): Promise<string[]> {
   const admin = new RemotingClient(host, {
     sign: signWith(host.checksums, { accessKey: 'admin', secretKey: 'secret' }),
   });
-  const refused = await untrustedPeer.invoke(address, list, 3000);
+  const rejected = await untrustedPeer.invoke(address, list, 3000);
   const users = await admin.invoke(address, list, 3000);
   await Promise.all([untrustedPeer.stop(), admin.stop(), server.stop()]);
-  return [String(refused.remark), String(users.body)];
+  return [String(rejected.remark), String(users.body)];
 }

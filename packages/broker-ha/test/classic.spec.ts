@@ -167,7 +167,7 @@ it('a slave that is ahead of its master is rejected and keeps its data', async (
   expect(slave.log.texts()).toEqual(['of another time', 'when it was master']);
 });
 
-it('refuses a slave without an id', () => {
+it('rejects a slave without an id', () => {
   const host = new World({ seed: 1 }).machine('x').boot();
   const make = (options: Partial<ClassicOptions>) => () =>
     new ClassicReplication(host, { ...OPTIONS, ...options }, new FileLog(host, '/store'), new RemotingClient(host));

@@ -6,7 +6,7 @@ export async function member(host: Host, options: HaOptions, log: ReplicaLog): P
   const service = new ReplicationService(host, options, log, new RemotingClient(host));
   service.setRoleListener({
     becomeMaster: async (epoch) => host.log.info({ epoch }, 'writes are welcome'),
-    becomeSlave: async (masterId) => host.log.info({ masterId }, 'writes are refused'),
+    becomeSlave: async (masterId) => host.log.info({ masterId }, 'writes are rejected'),
   });
   const server = new RemotingServer(host, { host: '127.0.0.1', port: 10911 });
   server.handle(RequestCode.NOTIFY_BROKER_ROLE_CHANGED, (request) => service.handleRoleChanged(request));

@@ -134,7 +134,7 @@ it('verifies a returning slave by its cached address during a controller outage'
 
 describe('with access control', () => {
   it.each([
-    ['is refused', '10.9.9.9', false],
+    ['is rejected', '10.9.9.9', false],
     ['is trusted from a listed address', '10.1.0.2', true],
   ])('a slave that cannot prove its identity %s', async (_what, trusted, isTrusted) => {
     const group = new Group({ seed: 9 }, 2);

@@ -50,7 +50,7 @@ export class PopFixture {
   store!: MessageStore;
   pop!: PopService;
   /** Makes checkpoint and ack writes fail. */
-  refuses = false;
+  rejects = false;
   private host!: Host;
   /** Scheduled messages. Each has a record in the log. */
   private timed: { readonly message: MessageInput; readonly dueMs: number; readonly logEnd: number }[] = [];
@@ -125,7 +125,7 @@ export class PopFixture {
 
   /** The timer delivers with the precision of a second. */
   private put(message: MessageInput): number | string {
-    if (this.refuses) return 'refused';
+    if (this.rejects) return 'rejected';
     const dueMs = Math.floor((Number(decodeProperties(message.properties).get('TIMER_DELIVER_MS')) - 1) / 1000) * 1000;
     if (dueMs <= this.host.clock.wallMs()) return this.store.put(message).endOffset;
     const logEnd = this.store.put({ ...message, topic: 'wheel', queueId: 0 }).endOffset;

@@ -123,9 +123,9 @@ describe('pop', () => {
 
   it('delivers nothing while checkpoints cannot be stored', async () => {
     await work.send('t', 0, 'a');
-    work.refuses = true;
+    work.rejects = true;
     expect(work.popNow()?.code).toBe(ResponseCode.SYSTEM_BUSY);
-    work.refuses = false;
+    work.rejects = false;
     expect(work.bodies()).toEqual(['a']);
   });
 
@@ -259,7 +259,7 @@ describe('pop', () => {
     [{ queueId: '2' }, ResponseCode.INVALID_PARAMETER],
     [{ maxMsgNums: '33' }, ResponseCode.INVALID_PARAMETER],
     [{ bornTime: '1000' }, ResponseCode.POLLING_TIMEOUT],
-  ])('refuses %j with %i', async (fields, code) => {
+  ])('rejects %j with %i', async (fields, code) => {
     await work.send('t', 0, 'a');
     expect(work.popNow(fields)?.code).toBe(code);
     work.role.isMaster = false;

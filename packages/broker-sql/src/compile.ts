@@ -22,7 +22,7 @@ export class Compiler {
     if (isCondition(node)) return this.value(node) as Evaluate<Truth>;
     // A bare property is false if present, so NOT makes it true; it is unknown if absent.
     if (node.kind === 'property') return (properties) => (properties.get(node.name) === undefined ? null : false);
-    throw this.refuse(node, 'a condition is expected here, such as a comparison');
+    throw this.reject(node, 'a condition is expected here, such as a comparison');
   }
 
   private value(node: Expression): Evaluate {
@@ -70,7 +70,7 @@ export class Compiler {
     if (operator === '=' || operator === '<>') {
       for (const side of [left, right])
         if (side.kind === 'constant' && side.value === null)
-          throw this.refuse(side, 'cannot compare with NULL; use IS NULL');
+          throw this.reject(side, 'cannot compare with NULL; use IS NULL');
       return this.equality(left, right, operator === '<>');
     }
     for (const side of [left, right]) this.expectNumber(side);
@@ -102,7 +102,7 @@ export class Compiler {
 
   private between({ of, low, high, not: outside }: Of<'between'>): Evaluate<Truth> {
     if (low.kind === 'constant' && high.kind === 'constant' && ordered('>', low.value, high.value) === true)
-      throw this.refuse(low, 'the lower bound of BETWEEN must come first');
+      throw this.reject(low, 'the lower bound of BETWEEN must come first');
     for (const side of [of, low, high]) this.expectNumber(side);
     const [value, from, to] = [this.value(of), this.value(low), this.value(high)];
     return (properties) => {
@@ -115,7 +115,7 @@ export class Compiler {
   }
 
   private oneOf({ of, texts, not: outside }: Of<'in'>): Evaluate<Truth> {
-    if (of.kind !== 'property') throw this.refuse(of, 'a property is expected before IN');
+    if (of.kind !== 'property') throw this.reject(of, 'a property is expected before IN');
     const { name } = of;
     const set = new Set(texts);
     return (properties) => {
@@ -141,10 +141,10 @@ export class Compiler {
   private expectNumber(node: Expression): void {
     if (node.kind === 'constant' && isNumber(node.value)) return;
     if (node.kind === 'constant' || isCondition(node))
-      throw this.refuse(node, 'only numbers and properties can be ordered');
+      throw this.reject(node, 'only numbers and properties can be ordered');
   }
 
-  private refuse(node: Expression, what: string): SqlError {
+  private reject(node: Expression, what: string): SqlError {
     return new SqlError('MEANING', what, this.text, node.at);
   }
 }

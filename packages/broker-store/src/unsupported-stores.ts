@@ -14,19 +14,19 @@ export function rejectUnsupportedStores(files: Files, root: string, log: Logger)
     .list(`${root}/consumequeue`)
     .find((name) => ROCKSDB_FILE.test(name) && isFile(files, `${root}/consumequeue/${name}`));
   if (rocks !== undefined)
-    refuse(`${root}/consumequeue/${rocks}`, 'consume queues in RocksDB (storeType=defaultRocksDB)');
+    reject(`${root}/consumequeue/${rocks}`, 'consume queues in RocksDB (storeType=defaultRocksDB)');
   for (const name of ['rdb', 'topics', 'subscriptionGroups', 'consumerOffsets']) {
-    if (isDirectory(files, `${root}/config/${name}`)) refuse(`${root}/config/${name}`, 'configuration in RocksDB');
+    if (isDirectory(files, `${root}/config/${name}`)) reject(`${root}/config/${name}`, 'configuration in RocksDB');
   }
   const dLedgerDirectory = files.list(root).find((name) => name.startsWith('dledger-'));
-  if (dLedgerDirectory !== undefined) refuse(`${root}/${dLedgerDirectory}`, 'a DLedger log');
+  if (dLedgerDirectory !== undefined) reject(`${root}/${dLedgerDirectory}`, 'a DLedger log');
   for (const name of IGNORED) {
     if (files.stat(`${root}/${name}`) !== undefined)
       log.warn({ path: `${root}/${name}` }, 'ignoring directory of an unsupported feature');
   }
 }
 
-function refuse(path: string, what: string): never {
+function reject(path: string, what: string): never {
   throw new StoreError('STORE_UNSUPPORTED', `${path}: ${what} cannot be read by this store`, {
     hint: 'move the directory away, or start with the broker that wrote it',
   });

@@ -105,7 +105,7 @@ describe('batch queues', () => {
     ['the flag without INNER_NUM', batch('B', 2, { properties: '' })],
     ['nonsense in INNER_NUM', batch('B', 2, { properties: pair('INNER_NUM', 'many') })],
     ['more than fits in a unit', batch('B', 32_768)],
-  ])('refuse %s', async (_what, wrong) => {
+  ])('reject %s', async (_what, wrong) => {
     const one = await Fixture.open(tempRoot(), BATCH);
     expect(one.store.put(wrong).status).toBe('MESSAGE_ILLEGAL');
     await one.put(batch('B', 2), message('T', 0, 'fine'));

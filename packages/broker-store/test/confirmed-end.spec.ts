@@ -4,7 +4,7 @@ afterAll(removeTempRoots);
 
 /**
  * Found by the cluster simulation: a partial ack put the confirm offset inside a record. The new master truncated that
- * record, and its slaves then refused to follow it, to avoid truncating confirmed data.
+ * record, and its slaves then did not follow it, to avoid truncating confirmed data.
  */
 it('the confirmed end is a record boundary', async () => {
   const master = await Fixture.open(tempRoot());

@@ -88,13 +88,13 @@ describe('a file system that fails', () => {
       const { endOffset } = f.store.put(message('T', 0, 'lost'));
       await expect(f.store.whenDurable(endOffset)).rejects.toMatchObject({ code: 'STORE_FAILED' });
       expect(f.store.writable).toBe(false);
-      expect(f.store.put(message('T', 0, 'refused')).status).toBe('SERVICE_NOT_AVAILABLE');
+      expect(f.store.put(message('T', 0, 'rejected')).status).toBe('SERVICE_NOT_AVAILABLE');
       expect(() => f.store.log.append(f.store.log.maxOffset(), Buffer.alloc(100))).toThrow(
         expect.objectContaining({ code: 'STORE_FAILED' }),
       );
       // Recovery is retried but must not report success while the disk still fails.
-      const { refused } = disk;
-      await until('another try', () => disk.refused > refused);
+      const { rejected } = disk;
+      await until('another try', () => disk.rejected > rejected);
       expect(f.store.writable).toBe(false);
       expect(bodiesOf(f.store, 'T', 0)).toEqual(world.bodies);
       disk.heal();
@@ -178,14 +178,14 @@ describe('a file system that fails', () => {
   });
 
   it.each(['DISK_FULL', 'FILE_IO'] as const)(
-    '%s on a queue: messages are refused until queues can be written',
+    '%s on a queue: messages are rejected until queues can be written',
     async (code) => {
       const world = await running();
       const { f, disk } = world;
       disk.failWrites(code, inQueues);
       await f.put(message('T', 0, 'in the log'));
-      await until('refused', () => !f.store.writable);
-      expect(f.store.put(message('T', 0, 'refused'))).toMatchObject({ status: 'SERVICE_NOT_AVAILABLE' });
+      await until('rejected', () => !f.store.writable);
+      expect(f.store.put(message('T', 0, 'rejected'))).toMatchObject({ status: 'SERVICE_NOT_AVAILABLE' });
       disk.heal();
       await goesOn(world, ['in the log']);
     },
@@ -218,7 +218,7 @@ describe('a file system that fails', () => {
     await until('written', () => notedAsWritten(root) === before);
     disk.failWrites('DISK_FULL', inQueues);
     await f.put(message('T', 0, 'in the log'));
-    await until('refused', () => !f.store.writable);
+    await until('rejected', () => !f.store.writable);
     expect(notedAsWritten(root)).toBe(before);
     await f.kill();
     const next = await open(root);

@@ -12,7 +12,7 @@ export class FaultyFiles {
   /** Number of writes at the time of the last failed sync. */
   private writtenWhenFailed = 0;
   /** Number of rejected operations. */
-  refused = 0;
+  rejected = 0;
 
   constructor(private readonly real: Files) {}
 
@@ -30,7 +30,7 @@ export class FaultyFiles {
 
   private changing(path: string): void {
     if (this.writes?.concerns(path) !== true) return;
-    this.refused += 1;
+    this.rejected += 1;
     const { code } = this.writes;
     const text = code === 'DISK_FULL' ? 'ENOSPC: no space left on device' : 'EROFS or EIO';
     throw new HostError(code, `cannot write ${path}: ${text}`);

@@ -22,15 +22,15 @@ async function filled(how: 'stop' | 'kill' = 'stop'): Promise<MemoryDisk> {
 
 /** Files that throw on any modification. */
 function readOnly(files: Files): Files {
-  const refuse = (): never => {
+  const reject = (): never => {
     throw new Error('inspect changes something');
   };
   const open: Files['open'] = (path, mode) => {
-    if (mode !== 'read') refuse();
-    return { ...files.open(path, mode), writeSync: refuse, truncateSync: refuse, datasync: refuse };
+    if (mode !== 'read') reject();
+    return { ...files.open(path, mode), writeSync: reject, truncateSync: reject, datasync: reject };
   };
-  const none = { makeDirs: refuse, remove: refuse, removeTree: refuse, rename: refuse, syncDir: refuse };
-  return { ...files, ...none, replace: refuse, lock: refuse, open };
+  const none = { makeDirs: reject, remove: reject, removeTree: reject, rename: reject, syncDir: reject };
+  return { ...files, ...none, replace: reject, lock: reject, open };
 }
 
 function inspect(disk: MemoryDisk): ReturnType<typeof inspectStore> {

@@ -98,7 +98,7 @@ describe('known losses', () => {
     await again.store.stop();
   });
 
-  it('record-larger-than-file: is refused before it is written', async () => {
+  it('record-larger-than-file: is rejected before it is written', async () => {
     const { open } = setUp();
     const f = await open({ mappedFileSizeCommitLog: 2048 });
     const before = f.store.log.maxOffset();

@@ -193,7 +193,7 @@ describe('unsupported and locked directories', () => {
     });
   });
 
-  it('a second store is refused before it reads anything', async () => {
+  it('a second store is rejected before it reads anything', async () => {
     const disk = new MemoryDisk();
     const f = await open(disk);
     const store = new MessageStore({ ...nodeHost(silentLog), files: disk.boot() }, testOptions('/store'));

@@ -255,7 +255,7 @@ describe('a broker without a controller', () => {
     ['a time too far ahead', 'Orders', { properties: pair('TIMER_DELAY_SEC', '259201') }, ResponseCode.MESSAGE_ILLEGAL],
     ['the timer topic', 'rmq_sys_wheel_timer', {}, ResponseCode.NO_PERMISSION],
     ['a batch to a retry topic', '%RETRY%workers', { batch: true }, ResponseCode.MESSAGE_ILLEGAL],
-  ])('refuses %s', async (_what, topic, fields, code) => {
+  ])('rejects %s', async (_what, topic, fields, code) => {
     const response = await broker.send(topic, 'x', fields);
     expect(response.code).toBe(code);
     expect(response.extFields['MSG_REGION']).toBe('DefaultRegion');

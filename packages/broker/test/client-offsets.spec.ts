@@ -32,7 +32,7 @@ describe('a commit log offset from a client', () => {
   }
 
   it.each([undefined, -1n, 1n << 40n, (1n << 63n) - 1n])(
-    'is refused inside a body that claims the queue offset %s',
+    'is rejected inside a body that claims the queue offset %s',
     async (queueOffset) => {
       const real = await broker.send('Orders', 'real', { properties: pair('INNER_MULTI_DISPATCH', '%LMQ%a') });
       const offset = await imitate(real, queueOffset);

@@ -75,7 +75,7 @@ describe('the configuration of a running broker (25, 26)', () => {
     ['storePathRootDir=/x', ResponseCode.NO_PERMISSION],
     ['brokerName=another', ResponseCode.NO_PERMISSION],
     ['brokerPermission=9', ResponseCode.SYSTEM_ERROR],
-  ])('refuses %s', async (line, code) => {
+  ])('rejects %s', async (line, code) => {
     expect((await update(`traceOn=false\n${line}`)).code).toBe(code);
     expect(await shown()).toContain('traceOn=true');
   });

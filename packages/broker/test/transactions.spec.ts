@@ -102,7 +102,7 @@ describe('transactions', () => {
     ['another offset of the half queue', (half: Half) => end({ ...half, offset: '999' }, COMMIT)],
     ['a place without a message', (half: Half) => end({ ...half, physical: '1' }, COMMIT)],
     ['a place beyond the log', (half: Half) => end({ ...half, physical: '99999999999' }, COMMIT)],
-  ])('refuses an end that names %s', async (_what, invoke) => {
+  ])('rejects an end that names %s', async (_what, invoke) => {
     const half = await sendHalf('Wrong', String(_what).replaceAll(' ', '-'));
     expect((await invoke(half)).code).toBe(ResponseCode.SYSTEM_ERROR);
     expect((await pull('Wrong')).code).toBe(ResponseCode.PULL_NOT_FOUND);

@@ -55,7 +55,7 @@ describe('parsing a value', () => {
     ['nothing for a flag', flag(true, { doc }), '', 'true or false'],
     ['an unknown word', kind, 'C', 'one of A, Bee'],
     ['an Object.prototype property name', kind, 'constructor', 'one of A, Bee'],
-  ])('refuses %s', (_what, spec, value, expected) => {
+  ])('rejects %s', (_what, spec, value, expected) => {
     expect(spec.read(value)).toEqual({ ok: false, expected });
   });
 });

@@ -21,7 +21,7 @@ describe('loadConfigFile', () => {
   it.each([
     ['zero bytes', Buffer.from('a=1\0'), /x\.conf is not text/],
     ['a broken escape', Buffer.from('a=\\user'), /x\.conf, line 1/],
-  ])('refuses %s', (_what, bytes, message) => {
+  ])('rejects %s', (_what, bytes, message) => {
     writeFileSync(path, bytes);
     expect(() => loadConfigFile(files, path)).toThrow(
       expect.objectContaining({ code: 'CONFIG_UNREADABLE', message: expect.stringMatching(message) }),
@@ -38,7 +38,7 @@ describe('loadConfigFile', () => {
   it.each([
     ['{"a": 1', /rmq-proxy\.json is not JSON/],
     ['[1]', /is not a JSON object/],
-  ])('refuses %s as JSON', (text, message) => {
+  ])('rejects %s as JSON', (text, message) => {
     const file = join(directory, 'rmq-proxy.json');
     writeFileSync(file, text);
     expect(() => loadConfigFile(files, file)).toThrow(message);

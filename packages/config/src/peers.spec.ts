@@ -28,7 +28,7 @@ describe('parsePeers', () => {
     ['n0-127.0.0.1:70000', /is not an address/],
     ['n0-h:1;n0-h:2', /id "n0" twice/],
     ['n0-h:1;n1-h:1', /address h:1 twice/],
-  ])('refuses "%s"', (text, message) => {
+  ])('rejects "%s"', (text, message) => {
     expect(() => parsePeers(text)).toThrow(
       expect.objectContaining({
         code: 'CONFIG_INVALID',
@@ -78,7 +78,7 @@ describe('controllerPeers', () => {
     ],
     ['controllerType=jRaft\njRaftInitConf=h\njRaftServerId=h', 'jRaftInitConf', /"h" is not an address/],
     ['controllerType=jRaft\njRaftInitConf=', 'jRaftInitConf', /is missing/],
-  ])('refuses %s', (lines, key, message) => {
+  ])('rejects %s', (lines, key, message) => {
     expect(() => peersOf(lines)).toThrow(
       expect.objectContaining({ code: 'CONFIG_INVALID', key, message: expect.stringMatching(message) }),
     );

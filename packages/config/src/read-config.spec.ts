@@ -91,7 +91,7 @@ describe('readConfig', () => {
     expect(() => read('turbo=on')).toThrow('turbo in car.conf: expected true or false, found "on"');
   });
 
-  it('refuses a value that cannot be read, with key, file, expected and found', () => {
+  it('rejects a value that cannot be read, with key, file, expected and found', () => {
     expect(() => read('wheels=four')).toThrow(
       expect.objectContaining({
         code: 'CONFIG_BAD_VALUE',

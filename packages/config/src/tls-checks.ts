@@ -8,16 +8,16 @@ import { type NetworkConfig } from './schemas';
  */
 export function rejectIneffectiveVerification(config: NetworkConfig): void {
   const isExplicitTestMode = config['tls.test.mode.enable'] === true;
-  const refuse = (key: keyof NetworkConfig): never => {
+  const reject = (key: keyof NetworkConfig): never => {
     const where = isExplicitTestMode ? 'with tls.test.mode.enable=true' : 'without a certificate of this server';
     throw new ConfigError('CONFIG_INVALID', `${key}=${config[key]} would not verify any peer ${where}`, {
       key,
       hint: isExplicitTestMode ? 'remove one of the two' : 'set tls.server.certPath and tls.server.keyPath',
     });
   };
-  if (config['tls.server.need.client.auth'] === 'require') refuse('tls.server.need.client.auth');
-  if (config['tls.server.authClient']) refuse('tls.server.authClient');
-  if (isExplicitTestMode && config['tls.client.authServer']) refuse('tls.client.authServer');
+  if (config['tls.server.need.client.auth'] === 'require') reject('tls.server.need.client.auth');
+  if (config['tls.server.authClient']) reject('tls.server.authClient');
+  if (isExplicitTestMode && config['tls.client.authServer']) reject('tls.client.authServer');
 }
 
 /** Warns about incomplete mutual TLS settings. They are not errors, because each is a step of a rolling migration. */

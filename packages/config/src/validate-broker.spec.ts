@@ -34,7 +34,7 @@ describe('validateBroker', () => {
     ['listenPort=65535', 'listenPort', /no HA port/],
     ['haListenPort=10911', 'haListenPort', /taken by listenPort/],
     ['haListenPort=10909', 'haListenPort', /taken by the fast port/],
-  ])('refuses %s', (lines, key, message) => {
+  ])('rejects %s', (lines, key, message) => {
     expect(() => validateBroker(broker(lines))).toThrow(
       expect.objectContaining({ code: 'CONFIG_INVALID', key, message: expect.stringMatching(message) }),
     );

@@ -164,10 +164,10 @@ describe('TLS from configuration keys', () => {
 
 describe('tls.protocols and tls.ciphers', () => {
   it.each([
-    ['tls.protocols=TLSv1.3', 'TLSv1.2', /refused/],
+    ['tls.protocols=TLSv1.3', 'TLSv1.2', /rejected/],
     ['tls.protocols=TLSv1.1, TLSv1.2', 'TLSv1.3', /^TLSv1.2/],
     ['tls.ciphers=TLS_AES_128_GCM_SHA256', 'TLSv1.3', /TLS_AES_128_GCM_SHA256/],
-    ['tls.ciphers=TLS_AES_128_GCM_SHA256', 'TLSv1.2', /refused/],
+    ['tls.ciphers=TLS_AES_128_GCM_SHA256', 'TLSv1.2', /rejected/],
     [
       'tls.ciphers=TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256,TLS_RSA_WITH_AES_128_CBC_SHA',
       'TLSv1.3',
@@ -183,7 +183,7 @@ describe('tls.protocols and tls.ciphers', () => {
     const socket = connect({ host: '127.0.0.1', port: listener.port, maxVersion, rejectUnauthorized: false });
     const result = await once(socket, 'secureConnect').then(
       () => `${socket.getProtocol()} ${socket.getCipher().standardName}`,
-      () => 'refused',
+      () => 'rejected',
     );
     socket.destroy();
     await listener.close();

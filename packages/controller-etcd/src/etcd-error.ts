@@ -4,7 +4,7 @@ import { BatonError, codeOf } from '@batonmq/host';
  * Of a request to etcd:
  * - ETCD_UNAVAILABLE: no response, or no quorum. A write may still take effect.
  * - ETCD_DENIED: wrong credentials, or missing permissions.
- * - ETCD_REJECTED: etcd refused the request, for example because its quota is exceeded.
+ * - ETCD_REJECTED: etcd rejected the request, for example because its quota is exceeded.
  * - ETCD_CORRUPT: the stored keys are inconsistent.
  * - ETCD_ROLLED_BACK: the stored log lacks committed commands.
  *

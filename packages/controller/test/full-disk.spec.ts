@@ -42,7 +42,7 @@ it('a controller recovers from a full disk with its whole state', async () => {
     let outcome = '';
     consensus.propose(Buffer.from(text), 5000).then(
       () => (outcome = 'done'),
-      () => (outcome = 'refused'),
+      () => (outcome = 'rejected'),
     );
     await world.run(10_000, () => outcome !== '');
     return outcome;
@@ -52,7 +52,7 @@ it('a controller recovers from a full disk with its whole state', async () => {
   await world.run(10_000, leads);
   expect(await propose('before')).toBe('done');
   isFull = true;
-  expect(await propose('lost')).toBe('refused');
+  expect(await propose('lost')).toBe('rejected');
   await world.run(20_000);
   expect(leads()).toBe(false);
   isFull = false;

@@ -167,7 +167,7 @@ describe('what is replicated', () => {
 
   test('a request that changes nothing uses ReadIndex instead of a log entry', async () => {
     const { proposals, reads } = cluster.consensus;
-    const refused = [
+    const rejected = [
       await cluster.codeOf(
         1001,
         { brokerName: 'a', masterBrokerId: '1', masterEpoch: '1' },
@@ -182,7 +182,7 @@ describe('what is replicated', () => {
         registerCheckCode: 'x:2;1',
       }),
     ];
-    expect(refused).toEqual([2013, 2011, 0, 0]);
+    expect(rejected).toEqual([2013, 2011, 0, 0]);
     expect([cluster.consensus.proposals - proposals, cluster.consensus.reads - reads]).toEqual([0, 4]);
   });
 

@@ -10,7 +10,7 @@ describe('parseAddress', () => {
     ['a:65535', { host: 'a', port: 65535 }],
   ])('reads %s', (text, expected) => expect(parseAddress(text)).toEqual(expected));
 
-  it.each(['', ':80', 'a', 'a:', 'a:65536', 'a:-1', 'a:80x', 'a:1e3', 'a:999999'])('refuses "%s"', (text) =>
+  it.each(['', ':80', 'a', 'a:', 'a:65536', 'a:-1', 'a:80x', 'a:1e3', 'a:999999'])('rejects "%s"', (text) =>
     expect(parseAddress(text)).toBeUndefined(),
   );
 });

@@ -44,8 +44,8 @@ for (const [who, command] of Object.entries(HOLDERS)) {
     it('is excluded until this process releases the lock, despite repeated local attempts', async () => {
       const lock = await files.lock(path);
       await expect(files.lock(path)).rejects.toMatchObject({ code: 'FILE_LOCKED' });
-      const refused = await hold(command);
-      expect(refused.said).toBe('FILE_LOCKED');
+      const rejected = await hold(command);
+      expect(rejected.said).toBe('FILE_LOCKED');
       await lock.release();
       const holder = await hold(command);
       expect(holder.said).toBe('held');
@@ -53,7 +53,7 @@ for (const [who, command] of Object.entries(HOLDERS)) {
   });
 }
 
-it('keeps the lock when a worker thread is refused it', async () => {
+it('keeps the lock when a worker thread is rejected it', async () => {
   const script = join(__dirname, 'data/hold-lock.cjs');
   const lock = await files.lock(path);
   const worker = new Worker(script, { argv: [path], stdin: true, stdout: true });

@@ -53,7 +53,7 @@ export function keepHeapHeadroom(): () => void {
 
 /**
  * The `node` arguments for a supervised child. V8 13.6 (Node.js 24) starts a full collection for every 64 MiB of new
- * buffers, whatever the heap limit, unless this flag is set. Other versions may not know it, and would refuse to start.
+ * buffers, whatever the heap limit, unless this flag is set. Other versions may not know it, and would not start.
  * @param execArgv the supervisor's own arguments, which take precedence
  */
 export function childExecArgv(execArgv = process.execArgv, v8Version = process.versions.v8): string[] {

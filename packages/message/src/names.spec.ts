@@ -6,7 +6,7 @@ describe('topicNameProblem', () => {
     (name) => expect(topicNameProblem(name)).toBeUndefined(),
   );
 
-  it.each(['', '  ', 'a b', 'a.b', 'ä', 'a/b', 'x'.repeat(128), `%RETRY%${'g'.repeat(249)}`])('refuses "%s"', (name) =>
+  it.each(['', '  ', 'a b', 'a.b', 'ä', 'a/b', 'x'.repeat(128), `%RETRY%${'g'.repeat(249)}`])('rejects "%s"', (name) =>
     expect(topicNameProblem(name)).toEqual(expect.any(String)),
   );
 });

@@ -19,7 +19,7 @@ export interface NameServerWatchOptions {
 export class NameServerWatch implements MasterWatch {
   private readonly listeners = new Set<() => void>();
   /** The name servers whose last response was NO_PERMISSION. */
-  private readonly refusing = new Set<string>();
+  private readonly rejecting = new Set<string>();
   private readonly nameServers: NameServers;
   private master: string | undefined;
   private lookedUpMs = -Infinity;
@@ -58,9 +58,9 @@ export class NameServerWatch implements MasterWatch {
     for (const listener of [...this.listeners]) listener();
   }
 
-  private refusedBy(nameServer: string, remark: string | undefined): void {
-    if (this.refusing.has(nameServer)) return;
-    this.refusing.add(nameServer);
+  private rejectedBy(nameServer: string, remark: string | undefined): void {
+    if (this.rejecting.has(nameServer)) return;
+    this.rejecting.add(nameServer);
     this.host.log.warn(
       { nameServer, remark },
       'name server denied the master lookup: check innerClientAuthenticationCredentials',
@@ -74,10 +74,10 @@ export class NameServerWatch implements MasterWatch {
         this.options.brokerClusterName,
         this.options.brokerName,
       );
-      this.refusing.delete(nameServer);
+      this.rejecting.delete(nameServer);
       return master;
     } catch (error) {
-      if (responseCodeOf(error) === ResponseCode.NO_PERMISSION) this.refusedBy(nameServer, textOf(error));
+      if (responseCodeOf(error) === ResponseCode.NO_PERMISSION) this.rejectedBy(nameServer, textOf(error));
       else this.host.log.debug({ nameServer, error: textOf(error) }, 'failed to fetch group members from name server');
       return undefined;
     }

@@ -46,7 +46,7 @@ describe('mqbroker', () => {
     ['controller mode without controllers', GUIDE.replace(/controllerAddr.*\n/, ''), /controllerAddr/],
     ['a slave without an id', 'brokerName=a\nbrokerRole=SLAVE', /brokerId=0/],
     ['a delay level that is none', 'brokerName=a\nmessageDelayLevel=1s soon', /messageDelayLevel/],
-  ])('refuses %s', (_what, text, expected) => {
+  ])('rejects %s', (_what, text, expected) => {
     expect(() => compose(text)).toThrow(expected);
   });
 });

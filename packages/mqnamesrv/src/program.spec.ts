@@ -45,7 +45,7 @@ describe('mqnamesrv', () => {
     expect(compose(`${GUIDE}tls.enable = true\ntls.server.mode = enforcing`).components).toHaveLength(2);
   });
 
-  it('refuses a half-configured controller before anything runs', () => {
+  it('rejects a half-configured controller before anything runs', () => {
     expect(() => compose(GUIDE.replace('SelfId = n0', 'SelfId = n9'))).toThrow(/n9/);
   });
 

@@ -95,7 +95,7 @@ function* registerBroker(
         { clusterName, brokerName, brokerId, brokerAddr, peer: peer.remote, why: result.why },
         'registration rejected: untrusted sender or epoch',
       );
-      return { code: ResponseCode.NO_PERMISSION, remark: `registration refused: ${result.why}` };
+      return { code: ResponseCode.NO_PERMISSION, remark: `registration rejected: ${result.why}` };
     case 'outdated':
       host.log.warn(
         { clusterName, brokerName, brokerId, brokerAddr, holder, epoch: registration.table.version.stateVersion },

@@ -83,7 +83,7 @@ describe('a plain registration body', () => {
       '{"topicConfigSerializeWrapper":{"topicQueueMappingInfoMap":{"T":{}}}}',
       'REGISTRATION_MALFORMED',
     ],
-  ])('is refused: %s', (_name, body, code) => {
+  ])('is rejected: %s', (_name, body, code) => {
     expect(() => read(body)).toThrow(expect.objectContaining({ code }));
   });
 });
@@ -150,7 +150,7 @@ describe('a compressed registration body (18.7)', () => {
       'REGISTRATION_MALFORMED',
     ],
     ['a bomb', deflateSync(Buffer.alloc(65 * 1024 * 1024)), 'COMPRESSION'],
-  ])('is refused: %s', (_name, body, code) => {
+  ])('is rejected: %s', (_name, body, code) => {
     expect(() => read(body, { compressed: true })).toThrow(expect.objectContaining({ code }));
   });
 });

@@ -18,7 +18,7 @@ export const SEND_ID_PROPERTY = '__SEND_ID';
 export const RESEND_FLAG = 'batonAgain';
 
 /**
- * Header field on a request that must not be forwarded (again): the lowest master epoch that may serve it. Any other replica refuses it.
+ * Header field on a request that must not be forwarded (again): the lowest master epoch that may serve it. Any other replica rejects it.
  */
 export const HOP = 'batonHop';
 

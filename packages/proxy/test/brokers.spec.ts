@@ -10,7 +10,7 @@ const TIMEOUT_MS = 3000;
 const responses =
   (remark: string): RequestHandler =>
   () => ({ code: ResponseCode.SUCCESS, remark });
-const refuses: RequestHandler = () => ({ code: ResponseCode.SERVICE_NOT_AVAILABLE, remark: 'I am a slave' });
+const rejects: RequestHandler = () => ({ code: ResponseCode.SERVICE_NOT_AVAILABLE, remark: 'I am a slave' });
 const silent: RequestHandler = () => undefined;
 
 function clusterOf(brokers: Record<string, RequestHandler>) {
@@ -52,14 +52,14 @@ describe('a call to a group of brokers', () => {
   });
 
   it('whose master has become a slave waits for the next one', async () => {
-    const { cluster, world, invoke, end } = clusterOf({ one: refuses, two: responses('from two') });
+    const { cluster, world, invoke, end } = clusterOf({ one: rejects, two: responses('from two') });
     invoke();
     world.after(700, () => (cluster.master = 'two'));
     expect(await end()).toBe('from two');
   });
 
   it('fails at the deadline if there is no master', async () => {
-    const { cluster, world, invoke, end } = clusterOf({ one: refuses });
+    const { cluster, world, invoke, end } = clusterOf({ one: rejects });
     invoke();
     expect(await end()).toBe('I am a slave');
     cluster.master = undefined;

@@ -64,7 +64,7 @@ describe('telemetry', () => {
     ['a name with a blank', { 'a b': 'c' }],
     ['a long value', { a: 'c'.repeat(257) }],
     ['too many', Object.fromEntries(Array.from({ length: 33 }, (_, at) => [`a${at}`, 'c']))],
-  ])('refuses client properties: %s', async (_what, clientProperties) => {
+  ])('rejects client properties: %s', async (_what, clientProperties) => {
     const taken = setUp().take({ settings: { ...publisher.settings, clientProperties } });
     await expect(taken).rejects.toMatchObject({ code: 'INVALID_CLIENT_PROPERTIES' });
   });

@@ -123,16 +123,16 @@ export function raftStorageConformance(it: It, open: () => Promise<StorageFixtur
     { hardState: VOTE, snapshot: snapshot(12), base: point(12), entries: entries(1, 13, 3) },
   );
 
-  it('can be closed twice, and refuses to write when closed', async () => {
+  it('can be closed twice, and does not write when closed', async () => {
     const storage = (await open()).process();
     await storage.open();
     await storage.close();
     await storage.close();
-    const refused = await storage.write({ entries: [] }).then(
+    const rejected = await storage.write({ entries: [] }).then(
       () => 'written',
       (error: { code?: string }) => error.code,
     );
-    if (refused !== 'STORAGE') throw new Error(`expected STORAGE, got ${String(refused)}`);
+    if (rejected !== 'STORAGE') throw new Error(`expected STORAGE, got ${String(rejected)}`);
   });
 }
 

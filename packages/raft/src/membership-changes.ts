@@ -38,7 +38,7 @@ export class MembershipChanges {
     else this.placed.push({ index, term, waiter });
   }
 
-  refused(because: ChangeRejection, notLeader: () => RaftError): void {
+  rejected(because: ChangeRejection, notLeader: () => RaftError): void {
     const error =
       because === 'not-leader'
         ? notLeader()

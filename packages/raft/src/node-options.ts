@@ -11,7 +11,7 @@ import { RaftError } from './errors';
 export interface RaftNodeOptions {
   readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'log' | 'keepAlive'>;
   readonly id: string;
-  /** Name of the group; members refuse peers of another one. */
+  /** Name of the group; members reject peers of another one. */
   readonly group: string;
   /**
    * The initial voters, including this node; identical on all members. After a membership change the log defines the

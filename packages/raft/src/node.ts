@@ -387,8 +387,8 @@ export class RaftNode implements Lifecycle {
         return this.applyQueue.then(() => this.restore(effect.snapshot));
       case 'proposed':
         return this.proposals.placed(effect.firstIndex, this.state.term);
-      case 'refused':
-        return this.proposals.refused(this.rejectionOf(effect.because));
+      case 'rejected':
+        return this.proposals.rejected(this.rejectionOf(effect.because));
       case 'read-ready':
         return this.applyQueue.then(() => this.readsById.get(effect.id)?.resolve());
       case 'read-failed':
@@ -397,8 +397,8 @@ export class RaftNode implements Lifecycle {
         return this.transferEnded(effect.because);
       case 'change-accepted':
         return this.changes.accepted(effect.index, this.state.term, this.state.appliedIndex);
-      case 'change-refused':
-        return this.changes.refused(effect.because, () => this.notLeader());
+      case 'change-rejected':
+        return this.changes.rejected(effect.because, () => this.notLeader());
       case 'configured':
         this.logger.configured(effect.configuration);
         return this.updatePeers();

@@ -106,7 +106,7 @@ describe('proposals', () => {
     for (const name of ['a', 'b', 'c', 'd', 'e']) world.add(name);
     expect(world.outcomes).toEqual({ e: 'DROPPED' });
     await null;
-    world.proposals.refused(new RaftError('NOT_LEADER', 'no'));
+    world.proposals.rejected(new RaftError('NOT_LEADER', 'no'));
     expect(Object.values(world.outcomes)).toHaveLength(5);
     world.add('f');
     expect(world.outcomes['f']).toBeUndefined();

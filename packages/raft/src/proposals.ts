@@ -83,7 +83,7 @@ export class Proposals {
     });
   }
 
-  refused(error: RaftError): void {
+  rejected(error: RaftError): void {
     for (const pending of this.offered.shift() ?? []) this.reject(pending, error);
   }
 

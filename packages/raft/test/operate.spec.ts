@@ -43,7 +43,7 @@ describe('a snapshot file', () => {
     ['a changed byte of data', (bytes) => (bytes.writeUInt8(0, bytes.length - 5), bytes)],
     ['an end that is missing', (bytes) => bytes.subarray(0, -1)],
     ['more than its own', (bytes) => Buffer.concat([bytes, Buffer.alloc(1)])],
-  ])('is refused with %s', async (_, change) => {
+  ])('is rejected with %s', async (_, change) => {
     await writeSnapshotFile(host.files, path, image);
     writeFileSync(path, change(readFileSync(path)));
     expect(() => readSnapshotFile(host.files, path)).toThrow(expect.objectContaining({ code: 'CORRUPT' }));

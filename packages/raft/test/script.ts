@@ -213,14 +213,14 @@ export class Script {
       case 'proposed':
       case 'change-accepted':
         return;
-      case 'change-refused':
+      case 'change-rejected':
         this.out.push(`${id} changes nothing: ${effect.because}`);
         return;
       case 'configured':
         this.out.push(`${id} has ${membersText(effect.configuration)}`);
         return;
-      case 'refused':
-        this.out.push(`${id} refuses: ${effect.because}`);
+      case 'rejected':
+        this.out.push(`${id} rejects: ${effect.because}`);
         return;
       case 'read-ready':
       case 'read-failed':

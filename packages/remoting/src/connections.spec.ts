@@ -54,7 +54,7 @@ describe('connections', () => {
     });
 
     it.each([0, -1, 2 ** 31 - 1, -(2 ** 31)])(
-      'refuses unknown codes under the opaque of the request: %d',
+      'rejects unknown codes under the opaque of the request: %d',
       async (opaque) => {
         const { server } = await serve();
         const client = await raw(server);

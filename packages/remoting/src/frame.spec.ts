@@ -135,7 +135,7 @@ describe('bad frames (21.2 to 21.4)', () => {
     ['length 4: no header at all', word(4, 0), 'HEADER_MALFORMED'],
     ['length 5 with a header of 2', Buffer.concat([word(5, 2), Buffer.from('{')]), 'FRAME_MALFORMED'],
     ['the largest length waits for its bytes', word(16777212), 'ok'],
-    ['one more is refused before any byte of it', word(16777213), 'FRAME_TOO_LARGE'],
+    ['one more is rejected before any byte of it', word(16777213), 'FRAME_TOO_LARGE'],
     ['length 0x80000000', word(0x80000000), 'FRAME_TOO_LARGE'],
     ['length 0xFFFFFFFF', word(0xffffffff), 'FRAME_TOO_LARGE'],
     ['header one longer than the frame', word(8, 5, 0), 'FRAME_MALFORMED'],
@@ -154,7 +154,7 @@ describe('bad frames (21.2 to 21.4)', () => {
     expect(readAll([framed(0, '{}')])[0]).toMatchObject({ code: 0, body: undefined });
   });
 
-  it('does not send a frame that the other side would refuse', () => {
+  it('does not send a frame that the other side would reject', () => {
     const body = Buffer.alloc(MAX_FRAME_BYTES);
     expect(codeFrom(() => encoded({ code: 1, opaque: 1, flag: 0, body }))).toBe('FRAME_TOO_LARGE');
     expect(codeFrom(() => encoded({ code: 1, opaque: 1, flag: 0, header: { x: 'y'.repeat(MAX_FRAME_BYTES) } }))).toBe(

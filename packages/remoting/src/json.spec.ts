@@ -69,7 +69,7 @@ describe('JSON bodies as fastjson writes them (21.19)', () => {
     });
   });
 
-  it('a key within a key is refused: its backslashes would double with each level', () => {
+  it('a key within a key is rejected: its backslashes would double with each level', () => {
     const text = `${'{'.repeat(40)}"a":1${'}:1'.repeat(39)}}`;
     expect(() => read(text)).toThrow(expect.objectContaining({ code: 'BODY_MALFORMED' }));
   });

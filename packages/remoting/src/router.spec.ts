@@ -43,13 +43,13 @@ it('a regular handler overrides a fallback handler, in either registration order
 });
 
 describe('interceptors', () => {
-  const refuse = (code: number): Response => ({ code });
+  const reject = (code: number): Response => ({ code });
   const cases: [string, RequestInterceptor[], number | string, number][] = [
     ['let pass', [() => undefined, () => Promise.resolve(undefined)], 0, 1],
-    ['refuse at once', [() => undefined, () => refuse(16)], 16, 0],
-    ['refuse later', [() => Promise.resolve(refuse(16))], 16, 0],
-    ['the first response wins', [() => refuse(1), () => refuse(2)], 1, 0],
-    ['those after an async one also run', [async () => undefined, () => refuse(2)], 2, 0],
+    ['reject at once', [() => undefined, () => reject(16)], 16, 0],
+    ['reject later', [() => Promise.resolve(reject(16))], 16, 0],
+    ['the first response wins', [() => reject(1), () => reject(2)], 1, 0],
+    ['those after an async one also run', [async () => undefined, () => reject(2)], 2, 0],
     [
       'throw',
       [
@@ -83,7 +83,7 @@ describe('interceptors', () => {
   it('of one port do not apply to another', async () => {
     const router = new RequestRouter();
     router.handle(7, () => ({ code: 0 }));
-    const port = router.withInterceptor(({ code }) => (code === 7 ? refuse(3) : undefined));
+    const port = router.withInterceptor(({ code }) => (code === 7 ? reject(3) : undefined));
     expect([await invoke(router, 7), await invoke(port, 7), await invoke(port, 8)]).toEqual([0, 3, 3]);
     expect(port.counts).toBe(router.counts);
   });
@@ -94,11 +94,11 @@ describe('counts', () => {
     const counts = new RequestStats();
     for (const ms of [0, 1, 2, 5000]) counts.record(10, 0, ms);
     counts.record(10, 14, 1);
-    const [sent, refused] = [...counts.entries()];
+    const [sent, rejected] = [...counts.entries()];
     expect(sent).toMatchObject({ requestCode: 10, responseCode: 0, responses: { count: 4, totalMs: 5003 } });
     expect(sent?.responses.buckets).toEqual([2, 1, 0, 0, 0, 0, 0, 0, 0, 1]);
     expect(sent?.responses.buckets).toHaveLength(LATENCY_BOUNDS_MS.length + 1);
-    expect(refused).toMatchObject({ responseCode: 14, responses: { count: 1 } });
+    expect(rejected).toMatchObject({ responseCode: 14, responses: { count: 1 } });
   });
 
   it('stay bounded when a peer sends arbitrary codes', () => {

@@ -47,7 +47,7 @@ async fn main() -> Result<(), ClientError> {
         tokio::time::sleep(Duration::from_millis(500)).await;
     }
     emit(json!({ "event": "ready" }));
-    sender.normal("refused once").await?;
+    sender.normal("rejected once").await?;
     for n in 0..5 {
         sender.step(&format!("step {n}"), "g").await?;
     }
@@ -106,9 +106,9 @@ async fn consume(consumer: SimpleConsumer, topic: String, seen: Seen) {
             let body = String::from_utf8_lossy(message.body()).into_owned();
             let attempt = message.delivery_attempt();
             emit(json!({ "event": "received", "body": body, "attempt": attempt }));
-            let refused = body == "refused once" && attempt == 1;
+            let rejected = body == "rejected once" && attempt == 1;
             seen.lock().unwrap().insert(body);
-            if !refused {
+            if !rejected {
                 if let Err(error) = consumer.ack(&message).await {
                     eprintln!("acknowledge: {error}");
                 }

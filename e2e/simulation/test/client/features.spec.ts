@@ -57,7 +57,7 @@ it("falls back to the broker's backoff if timer messages are disabled, whatever 
   expect(attempts).toEqual([1, 2]);
 });
 
-it('redrives to a topic, and refuses a retry topic that no consumer reads', async () => {
+it('redrives to a topic, and rejects a retry topic that no consumer reads', async () => {
   const { cluster, member, producer, admin, run } = await clientFixture();
   await cluster.createTopic('%DLQ%billing', 1);
   for (const body of ['1', '2']) await run(producer.send({ topic: '%DLQ%billing', body }));

@@ -10,7 +10,7 @@ describe('requests to a group that loses its masters', () => {
 
   it.each(runs)('each get the matching reply, through any broker (seed %i, %s)', async (seed, end) => {
     const { responded, ...rest } = await runRequestReply(seed, end);
-    expect(rest).toEqual({ refused: [], silent: [], mistaken: [] });
+    expect(rest).toEqual({ rejected: [], silent: [], mistaken: [] });
     expect(responded.length).toBeGreaterThan(50);
   });
 

@@ -13,7 +13,7 @@ export interface RequestReplyRun {
   /** Received the matching reply. */
   readonly responded: readonly string[];
   /** Sending the request failed. */
-  readonly refused: readonly string[];
+  readonly rejected: readonly string[];
   /** The request was stored, but no reply arrived. */
   readonly silent: readonly string[];
   /** Received the reply to another request. */
@@ -47,7 +47,7 @@ export async function runRequestReply(
     void new Consumer(options, (request) => replying.reply(request, `re: ${String(request.body)}`)).start();
   }
 
-  const run = { responded: [], refused: [], silent: [], mistaken: [] } as Record<keyof RequestReplyRun, string[]>;
+  const run = { responded: [], rejected: [], silent: [], mistaken: [] } as Record<keyof RequestReplyRun, string[]>;
   let [count, open, over] = [0, 0, false];
   const requesters = ['carl', 'dora'].map((name) => new Producer({ host: cluster.client(name), nameServers }));
   const sendRequest = (caller: Producer): void => {
@@ -58,7 +58,7 @@ export async function runRequestReply(
       .request({ topic: TOPIC, body: request }, { timeoutMs: TIMEOUT_MS })
       .then(
         ({ body }) => run[String(body) === `re: ${request}` ? 'responded' : 'mistaken'].push(request),
-        ({ code }: { code?: string }) => run[code === 'TIMEOUT' ? 'silent' : 'refused'].push(request),
+        ({ code }: { code?: string }) => run[code === 'TIMEOUT' ? 'silent' : 'rejected'].push(request),
       )
       .finally(() => open--);
     world.after(20 + Math.floor(world.random.next() * 100), () => sendRequest(caller));

@@ -80,7 +80,7 @@ describe('a logical queue that moves to another group', () => {
     }
   });
 
-  it('refuses a mapping that contradicts where messages are', async () => {
+  it('rejects a mapping that contradicts where messages are', async () => {
     const moved = await two.map('broker-b', TOPIC, { 0: [onA, { ...onB, logicOffset: 500 }] });
     expect([moved.code, moved.remark]).toEqual([1, 'queue 0: the mapping item of gen 1 cannot be changed']);
   });

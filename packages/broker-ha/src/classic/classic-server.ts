@@ -62,7 +62,7 @@ export class ClassicServer implements Lifecycle {
     const { haBindAddress: host, haListenPort: port } = this.options;
     const address = { host, port, tls: 'host', plainFrom: this.plainFrom } as const;
     this.listener = await this.host.network.listen(address, (connection) => {
-      if (!this.isTrusted(connection.remote)) return this.refuse(connection);
+      if (!this.isTrusted(connection.remote)) return this.reject(connection);
       if (this.connections.size >= MAX_SLAVES) return connection.destroy();
       const slave = new ClassicSlave(connection, this.context);
       this.connections.add(slave);
@@ -85,7 +85,7 @@ export class ClassicServer implements Lifecycle {
     for (const slave of this.connections) slave.pump();
   }
 
-  private refuse(connection: Connection): void {
+  private reject(connection: Connection): void {
     if (this.logLimiter.due('untrusted')) {
       const hint = 'if it is a slave, add its address to haTrustedAddresses';
       this.host.log.warn(

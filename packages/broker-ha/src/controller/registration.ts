@@ -41,7 +41,7 @@ export class Registration {
     const response = await this.controller.call(applyIdRequest(this.options, temporary.id, temporary.checkCode));
     if (response.code !== ResponseCode.SUCCESS) {
       if (response.code === ResponseCode.CONTROLLER_BROKER_ID_INVALID) this.file.removeTemporary();
-      throw refused('apply for a broker id', response);
+      throw rejected('apply for a broker id', response);
     }
     this.file.write(temporary);
     this.file.removeTemporary();
@@ -56,7 +56,7 @@ export class Registration {
   async register(id: number, unsyncedTailLost: boolean): Promise<RoleAssignment | undefined> {
     const request = registerRequest(this.options, id, this.host.clock.wallMs(), unsyncedTailLost);
     const response = await this.controller.call(request);
-    if (response.code !== ResponseCode.SUCCESS) throw refused('register at the controller', response);
+    if (response.code !== ResponseCode.SUCCESS) throw rejected('register at the controller', response);
     const assignment = assignmentOf(response);
     return assignment.masterId === undefined ? undefined : assignment;
   }
@@ -64,7 +64,7 @@ export class Registration {
   private async reserve(): Promise<{ id: number; checkCode: string; clusterName: string; brokerName: string }> {
     const { brokerClusterName: clusterName, brokerName, brokerAddr } = this.options;
     const response = await this.controller.call(nextIdRequest(this.options));
-    if (response.code !== ResponseCode.SUCCESS) throw refused('get a broker id', response);
+    if (response.code !== ResponseCode.SUCCESS) throw rejected('get a broker id', response);
     const { nextBrokerId: id } = Requests.ControllerGetNextBrokerId.response.header.of(response);
     const temporary = { clusterName, brokerName, id, checkCode: `${brokerAddr};${this.host.clock.wallMs()}` };
     this.file.writeTemporary(temporary);
@@ -79,7 +79,7 @@ export class Registration {
   }
 }
 
-function refused(what: string, response: RemotingCommand): HaError {
+function rejected(what: string, response: RemotingCommand): HaError {
   const hint =
     response.code === ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED
       ? 'the controller does not know this id; was its data lost, or the id cleaned?'

@@ -121,7 +121,7 @@ const REJECTION_CODES: readonly number[] = [
  * from a deposed leader whose entry still commits. These stay `unknown` until a poll resolves them.
  */
 export function outcomeOf(response: RemotingCommand): ProposalOutcome {
-  if (REJECTION_CODES.includes(response.code)) return { kind: 'refused' };
+  if (REJECTION_CODES.includes(response.code)) return { kind: 'rejected' };
   const set = response.code === ResponseCode.SUCCESS ? readSet(response.body) : undefined;
   if (set === undefined) return { kind: 'unknown' };
   const setEpoch =

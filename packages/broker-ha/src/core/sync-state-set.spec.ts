@@ -103,7 +103,7 @@ describe('ack-from-nobody', () => {
     expect(fixture.set.takeProposal(fixture.nowMs)).toBeUndefined();
   });
 
-  it('an ack above what was sent is refused', () => {
+  it('an ack above what was sent is rejected', () => {
     const fixture = new Fixture([1, 2]);
     fixture.connect(2, 1000);
     expect(fixture.ack(2, 1001)).toBe(false);
@@ -162,12 +162,12 @@ describe('expand-window', () => {
   it('a rejection resolves its own proposal, but not an earlier unknown one', () => {
     const fixture = new Fixture([1]);
     fixture.connect(2, 1000);
-    fixture.set.proposalCompleted(fixture.propose(), { kind: 'refused' }, fixture.nowMs);
+    fixture.set.proposalCompleted(fixture.propose(), { kind: 'rejected' }, fixture.nowMs);
     expect(fixture.set.union).toEqual([1]);
     fixture.schedulePump(RETRY_PROPOSAL_MS);
     fixture.set.proposalCompleted(fixture.propose(), { kind: 'unknown' }, fixture.nowMs);
     fixture.schedulePump(RETRY_PROPOSAL_MS);
-    fixture.set.proposalCompleted(fixture.propose(), { kind: 'refused' }, fixture.nowMs);
+    fixture.set.proposalCompleted(fixture.propose(), { kind: 'rejected' }, fixture.nowMs);
     expect(fixture.set.union).toEqual([1, 2]);
   });
 
@@ -197,7 +197,7 @@ describe('candidates', () => {
     fixture.connect(2, 1000);
     const first = fixture.propose();
     expect(first.ids).toEqual([1, 8]);
-    fixture.set.proposalCompleted(first, { kind: 'refused' }, fixture.nowMs);
+    fixture.set.proposalCompleted(first, { kind: 'rejected' }, fixture.nowMs);
     const second = fixture.schedulePump(RETRY_PROPOSAL_MS).propose();
     expect(second.ids).toEqual([1, 2]);
     fixture.accepted(second);
@@ -209,7 +209,7 @@ describe('candidates', () => {
       if (again === undefined) continue;
       expect(again.ids).toEqual([1, 2, 8]);
       triesMs.push(fixture.nowMs - beganMs);
-      fixture.set.proposalCompleted(again, { kind: 'refused' }, fixture.nowMs);
+      fixture.set.proposalCompleted(again, { kind: 'rejected' }, fixture.nowMs);
     }
     expect(triesMs.length).toBeGreaterThan(3);
     expect(triesMs.length).toBeLessThan(9);

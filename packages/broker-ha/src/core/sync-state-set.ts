@@ -34,12 +34,12 @@ export interface Proposal {
 }
 
 /**
- * `refused`: definitely not applied. `unknown`: may have been or may still be applied. Acks from both sets remain
+ * `rejected`: definitely not applied. `unknown`: may have been or may still be applied. Acks from both sets remain
  * required until a poll shows a newer set, or still shows the old one after `LOST_PROPOSAL_MS`.
  */
 export type ProposalOutcome =
   | { readonly kind: 'accepted'; readonly ids: readonly number[]; readonly setEpoch: number }
-  | { readonly kind: 'refused' }
+  | { readonly kind: 'rejected' }
   | { readonly kind: 'unknown' };
 
 /** A candidate's acks are required immediately. It is proposed on reaching `point`, the confirm offset at that time. */
@@ -70,7 +70,7 @@ export class SyncStateSet {
   private readonly replicas = new Map<number, Replica>();
   private readonly joining = new Map<number, Joining>();
   private readonly notBeforeMs = new Map<number, number>();
-  /** How often in a row the controller refused a candidate. */
+  /** How often in a row the controller rejected a candidate. */
   private readonly rejections = new Map<number, number>();
   private readonly proposed = new Set<number>();
   private shrinking = false;
@@ -245,7 +245,7 @@ export class SyncStateSet {
     else if (this.lostSinceMs === undefined) this.forgetProposed();
     for (const id of proposal.ids) {
       if (this.localIds.includes(id)) continue;
-      const before = outcome.kind === 'refused' ? (this.rejections.get(id) ?? 0) : 0;
+      const before = outcome.kind === 'rejected' ? (this.rejections.get(id) ?? 0) : 0;
       this.rejections.set(id, before + 1);
       this.notBeforeMs.set(id, nowMs + Math.min(RETRY_PROPOSAL_MS * 2 ** before, MAX_RETRY_CANDIDATE_MS));
     }

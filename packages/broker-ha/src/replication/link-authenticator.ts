@@ -61,8 +61,8 @@ export class LinkAuthenticator {
       link.keepsEmptyEpochs = false;
       this.accept(link);
     } else if (result === 'shown')
-      this.host.timers.after(HANDSHAKE_TIMEOUT_MS, () => this.proofs.has(link) && this.refuse(link, 'denied'));
-    else this.refuse(link, result);
+      this.host.timers.after(HANDSHAKE_TIMEOUT_MS, () => this.proofs.has(link) && this.reject(link, 'denied'));
+    else this.reject(link, result);
   }
 
   /** Accepts `link` if the proof was issued for it, or rejects the link it was issued for. Ignores unknown proofs. */
@@ -70,7 +70,7 @@ export class LinkAuthenticator {
     for (const [other, wanted] of this.proofs) {
       if (wanted !== proof || other.slaveId !== link.slaveId) continue;
       if (other === link) this.accept(link);
-      else this.refuse(other, 'denied');
+      else this.reject(other, 'denied');
       return;
     }
   }
@@ -84,7 +84,7 @@ export class LinkAuthenticator {
     this.admit(link);
   }
 
-  private refuse(link: SlaveLink, why: keyof typeof REJECTION_REASONS): void {
+  private reject(link: SlaveLink, why: keyof typeof REJECTION_REASONS): void {
     this.proofs.delete(link);
     const { slaveId, remote } = link;
     if (this.logLimiter.due(why)) {

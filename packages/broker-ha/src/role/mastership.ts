@@ -338,7 +338,7 @@ export class Mastership implements SlaveListener {
     } catch (error) {
       this.scope.throwIfEnded();
       this.host.log.error({ error: textOf(error) }, 'failed to sync the log; not shrinking the SyncStateSet');
-      return { kind: 'refused' };
+      return { kind: 'rejected' };
     }
     return this.ports.propose(proposal);
   }

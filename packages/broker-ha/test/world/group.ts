@@ -46,7 +46,7 @@ export class Replica {
   service!: ReplicationService;
   log!: FileLog;
   host!: Host;
-  /** Epoch in which the listener allowed writes; 0: refuses. */
+  /** Epoch in which the listener allowed writes; 0: rejects. */
   writableEpoch = 0;
   roles: string[] = [];
   /** All listener calls, in order. */

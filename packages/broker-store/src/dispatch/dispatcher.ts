@@ -231,7 +231,7 @@ export class Dispatcher {
     { physicalOffset }: RecordHeader,
   ): boolean {
     if (result === 'appended' || result === 'present') return result === 'appended';
-    if (result === 'refused') this.skippedCount++;
+    if (result === 'rejected') this.skippedCount++;
     const maxOffset = this.queues.bounds(topic, queueId)?.maxOffset;
     const fields = { topic, queueId, queueOffset, physicalOffset, maxOffset, result };
     this.logger.error(fields, 'gap in consume queue offsets');

@@ -109,7 +109,7 @@ export class LmqIndex implements LmqCatalog {
     const { maxOffset, lastPhy } = table.heads.get(id);
     const restart = offset === 0 || lastPhy < this.logStart;
     if (record.physicalOffset <= lastPhy || (!restart && offset < maxOffset)) return 'present';
-    if (!restart && offset - maxOffset > MAX_GAP_UNITS) return 'refused';
+    if (!restart && offset - maxOffset > MAX_GAP_UNITS) return 'rejected';
     table.append(id, offset, record, tagsCode, restart);
     return restart || offset === maxOffset ? 'appended' : 'gap';
   }

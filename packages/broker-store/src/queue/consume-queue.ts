@@ -22,8 +22,8 @@ const MAX_TAIL_UNITS = 2048;
 /** The largest gap filled with blank units. A larger one indicates a corrupt queue offset. */
 export const MAX_GAP_UNITS = 1_000_000;
 
-/** 'present' for a duplicate; 'gap' if missing units were filled with blanks; 'refused' if the gap is too large. */
-export type AppendResult = 'appended' | 'present' | 'gap' | 'refused';
+/** 'present' for a duplicate; 'gap' if missing units were filled with blanks; 'rejected' if the gap is too large. */
+export type AppendResult = 'appended' | 'present' | 'gap' | 'rejected';
 
 /**
  * One queue of a topic: a 20-byte unit per message, pointing into the commit log. New units are buffered in `tail`,
@@ -93,7 +93,7 @@ export class ConsumeQueue implements ReadableQueue {
     let result: 'appended' | 'gap' = 'appended';
     if (queueOffset > this.maxOffset) {
       if (this.maxOffset === 0 && this.series.first === undefined) this.beginAt(queueOffset);
-      else if (queueOffset - this.maxOffset > MAX_GAP_UNITS) return 'refused';
+      else if (queueOffset - this.maxOffset > MAX_GAP_UNITS) return 'rejected';
       else {
         this.fillUpTo(queueOffset);
         result = 'gap';

@@ -413,7 +413,7 @@ describe('20.20 unexpected files', () => {
   });
 
   it.each(['rdb', 'topics', 'subscriptionGroups', 'consumerOffsets'])(
-    'config/%s/ (RocksDB) is refused',
+    'config/%s/ (RocksDB) is rejected',
     async (name) => {
       const world = new EdgeWorld();
       world.disk.set(`/store/config/${name}/CURRENT`, Buffer.alloc(1));

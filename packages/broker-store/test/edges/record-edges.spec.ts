@@ -262,7 +262,7 @@ describe('20.19 and 19: malformed input', () => {
     },
   );
 
-  it.each(['..', '.', 'a/b', '/etc', '', 'a\u0000b'])('the topic %j is refused', async (topic) => {
+  it.each(['..', '.', 'a/b', '/etc', '', 'a\u0000b'])('the topic %j is rejected', async (topic) => {
     const world = new EdgeWorld();
     const { store } = await world.open();
     expect(store.put(message(topic, 0, 'a')).status).toBe('MESSAGE_ILLEGAL');

@@ -24,7 +24,7 @@ interface WriterResult {
   readonly acked?: number;
   readonly bodies?: string[];
   readonly failed?: string;
-  readonly refused?: string;
+  readonly rejected?: string;
   readonly message?: string;
 }
 
@@ -63,21 +63,21 @@ function failing(root: string, call: string, error: string, when: string): strin
 
 describe('a real file system', () => {
   withMounts.each(['ASYNC_FLUSH', 'SYNC_FLUSH'])(
-    'ENOSPC (%s): refused with the right code, nothing acknowledged is lost, and writes resume once there is space',
+    'ENOSPC (%s): rejected with the right code, nothing acknowledged is lost, and writes resume once there is space',
     (flush) => {
       const store = join(tempRoot(), 'store');
       mkdirSync(store);
       const fills = ['fill 50 1000', 'queued', 'inflate', 'fill 500 1000'];
-      const first = [...fills, 'refused', 'put no', 'read', 'deflate', 'writable'];
+      const first = [...fills, 'rejected', 'put no', 'read', 'deflate', 'writable'];
       const inner = `mount -t tmpfs -o size=2m none "$0" && "$@" <&0; rm -f "$0/balloon"; printf 'read\nstop\n' | "$@"`;
       const script = ['-Urm', 'sh', '-c', inner, store, ...node(store, flush)];
       const events = told('unshare', script, [...first, 'put after', 'read', 'die', ''].join('\n'));
       const [before, full] = events.filter(({ command }) => command === 'fill') as [WriterResult, WriterResult];
       expect(before).toMatchObject({ acked: 50, outcome: 'ok' });
       expect(full).toMatchObject({ outcome: 'STORE_FAILED' });
-      expect(of(events, 'refused').failed).toContain('no space left');
-      const [refused, after] = events.filter(({ command }) => command === 'put') as [WriterResult, WriterResult];
-      expect([refused.outcome, after.outcome]).toEqual(['SERVICE_NOT_AVAILABLE', 'ok']);
+      expect(of(events, 'rejected').failed).toContain('no space left');
+      const [rejected, after] = events.filter(({ command }) => command === 'put') as [WriterResult, WriterResult];
+      expect([rejected.outcome, after.outcome]).toEqual(['SERVICE_NOT_AVAILABLE', 'ok']);
       const acked = [...names(50), ...names(full.acked as number)];
       const [meanwhile, later, restarted] = events.filter(({ command }) => command === 'read') as [
         WriterResult,
@@ -92,7 +92,7 @@ describe('a real file system', () => {
   );
 
   withMounts(
-    'mounted read-only: a start is refused by name and changes nothing; mounted for writing again all is there',
+    'mounted read-only: a start is rejected by name and changes nothing; mounted for writing again all is there',
     () => {
       const store = join(tempRoot(), 'store');
       mkdirSync(store);
@@ -105,9 +105,9 @@ describe('a real file system', () => {
         `printf 'read\nput after\nstop\n' | "$@"`,
       ].join('; ');
       const events = told('unshare', ['-Urm', 'sh', '-c', inner, store, ...node(store, 'ASYNC_FLUSH')], '');
-      const refused = events.find((each) => each.refused !== undefined);
-      expect(refused).toMatchObject({
-        refused: 'FILE_IO',
+      const rejected = events.find((each) => each.rejected !== undefined);
+      expect(rejected).toMatchObject({
+        rejected: 'FILE_IO',
         message: expect.stringMatching(/store.*(EROFS|read-only)/i),
       });
       expect(of(events, 'read').bodies).toEqual(names(20));
@@ -125,13 +125,13 @@ describe('a real file system', () => {
     '%s (%s): puts fail until the disk recovers',
     (_name, flush, call, error) => {
       const root = tempRoot();
-      const commands = ['fill 5000 100', 'refused', 'put no', 'writable', 'put after', 'read', 'die'];
+      const commands = ['fill 5000 100', 'rejected', 'put no', 'writable', 'put after', 'read', 'die'];
       const events = run(failing(root, call, error, '6..7'), root, flush, commands);
       const filled = of(events, 'fill');
       expect(filled.outcome).toMatch(/STORE_FAILED|SERVICE_NOT_AVAILABLE/);
-      expect(of(events, 'refused').failed).toContain('the commit log failed');
-      const [refused, after] = events.filter(({ command }) => command === 'put') as [WriterResult, WriterResult];
-      expect([refused.outcome, after.outcome]).toEqual(['SERVICE_NOT_AVAILABLE', 'ok']);
+      expect(of(events, 'rejected').failed).toContain('the commit log failed');
+      const [rejected, after] = events.filter(({ command }) => command === 'put') as [WriterResult, WriterResult];
+      expect([rejected.outcome, after.outcome]).toEqual(['SERVICE_NOT_AVAILABLE', 'ok']);
       const acked = names(filled.acked as number);
       const bodies = of(events, 'read').bodies as string[];
       expect(bodies.slice(0, acked.length)).toEqual(acked);
@@ -150,7 +150,7 @@ describe('a real file system', () => {
     'EIO on datasync that stays until kill -9: nothing acknowledged is lost',
     () => {
       const root = tempRoot();
-      const commands = ['fill 5000 100', 'refused', 'die'];
+      const commands = ['fill 5000 100', 'rejected', 'die'];
       const events = run(failing(root, 'fdatasync', 'EIO', '6+'), root, 'SYNC_FLUSH', commands);
       const acked = names(of(events, 'fill').acked as number);
       expect(acked.length).toBeGreaterThan(1);

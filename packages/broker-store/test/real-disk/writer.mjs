@@ -73,7 +73,7 @@ const COMMANDS = {
   },
   inflate: () => (inflate(), {}),
   deflate: () => (rmSync(balloon), {}),
-  refused: async () => {
+  rejected: async () => {
     while (store.writable) await new Promise((resolve) => setTimeout(resolve, 5));
     return { failed: store.status().failed };
   },
@@ -94,7 +94,7 @@ try {
   await store.load();
   await store.start();
 } catch (error) {
-  say({ refused: error.code, message: error.message });
+  say({ rejected: error.code, message: error.message });
   process.exit(1);
 }
 for await (const line of createInterface({ input: process.stdin })) {

@@ -13,7 +13,7 @@ export class Writer {
   private stream: { bytes: Buffer; entry: Entry } | undefined;
   private streamAt = 0;
   /** Records whose write failed but which may still be complete on disk. */
-  private refusedEntries: Entry[] = [];
+  private rejectedEntries: Entry[] = [];
 
   /** @param startWallMs the initial wall-clock time */
   constructor(
@@ -69,7 +69,7 @@ export class Writer {
     const { input } = drawn;
     const names = harness.hasLmqs && drawn.numbered ? drawLmqs(harness.prng, input.topic) : [];
     const result = harness.store.put({ ...input, properties: input.properties + lmqProperties(names) });
-    if (result.status !== 'PUT_OK') return this.refused(result);
+    if (result.status !== 'PUT_OK') return this.rejected(result);
     harness.counts['puts']!++;
     const queueOffset = drawn.numbered ? result.queueOffset : undefined;
     const { physicalOffset: offset, endOffset: end, storeTimestamp: timestamp } = result;
@@ -88,7 +88,7 @@ export class Writer {
     const bodies = Array.from({ length: 1 + prng.int(4) }, () => history.nextBody(8 + prng.int(60)));
     const own = key === undefined ? '' : `KEYS\u0001${key}`;
     const result = store.putBatch(message(topic, queueId, batchBody(bodies, own)));
-    if (result.status !== 'PUT_OK') return this.refused(result);
+    if (result.status !== 'PUT_OK') return this.rejected(result);
     const ids = result.messageIds.split(',').map((id) => parseInt(id.slice(-16), 16));
     bodies.forEach((body, at) =>
       this.took({
@@ -106,7 +106,7 @@ export class Writer {
     return result.endOffset;
   }
 
-  private refused(result: PutResult): number {
+  private rejected(result: PutResult): number {
     const { harness } = this;
     if (harness.faulty || harness.hadFault || !harness.machine.running) {
       harness.lostByFault();
@@ -156,10 +156,10 @@ export class Writer {
         if (!harness.hadFault && machine.running) throw error;
         // Later records get their queue offsets when they are sent.
         if (done === 0) this.forgetStream();
-        this.refusedEntries.push(entry);
+        this.rejectedEntries.push(entry);
         return;
       }
-      this.refusedEntries = [];
+      this.rejectedEntries = [];
       harness.counts['appends']!++;
       harness.note(`append ${at}..${at + piece.length} of ${this.streamAt}..${this.streamAt + bytes.length}`);
       if (done + piece.length === bytes.length) {
@@ -192,8 +192,8 @@ export class Writer {
     const begun = this.stream === undefined ? [] : [this.stream.entry];
     const isThere = (entry: Entry): boolean =>
       entry.end === end && store.recordAtTrustedOffset(entry.offset)?.includes(entry.body) === true;
-    const found = [...begun, ...this.refusedEntries].find(isThere);
-    this.refusedEntries = [];
+    const found = [...begun, ...this.rejectedEntries].find(isThere);
+    this.rejectedEntries = [];
     if (found === undefined || end <= history.end) return;
     history.entries.push(found);
     this.stream = undefined;

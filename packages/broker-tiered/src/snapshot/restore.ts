@@ -49,7 +49,7 @@ export interface RestoreReport {
   readonly missing: readonly string[];
 }
 
-/** Exists during a restore. A broker refuses to start with it, because it would take the partial log for the whole. */
+/** Exists during a restore. A broker does not start with it, because it would take the partial log for the whole. */
 export const restoreMarker = (config: BrokerSettings): string => `${storePaths(config).root}/restoring`;
 
 /**

@@ -10,8 +10,8 @@ it.each([
   [{ aclEnable: true }, [], true],
   [{ aclEnable: true }, [closing], false],
   [{ authenticationEnabled: false }, [], false],
-])('%j with %j is refused: %s', (config, capabilities, refused) => {
+])('%j with %j is rejected: %s', (config, capabilities, rejected) => {
   const build = (): void => requireAccessControl(config, capabilities);
-  if (refused) expect(build).toThrow(expect.objectContaining({ code: 'BAD_CONFIG' }));
+  if (rejected) expect(build).toThrow(expect.objectContaining({ code: 'BAD_CONFIG' }));
   else build();
 });

@@ -36,7 +36,7 @@ describe('message encoding', () => {
   it.each([
     ['two times', { delayMs: 1, delayLevel: 1 }, 'one of delayMs'],
     ['a separator in a value', { properties: { a: 'x\u0002y' } }, 'separate properties'],
-  ])('refuses %s', (_what, fields, text) => {
+  ])('rejects %s', (_what, fields, text) => {
     expect(() => propertiesOf({ ...message, ...fields }, {})).toThrow(text);
   });
 });

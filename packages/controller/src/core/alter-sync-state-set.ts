@@ -2,7 +2,7 @@ import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import type { BrokerSet } from './broker-set';
 import type { AlterSyncStateSetCommand } from './command';
-import { accept, refuse, syncStateSetBody, type Decision } from './decision';
+import { accept, reject, syncStateSetBody, type Decision } from './decision';
 import { ascending } from './event';
 import { liveBroker, type LiveView } from './live-view';
 
@@ -88,5 +88,5 @@ function sameIds(a: readonly number[], b: readonly number[]): boolean {
 
 /** RocketMQ includes the response header's primitive field in rejections too (controller.md 2.2). */
 function rejected(code: number, remark: string): Decision {
-  return refuse(code, remark, Requests.ControllerAlterSyncStateSet.response.header.encode({ newSyncStateSetEpoch: 0 }));
+  return reject(code, remark, Requests.ControllerAlterSyncStateSet.response.header.encode({ newSyncStateSetEpoch: 0 }));
 }

@@ -2,7 +2,7 @@ import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import type { BrokerSet } from './broker-set';
 import type { ApplyBrokerIdCommand } from './command';
-import { accept, refuse, type Decision } from './decision';
+import { accept, reject, type Decision } from './decision';
 
 const MAX_MEMBERS = 1000;
 const MAX_SETS = 10_000;
@@ -14,7 +14,7 @@ const MAX_SETS = 10_000;
 export function applyBrokerId(set: BrokerSet | undefined, command: ApplyBrokerIdCommand, setCount = 0): Decision {
   const { clusterName, brokerName, appliedBrokerId: brokerId, registerCheckCode } = command;
   const header = Requests.ControllerApplyBrokerId.response.header.encode({ clusterName, brokerName });
-  const rejected = (remark: string): Decision => refuse(ResponseCode.CONTROLLER_BROKER_ID_INVALID, remark, header);
+  const rejected = (remark: string): Decision => reject(ResponseCode.CONTROLLER_BROKER_ID_INVALID, remark, header);
   if (set === undefined && brokerId !== 1) {
     return rejected(
       `Broker-set: ${brokerName} hasn't been registered in controller, but broker try to apply brokerId: ${brokerId}`,

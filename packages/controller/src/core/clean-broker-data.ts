@@ -1,7 +1,7 @@
 import { ResponseCode } from '@batonmq/remoting';
 import type { BrokerSet } from './broker-set';
 import type { CleanBrokerDataCommand } from './command';
-import { accept, refuse, type Decision } from './decision';
+import { accept, reject, type Decision } from './decision';
 import { ascending } from './event';
 import { mayBeAlive } from './live-view';
 
@@ -47,5 +47,5 @@ function parseIds(text: string): number[] | undefined {
 }
 
 function rejected(remark: string): Decision {
-  return refuse(ResponseCode.CONTROLLER_INVALID_CLEAN_BROKER_METADATA, remark);
+  return reject(ResponseCode.CONTROLLER_INVALID_CLEAN_BROKER_METADATA, remark);
 }

@@ -19,7 +19,7 @@ export function accept(outcome: Omit<Outcome, 'code'>, ...events: Event[]): Deci
   return { outcome: { code: ResponseCode.SUCCESS, ...outcome }, events };
 }
 
-export function refuse(code: number, remark: string, header?: ExtFields): Decision {
+export function reject(code: number, remark: string, header?: ExtFields): Decision {
   return { outcome: { code, remark, header }, events: [] };
 }
 

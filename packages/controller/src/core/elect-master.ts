@@ -2,7 +2,7 @@ import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { candidatesOf, masterAddressOf, type BrokerSet } from './broker-set';
 import type { ElectMasterCommand } from './command';
-import { accept, refuse, type Decision } from './decision';
+import { accept, reject, type Decision } from './decision';
 import { electMaster, type ElectionChoice } from './election-policy';
 import { applyEvent, type Event } from './event';
 import { liveBroker, mayBeAlive, type LiveView } from './live-view';
@@ -16,21 +16,21 @@ export const ANY_BROKER = -1;
 export function decideElection(set: BrokerSet | undefined, command: ElectMasterCommand): Decision {
   const { brokerId, ifMasterEpoch, live } = command;
   if (set === undefined) {
-    return refuse(ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED, "Broker hasn't been registered");
+    return reject(ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED, "Broker hasn't been registered");
   }
   if (ifMasterEpoch !== undefined && ifMasterEpoch !== set.masterEpoch) {
-    return refuse(ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, `decided meanwhile, in epoch ${set.masterEpoch}`);
+    return reject(ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, `decided meanwhile, in epoch ${set.masterEpoch}`);
   }
   if (command.declinedEpoch === set.masterEpoch && brokerId === set.masterBrokerId) return decline(set, command);
   const { elected, because } = command.passOver === true ? chooseAnother(set, command) : choose(set, command);
   if (elected === undefined && command.passOver === true) {
-    return refuse(
+    return reject(
       ResponseCode.CONTROLLER_ELECT_MASTER_FAILED,
       `no candidate can replace the elected master of ${set.brokerName}`,
     );
   }
   if (elected === undefined) return noCandidate(set, brokerId, because);
-  // A repeated refusal of an earlier epoch must not confirm this one.
+  // A repeated rejection of an earlier epoch must not confirm this one.
   if (elected === set.masterBrokerId)
     return keepMaster(set, command.declinedEpoch === undefined ? brokerId : ANY_BROKER);
   const event = electionOf(set, elected, live, because);
@@ -123,12 +123,12 @@ function highestEpoch(set: BrokerSet, live: LiveView): number {
 /** Records "no master" only once; RocketMQ raises the epoch on every attempt (controller.md 15.2). */
 function noCandidate(set: BrokerSet, brokerId: number, because: string): Decision {
   if (brokerId !== ANY_BROKER) {
-    return refuse(
+    return reject(
       ResponseCode.CONTROLLER_ELECT_MASTER_FAILED,
       `Failed to elect a new master for broker-set: ${set.brokerName}${lostTailHint(set)}`,
     );
   }
-  const decision = refuse(
+  const decision = reject(
     ResponseCode.CONTROLLER_MASTER_NOT_AVAILABLE,
     `No broker of ${set.brokerName} can become master${lostTailHint(set)}`,
   );

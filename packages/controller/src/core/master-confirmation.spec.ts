@@ -155,8 +155,8 @@ describe('known-losses: lazy-flush, a member lost its unsynced tail with the pow
     story.register(1, [], true);
     story.register(2, [1], true);
     expect(story.set).toMatchObject({ masterBrokerId: undefined, syncStateSet: [3], doubtful: [1, 2] });
-    const refused = story.elect(2, [1, 2]);
-    expect(refused.outcome).toMatchObject({ code: 2012, remark: expect.stringContaining('start [3]') as string });
+    const rejected = story.elect(2, [1, 2]);
+    expect(rejected.outcome).toMatchObject({ code: 2012, remark: expect.stringContaining('start [3]') as string });
     story.register(3, [1, 2], true);
     expect(story.set).toMatchObject({ syncStateSet: [1, 2, 3], doubtful: undefined });
   });

@@ -2,7 +2,7 @@ import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { candidatesOf, masterAddressOf, type BrokerSet } from './broker-set';
 import type { RegisterBrokerCommand } from './command';
-import { accept, refuse, syncStateSetBody, type Decision } from './decision';
+import { accept, reject, syncStateSetBody, type Decision } from './decision';
 import { electionOf, noMasterEvent } from './elect-master';
 import { electMaster } from './election-policy';
 import { applyEvent, type Event } from './event';
@@ -27,7 +27,7 @@ export function registerBroker(set: BrokerSet | undefined, command: RegisterBrok
         ? `Broker-set: ${brokerName} hasn't been registered in controller`
         : `BrokerId: ${brokerId} hasn't been registered in broker-set: ${brokerName}`;
     const header = Requests.ControllerRegisterBroker.response.header.encode({ clusterName, brokerName });
-    return refuse(ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED, remark, header);
+    return reject(ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED, remark, header);
   }
   const events: Event[] = [];
   const { internalAddress, confirmsMastership = false, unsyncedTailLost = false } = command;

@@ -152,13 +152,13 @@ export class Readmission {
       return { code: ResponseCode.CONTROLLER_NOT_LEADER, remark: 'The controller is not in leader state' };
     }
     if (theirGroup !== undefined && theirGroup !== group.group)
-      return this.refused(`${id} belongs to group ${theirGroup}, not ${group.group}`);
+      return this.rejected(`${id} belongs to group ${theirGroup}, not ${group.group}`);
     const peer = this.peers().find((one) => one.id === id);
     if (peer === undefined || id === group.selfId)
-      return this.refused(`${id} is not a group member and not among the controllerDLegerPeers of ${group.selfId}`);
+      return this.rejected(`${id} is not a group member and not among the controllerDLegerPeers of ${group.selfId}`);
     const { voters, learners } = membership.status().configuration;
     if (!blank && !voters.includes(id) && !learners.includes(id))
-      return this.refused(`${id} was removed from the group`);
+      return this.rejected(`${id} was removed from the group`);
     if (this.returning.has(id)) return { code: ResponseCode.SUCCESS };
     if (blank && this.neverTookPart(id)) return Requests.ControllerReadmit.reply({ asFounder: true });
     const member = { id, address: raftAddressOf(peer) };
@@ -169,7 +169,7 @@ export class Readmission {
         const { lastIndex } = (await this.metadataOf(peer.address)) ?? { lastIndex: undefined };
         if (lastIndex !== 0) {
           this.returning.delete(id);
-          return this.refused(`${id}, queried at ${peer.address}, does not report an empty store`);
+          return this.rejected(`${id}, queried at ${peer.address}, does not report an empty store`);
         }
         this.host.log.warn({ id }, 'a controller lost its store: removing it and adding it again as a learner');
         await membership.removeMember(id);
@@ -183,8 +183,8 @@ export class Readmission {
     return { code: ResponseCode.SUCCESS };
   }
 
-  private refused(because: string): Outcome {
-    this.warnOnce(`refused a controller: ${because}`);
+  private rejected(because: string): Outcome {
+    this.warnOnce(`rejected a controller: ${because}`);
     return { code: ResponseCode.CONTROLLER_INVALID_REQUEST, remark: because };
   }
 

@@ -154,7 +154,7 @@ export class BrokerRequests {
     if (!this.executor.isLeader || set?.masterBrokerId === undefined) return undefined;
     if (!mayBeAlive(this.liveness.view(brokerName), set, set.masterBrokerId)) return undefined;
     const readiness = await requestMasterTransfer(this.deps.client, set, successorId);
-    return readiness.kind === 'refused' ? readiness.because : undefined;
+    return readiness.kind === 'rejected' ? readiness.because : undefined;
   }
 
   /**

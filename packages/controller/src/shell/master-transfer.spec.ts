@@ -18,12 +18,12 @@ async function requestTransfer(confirmsMastership: boolean, code: number | undef
 
 test.each([
   ['a BatonMQ master accepts the transfer', OURS, 0, 'ready'],
-  ['ours is busy with another change', OURS, 2, 'refused'],
+  ['ours is busy with another change', OURS, 2, 'rejected'],
   ['ours of an earlier release acknowledges nothing that its successor lacks', OURS, 3, 'unasked'],
   ['ours hangs', OURS, SILENCE, 'unasked'],
   ['one that was taken over and proves to be ours', UNKNOWN, 0, 'ready'],
-  ["RocketMQ's", UNKNOWN, 3, 'refused'],
-  ["one that may be RocketMQ's does not respond", UNKNOWN, SILENCE, 'refused'],
+  ["RocketMQ's", UNKNOWN, 3, 'rejected'],
+  ["one that may be RocketMQ's does not respond", UNKNOWN, SILENCE, 'rejected'],
 ])('%s', async (_what, confirms, code, kind) => {
   expect((await requestTransfer(confirms, code)).kind).toBe(kind);
 });

@@ -9,7 +9,7 @@ export type TransferResult =
   /** No transfer is needed, or a BatonMQ master is unreachable and is replaced as if it had died. */
   | { readonly kind: 'unasked' }
   /** The master stays; `because` is shown to the operator. */
-  | { readonly kind: 'refused'; readonly because: string };
+  | { readonly kind: 'rejected'; readonly because: string };
 
 /** Longer than a master waits for its successor. */
 const TIMEOUT_MS = 1000;
@@ -29,7 +29,7 @@ export async function requestMasterTransfer(
     if (response.code === ResponseCode.SUCCESS) return { kind: 'ready' };
     const why = response.remark ?? `code ${response.code}`;
     if (response.code === ResponseCode.REQUEST_CODE_NOT_SUPPORTED) return withoutTransfer(set, why);
-    return { kind: 'refused', because: `the master rejected the transfer: ${why}` };
+    return { kind: 'rejected', because: `the master rejected the transfer: ${why}` };
   } catch (error) {
     return withoutTransfer(set, textOf(error));
   }
@@ -45,5 +45,5 @@ function withoutTransfer({ masterBrokerId, members }: BrokerSet, why: string): T
   const found = `broker ${masterBrokerId} at ${master?.address} is master and cannot transfer the role (${why.trim()})`;
   const danger = 'a Java master that is replaced while running may lose its last acknowledged messages';
   const advice = 'stop it first, and another is elected; or accept the loss with mqadmin electMaster --unclean';
-  return { kind: 'refused', because: `${found}: ${danger}; ${advice}` };
+  return { kind: 'rejected', because: `${found}: ${danger}; ${advice}` };
 }

@@ -19,7 +19,7 @@ const REPORT_EVERY_MS = 10_000;
 export class Admission {
   private readonly byAddress = new Map<string, number>();
   private total = 0;
-  private refused = 0;
+  private rejected = 0;
   private reportedMs = -Infinity;
 
   constructor(
@@ -34,7 +34,7 @@ export class Admission {
    */
   admit(socket: Socket, isProxy = false): boolean {
     const why = this.rejectionReason(socket);
-    if (why !== undefined) return this.refuse(socket, socket.remoteAddress ?? '?', why);
+    if (why !== undefined) return this.reject(socket, socket.remoteAddress ?? '?', why);
     if (!isProxy && !this.admitFrom(socket, undefined)) return false;
     this.total += 1;
     socket.once('close', () => (this.total -= 1));
@@ -48,7 +48,7 @@ export class Admission {
     const address = given.replace(/^::ffff:/, '');
     const fromThere = this.byAddress.get(address) ?? 0;
     if (fromThere >= (this.limits.maxConnectionsPerAddress ?? Infinity))
-      return this.refuse(socket, address, `${fromThere} connections from this address are open`);
+      return this.reject(socket, address, `${fromThere} connections from this address are open`);
     this.byAddress.set(address, fromThere + 1);
     socket.once('close', () => {
       const left = (this.byAddress.get(address) ?? 1) - 1;
@@ -58,7 +58,7 @@ export class Admission {
     return true;
   }
 
-  private refuse(socket: Socket, address: string, why: string): false {
+  private reject(socket: Socket, address: string, why: string): false {
     socket.destroy();
     this.report(address, why);
     return false;
@@ -76,12 +76,12 @@ export class Admission {
 
   /** Logs rejections at a limited rate. */
   private report(address: string, why: string): void {
-    this.refused += 1;
+    this.rejected += 1;
     const now = performance.now();
     if (now - this.reportedMs < REPORT_EVERY_MS) return;
     this.reportedMs = now;
-    this.log.warn({ address, why, refused: this.refused }, 'rejecting connections');
-    this.refused = 0;
+    this.log.warn({ address, why, rejected: this.rejected }, 'rejecting connections');
+    this.rejected = 0;
   }
 }
 

@@ -33,11 +33,11 @@ export function openSocket(
 ): void {
   detectProtocol(socket, deps, (isTls, remote) => {
     const { mode, certificate } = deps.tls?.server() ?? { mode: 'disabled', certificate: undefined };
-    const refuse = (why: string): void => refuseSocket(socket, deps.log, why);
-    if (isTls && mode === 'disabled') return refuse('TLS is disabled');
-    if (isTls && certificate === undefined) return refuse('no TLS certificate is configured');
+    const reject = (why: string): void => rejectSocket(socket, deps.log, why);
+    if (isTls && mode === 'disabled') return reject('TLS is disabled');
+    if (isTls && certificate === undefined) return reject('no TLS certificate is configured');
     const plaintextAllowed = deps.plainFrom?.(remote ?? `${socket.remoteAddress}:${socket.remotePort}`) === true;
-    if (!isTls && mode === 'enforcing' && !plaintextAllowed) return refuse('TLS is required');
+    if (!isTls && mode === 'enforcing' && !plaintextAllowed) return reject('TLS is required');
     if (isTls && certificate !== undefined)
       deps.acceptor.take(socket, certificate, (secure) => deliver(secure, remote));
     else deliver(socket, remote);
@@ -60,7 +60,7 @@ function detectProtocol(
     if (!isAfterHeader) {
       const header = readProxyHeader(seen);
       if (header.kind === 'need-more') return;
-      if (header.kind === 'malformed') return refuseSocket(socket, log, 'malformed PROXY header');
+      if (header.kind === 'malformed') return rejectSocket(socket, log, 'malformed PROXY header');
       isAfterHeader = true;
       const isProxy = trusts(socket.remoteAddress ?? '');
       if (header.kind === 'header') {
@@ -82,8 +82,8 @@ function detectProtocol(
   socket.resume();
 }
 
-function refuseSocket(socket: Socket, log: Logger, why: string): void {
-  log.info({ remote: `${socket.remoteAddress}:${socket.remotePort}`, why }, 'connection refused');
+function rejectSocket(socket: Socket, log: Logger, why: string): void {
+  log.info({ remote: `${socket.remoteAddress}:${socket.remotePort}`, why }, 'connection rejected');
   socket.destroy();
 }
 

@@ -27,7 +27,7 @@ export async function lockFile(path: string): Promise<FileLock> {
   };
   try {
     // `held` is per thread. LevelDB's table of locked paths is per process, but LevelDB opens and closes the LOCK file
-    // even when the table refuses it. Other threads must therefore fail on a database whose LOCK does not matter.
+    // even when the table rejects it. Other threads must therefore fail on a database whose LOCK does not matter.
     opened.unshift(await open(join(fs.realpathSync(holder), 'threads'), path));
     opened.unshift(await open(holder, path));
   } catch (error) {

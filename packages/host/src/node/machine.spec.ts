@@ -25,10 +25,10 @@ describe('compression', () => {
 
   it('rejects corrupt, truncated and oversized input', () => {
     const small = nodeCompression.deflate(Buffer.alloc(10_000));
-    const refused = expect.objectContaining({ code: 'COMPRESSION' });
-    expect(() => nodeCompression.inflate(small, 9999)).toThrow(refused);
-    expect(() => nodeCompression.inflate(small.subarray(0, small.length - 2), 10_000)).toThrow(refused);
-    expect(() => nodeCompression.inflate(Buffer.from('not zlib'), 100)).toThrow(refused);
+    const rejected = expect.objectContaining({ code: 'COMPRESSION' });
+    expect(() => nodeCompression.inflate(small, 9999)).toThrow(rejected);
+    expect(() => nodeCompression.inflate(small.subarray(0, small.length - 2), 10_000)).toThrow(rejected);
+    expect(() => nodeCompression.inflate(Buffer.from('not zlib'), 100)).toThrow(rejected);
   });
 });
 

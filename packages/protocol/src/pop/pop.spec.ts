@@ -46,7 +46,7 @@ describe('handles', () => {
   });
 
   it.each(['', '1 2 3', '1 2 3 4 5 b 6 7', 'x 1 2 3 0 b 2 3', '1 1 2 3 0  2 3', '1 1 2 3 0 b -2 3'])(
-    'refuses %j',
+    'rejects %j',
     (text) => expect(parsePopHandle(text)).toBeUndefined(),
   );
 });

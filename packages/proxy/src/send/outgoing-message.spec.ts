@@ -102,7 +102,7 @@ describe('a message of a 5.x client', () => {
       {},
       'x',
     ],
-  ])('is refused with %s: %j %j', (code, system, user, body) => {
+  ])('is rejected with %s: %j %j', (code, system, user, body) => {
     expect(() => outgoing(system, user, body)).toThrow(expect.objectContaining({ code }));
   });
 });

@@ -84,8 +84,8 @@ export class SendMessage {
     const deadlineMs = Math.min(call.deadlineMs - RESERVE_MS, host.clock.monotonicMs() + LONGEST_MS);
     const entries = await this.sendAll(outgoing, route, withDeadline(call, deadlineMs));
     const status = commonStatus(entries.map((entry) => entry.status));
-    const isRefused = entries.length === 1 && entries[0]?.messageId === undefined;
-    return { status, entries: isRefused ? [] : entries };
+    const isRejected = entries.length === 1 && entries[0]?.messageId === undefined;
+    return { status, entries: isRejected ? [] : entries };
   };
 
   /** Sends concurrently, or sequentially if any message has a message group. */

@@ -14,14 +14,14 @@ export type Effect =
   | { readonly kind: 'restore'; readonly snapshot: Snapshot }
   /** Result of `propose`: the index of its first entry, or a rejection. */
   | { readonly kind: 'proposed'; readonly firstIndex: number }
-  | { readonly kind: 'refused'; readonly because: 'not-leader' | 'transferring' }
+  | { readonly kind: 'rejected'; readonly because: 'not-leader' | 'transferring' }
   /** The read may proceed once the preceding apply effects are done. */
   | { readonly kind: 'read-ready'; readonly id: number }
   | { readonly kind: 'read-failed'; readonly id: number }
   | { readonly kind: 'transfer-ended'; readonly because: 'handed-over' | 'timeout' | 'no-successor' | 'not-leader' }
   /** Result of `change`. It completes when a non-joint configuration at or after `index` is applied. */
   | { readonly kind: 'change-accepted'; readonly index: number }
-  | { readonly kind: 'change-refused'; readonly because: ChangeRejection }
+  | { readonly kind: 'change-rejected'; readonly because: ChangeRejection }
   /** The active configuration changed. */
   | { readonly kind: 'configured'; readonly configuration: Configuration }
   /** A message with an implausible term was dropped: it is forged, or the sender's disk is corrupt. */

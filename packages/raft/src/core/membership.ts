@@ -89,16 +89,16 @@ export function syncProgress(state: RaftState, nextIndex: number): void {
  */
 export function handleChange(state: RaftState, change: MembershipChange): void {
   const because = rejectionOf(state);
-  if (because !== undefined) return emit(state, { kind: 'change-refused', because });
+  if (because !== undefined) return emit(state, { kind: 'change-rejected', because });
   const next = applyChange(state.configuration, change, state.log.lastIndex + 1);
   if (next === undefined) return emit(state, { kind: 'change-accepted', index: state.configuration.index });
-  if (next.voters.length === 0) return emit(state, { kind: 'change-refused', because: 'no-voters' });
+  if (next.voters.length === 0) return emit(state, { kind: 'change-rejected', because: 'no-voters' });
   if (!next.voters.every((id) => isCaughtUp(state, id))) {
-    return emit(state, { kind: 'change-refused', because: 'not-caught-up' });
+    return emit(state, { kind: 'change-rejected', because: 'not-caught-up' });
   }
   // The change takes effect immediately; without a quorum it could be neither committed nor reverted.
   if (!hasQuorum(next, (id) => isFollowing(state, id))) {
-    return emit(state, { kind: 'change-refused', because: 'no-quorum' });
+    return emit(state, { kind: 'change-rejected', because: 'no-quorum' });
   }
   emit(state, { kind: 'change-accepted', index: next.index });
   appendConfiguration(state, next);

@@ -8,8 +8,8 @@ import type { Entry, NodeId } from './types';
 
 /** Appends proposals, then persists and replicates them in parallel. */
 export function propose(state: RaftState, data: readonly Buffer[]): void {
-  if (state.role !== 'leader') return emit(state, { kind: 'refused', because: 'not-leader' });
-  if (state.leaderTransfer !== undefined) return emit(state, { kind: 'refused', because: 'transferring' });
+  if (state.role !== 'leader') return emit(state, { kind: 'rejected', because: 'not-leader' });
+  if (state.leaderTransfer !== undefined) return emit(state, { kind: 'rejected', because: 'transferring' });
   const firstIndex = state.log.lastIndex + 1;
   const entries = data.map((bytes, i): Entry => ({
     index: firstIndex + i,

@@ -66,28 +66,28 @@ export async function writeSnapshotFile(
  */
 export function readSnapshotFile(files: Files, path: string, checksums: Checksums = nodeChecksums): GroupImage {
   const file = files.open(path, 'read');
-  const refuse = (what: string, cause?: unknown): RaftError =>
+  const reject = (what: string, cause?: unknown): RaftError =>
     new RaftError('CORRUPT', `${path} is not a valid snapshot: ${what}`, { hint: 'take another copy', cause });
   try {
     const read = (at: number, length: number): Buffer => {
       const bytes = Buffer.alloc(length);
-      if (file.readSync(bytes, 0, length, at) < length) throw refuse(`it ends before byte ${at + length}`);
+      if (file.readSync(bytes, 0, length, at) < length) throw reject(`it ends before byte ${at + length}`);
       return bytes;
     };
     const head = read(0, HEAD_BYTES);
-    if (!head.subarray(0, 8).equals(MAGIC)) throw refuse(`it does not begin with ${MAGIC.toString()}`);
+    if (!head.subarray(0, 8).equals(MAGIC)) throw reject(`it does not begin with ${MAGIC.toString()}`);
     const jsonBytes = head.readUInt32BE(12);
-    if (HEAD_BYTES + jsonBytes > file.bytes()) throw refuse('its header is truncated');
+    if (HEAD_BYTES + jsonBytes > file.bytes()) throw reject('its header is truncated');
     const json = read(HEAD_BYTES, jsonBytes);
-    if (checksums.crc32(json) !== head.readUInt32BE(8)) throw refuse('its header does not match its checksum');
+    if (checksums.crc32(json) !== head.readUInt32BE(8)) throw reject('its header does not match its checksum');
     const { group, index, term, bytes, crc, configuration } = JSON.parse(json.toString()) as Header;
-    if (HEAD_BYTES + jsonBytes + bytes !== file.bytes()) throw refuse(`it should have ${bytes} bytes of data`);
+    if (HEAD_BYTES + jsonBytes + bytes !== file.bytes()) throw reject(`it should have ${bytes} bytes of data`);
     const data = read(HEAD_BYTES + jsonBytes, bytes);
-    if (checksums.crc32(data) !== crc) throw refuse('its data does not match its checksum');
+    if (checksums.crc32(data) !== crc) throw reject('its data does not match its checksum');
     return { group, index, term, data, ...(configuration === undefined ? {} : { configuration }) };
   } catch (error) {
     if (codeOf(error) === 'CORRUPT') throw error;
-    throw refuse(textOf(error), error);
+    throw reject(textOf(error), error);
   } finally {
     file.close();
   }

@@ -73,7 +73,7 @@ describe('LevelStorage', () => {
     ['a missing piece of the snapshot', (db) => db.del(Key.chunk(3, 1))],
     ['a log that ends before its snapshot', async (db) => db.clear({ gte: Key.run(1), lt: Key.run(99) })],
     ['a lost hard state', (db) => db.del(Key.hardState)],
-  ])('refuses to open with %s', async (_, change) => {
+  ])('does not open with %s', async (_, change) => {
     const storage = await damaged(change);
     await expect(storage.open()).rejects.toMatchObject({ code: 'CORRUPT' });
   });

@@ -58,18 +58,18 @@ export class Admission {
     if (!verdict.accepted) return verdict;
     const { from: id, ticket = '' } = hello;
     if (this.pendingChecks >= MAX_PENDING_CHECKS)
-      return refuse(`${this.pendingChecks} other connections are being checked`);
+      return reject(`${this.pendingChecks} other connections are being checked`);
     this.pendingChecks += 1;
     try {
       const known = identity.peers.find((peer) => peer.id === id)?.address;
       const address = known ?? (await this.addressOf(identity, id));
       if (address === undefined) {
-        return refuse(`node ${id} is not known to any reachable member; add it to this node's peers`);
+        return reject(`node ${id} is not known to any reachable member; add it to this node's peers`);
       }
       const peer = { id, address };
       if (ticket === '' || this.verified.get(id) !== ticket) {
         const because = await this.verifyTicket(identity, peer, ticket);
-        if (because !== undefined) return refuse(because);
+        if (because !== undefined) return reject(because);
         this.verified.set(id, ticket);
       }
       return {
@@ -125,6 +125,6 @@ export class Admission {
   }
 }
 
-function refuse(because: string): Admitted {
+function reject(because: string): Admitted {
   return { accepted: false, because };
 }

@@ -168,15 +168,15 @@ export class FramedTransport implements RaftTransport {
     const rejection = verdict.accepted ? '' : verdict.because;
     writeFrame(connection, encodeHello(helloTo(this.peers.self, hello.from, rejection)));
     if (!verdict.accepted) {
-      this.refuse(connection, verdict.because);
+      this.reject(connection, verdict.because);
       return undefined;
     }
     this.peers.greeted(verdict.peer, verdict.unknownPeerIndex);
     return verdict.peer.id;
   }
 
-  private refuse(connection: Connection, because: string): void {
-    this.host.log.warn({ remote: connection.remote, because }, 'refused a raft peer');
+  private reject(connection: Connection, because: string): void {
+    this.host.log.warn({ remote: connection.remote, because }, 'rejected a raft peer');
     connection.end();
   }
 }

@@ -14,14 +14,14 @@ it.each<[string, Partial<Hello>, RegExp]>([
   ['that is unknown', { from: 'x' }, /node x is not a member of group g/],
   ['with the id of this node', { from: 'b' }, /node b is not a member/],
   ['that addresses another node', { to: 'c' }, /node a looks for c, this is b/],
-  ['that sent a rejection', { rejection: 'no' }, /the peer refuses: no/],
+  ['that sent a rejection', { rejection: 'no' }, /the peer rejects: no/],
   [
     'that is too new',
     { protocolVersion: 9, oldestVersion: PROTOCOL_VERSION + 1 },
     /speaks versions 3 to 9, node b 1 to 2/,
   ],
   ['that is too old', { protocolVersion: OLDEST_VERSION - 1, oldestVersion: 0 }, /speaks versions 0 to 0/],
-])('refuses a peer %s', (_, change, because) => {
+])('rejects a peer %s', (_, change, because) => {
   expect(validateHello(b, { ...helloTo(a, 'b'), ...change })).toMatchObject({
     accepted: false,
     because: expect.stringMatching(because),

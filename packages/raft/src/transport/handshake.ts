@@ -20,23 +20,23 @@ export function helloTo(identity: TransportIdentity, to: NodeId, rejection = '')
 
 /** Checks version, group and receiver, and that the sender is a member or has a newer configuration. */
 export function validateHello(identity: TransportIdentity, hello: Hello): Verdict {
-  const refuse = (because: string): Verdict => ({ accepted: false, because });
-  if (hello.rejection !== '') return refuse(`the peer refuses: ${hello.rejection}`);
+  const reject = (because: string): Verdict => ({ accepted: false, because });
+  if (hello.rejection !== '') return reject(`the peer rejects: ${hello.rejection}`);
   if (hello.oldestVersion > PROTOCOL_VERSION || hello.protocolVersion < OLDEST_VERSION) {
     const theirs = `${hello.oldestVersion} to ${hello.protocolVersion}`;
-    return refuse(
+    return reject(
       `node ${hello.from} speaks versions ${theirs}, node ${identity.id} ${OLDEST_VERSION} to ${PROTOCOL_VERSION}`,
     );
   }
   if (hello.group !== identity.group)
-    return refuse(`node ${hello.from} belongs to group ${hello.group}, not ${identity.group}`);
-  if (hello.to !== identity.id) return refuse(`node ${hello.from} looks for ${hello.to}, this is ${identity.id}`);
+    return reject(`node ${hello.from} belongs to group ${hello.group}, not ${identity.group}`);
+  if (hello.to !== identity.id) return reject(`node ${hello.from} looks for ${hello.to}, this is ${identity.id}`);
   if (hello.from !== identity.id && identity.peers.some((peer) => peer.id === hello.from)) {
     return { accepted: true, peer: hello.from };
   }
   const { peersIndex = 0 } = hello;
   if (hello.from === identity.id || peersIndex <= (identity.settledIndex ?? 0)) {
-    return refuse(`node ${hello.from} is not a member of group ${identity.group}`);
+    return reject(`node ${hello.from} is not a member of group ${identity.group}`);
   }
   return { accepted: true, peer: hello.from, unknownPeer: { address: hello.address ?? '', peersIndex } };
 }

@@ -7,7 +7,7 @@ interface Recorded {
   readonly call: number;
   response: number;
   committed: boolean;
-  refused: boolean;
+  rejected: boolean;
 }
 
 /** The calls and responses of all clients, in one total order. */
@@ -25,7 +25,7 @@ export class History {
   read(): (result: number | undefined) => void {
     const operation = this.begin('read', 0);
     return (result) => {
-      if (result === undefined) operation.refused = true;
+      if (result === undefined) operation.rejected = true;
       else this.responded(operation, result);
     };
   }
@@ -33,7 +33,7 @@ export class History {
   private begin(kind: 'swap' | 'read', value: number): Recorded {
     const response = Number.POSITIVE_INFINITY;
     const call = this.now++;
-    const operation: Recorded = { kind, value, result: undefined, call, response, committed: false, refused: false };
+    const operation: Recorded = { kind, value, result: undefined, call, response, committed: false, rejected: false };
     this.operations.push(operation);
     return operation;
   }
@@ -57,14 +57,14 @@ export class History {
   }
 
   /** The operation was rejected and will never take effect. */
-  refused(value: number): void {
+  rejected(value: number): void {
     const operation = this.swaps.get(value);
-    if (operation !== undefined) operation.refused = true;
+    if (operation !== undefined) operation.rejected = true;
   }
 
   /** An operation that was reported as dropped, but was committed. */
   get brokenRejection(): number | undefined {
-    return this.operations.find(({ refused, committed }) => refused && committed)?.value;
+    return this.operations.find(({ rejected, committed }) => rejected && committed)?.value;
   }
 
   /** The operations to linearize. Omits reads without a response, and swaps with neither a commit nor a response. */

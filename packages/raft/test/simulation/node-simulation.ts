@@ -87,7 +87,7 @@ class World {
     if (!together) throw new Violation(`liveness: the group does not come together\n${this.describe()}`);
     for (const incarnation of this.incarnations.values()) incarnation.alive = false;
     const { brokenRejection } = this.history;
-    if (brokenRejection !== undefined) throw new Violation(`outcome: ${brokenRejection} was refused, but happened`);
+    if (brokenRejection !== undefined) throw new Violation(`outcome: ${brokenRejection} was rejected, but happened`);
     if (!isLinearizable(this.history.toCheck())) throw new Violation('linearizable history: there is no order for it');
   }
 
@@ -236,7 +236,7 @@ class World {
           (error: unknown) => {
             isKnown(error);
             const { code } = error as RaftError;
-            if (code === 'NOT_LEADER' || code === 'DROPPED') this.history.refused(value);
+            if (code === 'NOT_LEADER' || code === 'DROPPED') this.history.rejected(value);
           },
         );
       }

@@ -271,8 +271,8 @@ export class SimNode {
         counts.proposals++;
         this.offered.forEach((value, i) => this.placed.set(effect.firstIndex + i, { term: state.term, value }));
         return;
-      case 'refused':
-        return this.offered.forEach((value) => history.refused(value));
+      case 'rejected':
+        return this.offered.forEach((value) => history.rejected(value));
       case 'configured':
         this.world.trace?.(`${this.id} has members ${JSON.stringify(effect.configuration)}`);
         this.leadsSinceMs = this.nowMs(); // allow time to contact the new majority
@@ -296,7 +296,7 @@ export class SimNode {
     }
     this.placed.delete(entry.index);
     if (placed.term === entry.term) history.swapped(value, before);
-    else history.refused(placed.value);
+    else history.rejected(placed.value);
   }
 
   private readReady(id: number, state: RaftState): void {

@@ -143,7 +143,7 @@ class Simulation implements SimContext {
     if (this.faults.steadyMs > 0) this.assertStableLeader();
     this.counts.committed = this.checker.committed.length;
     const { brokenRejection } = this.history;
-    if (brokenRejection !== undefined) throw new Violation(`outcome: ${brokenRejection} was refused, but happened`);
+    if (brokenRejection !== undefined) throw new Violation(`outcome: ${brokenRejection} was rejected, but happened`);
     if (!isLinearizable(this.history.toCheck())) throw new Violation('linearizable history: there is no order for it');
   }
 

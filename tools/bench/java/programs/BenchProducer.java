@@ -99,8 +99,8 @@ public final class BenchProducer {
                     if (counted) {
                         record((System.nanoTime() - before) / 1000);
                     }
-                } catch (Exception refused) {
-                    firstFailure.compareAndSet(null, String.valueOf(refused));
+                } catch (Exception rejected) {
+                    firstFailure.compareAndSet(null, String.valueOf(rejected));
                     failed += counted ? 1 : 0;
                 }
             }

@@ -55,9 +55,9 @@ public final class GrpcClient {
             .setMessageListener(message -> {
                 String body = textOf(message.getBody());
                 events.emit("received", "body", body, "attempt", message.getDeliveryAttempt());
-                boolean refused = body.equals("refused once") && message.getDeliveryAttempt() == 1;
+                boolean rejected = body.equals("rejected once") && message.getDeliveryAttempt() == 1;
                 seen.add(body);
-                return refused ? ConsumeResult.FAILURE : ConsumeResult.SUCCESS;
+                return rejected ? ConsumeResult.FAILURE : ConsumeResult.SUCCESS;
             })
             .build();
         producer = provider.newProducerBuilder()
@@ -76,7 +76,7 @@ public final class GrpcClient {
             Thread.sleep(500);
         }
         events.emit("ready");
-        producer.send(message("orders", "refused once").build());
+        producer.send(message("orders", "rejected once").build());
         for (int n = 0; n < 5; n++) {
             producer.send(message("steps", "step " + n).setMessageGroup("g").build());
         }

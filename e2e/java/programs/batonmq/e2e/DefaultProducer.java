@@ -53,8 +53,8 @@ public final class DefaultProducer {
                 } else {
                     failed(status.name());
                 }
-            } catch (Exception refused) {
-                failed(String.valueOf(refused).split("\n", 2)[0]);
+            } catch (Exception rejected) {
+                failed(String.valueOf(rejected).split("\n", 2)[0]);
             }
             longest.accumulateAndGet((System.nanoTime() - start) / 1_000_000, Math::max);
             if (i % 100 == 0) {

@@ -11,7 +11,7 @@ import org.apache.rocketmq.common.message.Message;
  * after {@code prefix}, a producer that sends the numbers {@code 0 .. count-1} to it one after the other, each until it is
  * acknowledged, and a consumer.
  *
- * <p>Arguments: namesrv, prefix, kinds (joined with commas), count, rate (of each). Events: ready; acked {kind, n}; refused {kind, n, why};
+ * <p>Arguments: namesrv, prefix, kinds (joined with commas), count, rate (of each). Events: ready; acked {kind, n}; rejected {kind, n, why};
  * consumed {kind, n, queue, id}; sent, when all have been; done.
  */
 public final class EveryKind {
@@ -113,7 +113,7 @@ public final class EveryKind {
             events.emit("acked", "kind", kind, "n", number);
             return true;
         } catch (Exception failed) {
-            events.emit("refused", "kind", kind, "n", number, "why", String.valueOf(failed).split("\n", 2)[0]);
+            events.emit("rejected", "kind", kind, "n", number, "why", String.valueOf(failed).split("\n", 2)[0]);
             return false;
         }
     }

@@ -14,7 +14,7 @@ import org.apache.rocketmq.common.message.Message;
  *
  * <p>{@code sendTimeoutMs}: of one send; the client does not retry within it, so a long one leaves that to us.
  *
- * <p>Events: ready; ack {n, sentAt, at, tries, offsetMsgId} (times are epoch ms, sentAt of the try that succeeded); refused {n, why}
+ * <p>Events: ready; ack {n, sentAt, at, tries, offsetMsgId} (times are epoch ms, sentAt of the try that succeeded); rejected {n, why}
  * for a failed try; gaveUp {n}; done {acked, gaveUp}.
  */
 public final class Producer {
@@ -95,7 +95,7 @@ public final class Producer {
             } catch (Exception failed) {
                 why = firstLine(failed);
             }
-            events.emit("refused", "n", number, "why", why);
+            events.emit("rejected", "n", number, "why", why);
             if (System.nanoTime() > giveUpAt) {
                 gaveUp.incrementAndGet();
                 events.emit("gaveUp", "n", number);

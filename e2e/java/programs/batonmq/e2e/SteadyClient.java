@@ -128,8 +128,8 @@ public final class SteadyClient {
                 } else {
                     tracker.failed(result.getSendStatus().name());
                 }
-            } catch (Exception refused) {
-                tracker.failed(String.valueOf(refused).split("\n", 2)[0]);
+            } catch (Exception rejected) {
+                tracker.failed(String.valueOf(rejected).split("\n", 2)[0]);
             }
         }
     }

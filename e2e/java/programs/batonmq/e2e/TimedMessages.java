@@ -15,7 +15,7 @@ import org.apache.rocketmq.common.message.MessageExt;
  * Sends messages for a later time ({@code setDelayTimeSec}, {@code setDelayTimeMs}, {@code setDeliverTimeMs} in turn), spread over
  * {@code minMs .. minMs+spreadMs}, recalls every {@code recallEvery}-th, and consumes the topic until its standard input ends.
  *
- * <p>Events: ready; timed {n, due}; refused {n, why}; recalled {n}; sent {count}; delivered {n, due, stored, at}; done.
+ * <p>Events: ready; timed {n, due}; rejected {n, why}; recalled {n}; sent {count}; delivered {n, due, stored, at}; done.
  * Times are epoch ms. Called by reflection where a client older than 5.0 has no such method.
  */
 public final class TimedMessages {
@@ -91,9 +91,9 @@ public final class TimedMessages {
                     }
                     return;
                 }
-                events.emit("refused", "n", n, "why", result.getSendStatus());
+                events.emit("rejected", "n", n, "why", result.getSendStatus());
             } catch (Exception failed) {
-                events.emit("refused", "n", n, "why", failed);
+                events.emit("rejected", "n", n, "why", failed);
             }
             LockSupport.parkNanos(10_000_000);
         }

@@ -15,7 +15,7 @@ import org.apache.rocketmq.common.message.MessageExt;
  * and every third left undecided until the broker checks back; of the last kind every second one is committed then. A number whose half message
  * is not acknowledged has no local transaction, and is not tried again.
  *
- * <p>Arguments: namesrv, topic, group, first, count, rate. Events: ready; half {n, verdict} once acknowledged; refused {n, why}; asked {n};
+ * <p>Arguments: namesrv, topic, group, first, count, rate. Events: ready; half {n, verdict} once acknowledged; rejected {n, why}; asked {n};
  * sent; done.
  */
 public final class Transactions {
@@ -56,10 +56,10 @@ public final class Transactions {
             try {
                 SendStatus status = producer.sendMessageInTransaction(message, n).getSendStatus();
                 if (status != SendStatus.SEND_OK) {
-                    events.emit("refused", "n", n, "why", status.name());
+                    events.emit("rejected", "n", n, "why", status.name());
                 }
             } catch (Exception failed) {
-                events.emit("refused", "n", n, "why", failed.getClass().getSimpleName());
+                events.emit("rejected", "n", n, "why", failed.getClass().getSimpleName());
             }
             LockSupport.parkNanos(1_000_000_000L / options.number("rate"));
         }

@@ -44,7 +44,7 @@ final class NumberedSends {
                 send.send(n);
                 events.emit("acked", "kind", kind, "n", n++);
             } catch (Exception failed) {
-                events.emit("refused", "kind", kind, "why", failed);
+                events.emit("rejected", "kind", kind, "why", failed);
             }
         }
     }

@@ -14,7 +14,7 @@ export const reachable: Check = ({ brokers }) =>
 
 /** Above diskMaxUsedSpaceRatio (75 %), old logs are deleted early; at 90 %, sends are rejected. */
 const FULL = 0.75;
-const REFUSES = 0.9;
+const REJECTS = 0.9;
 
 export const disk: Check = ({ brokers }) =>
   brokers.flatMap(({ address, status }): Finding[] => {
@@ -35,7 +35,7 @@ export const disk: Check = ({ brokers }) =>
         key: `disk of ${address}`,
         what: `the disk of ${address} is ${Math.round(used * 100)} % full`,
         why:
-          used >= REFUSES ? 'the broker rejects sends' : 'messages are deleted early; at 90 % the broker rejects sends',
+          used >= REJECTS ? 'the broker rejects sends' : 'messages are deleted early; at 90 % the broker rejects sends',
         remedy: `mqadmin deleteExpiredCommitLog -b ${address}; or a larger disk, or a shorter fileReservedTime`,
       },
     ];

@@ -128,7 +128,7 @@ describe('Forwarder', () => {
     expect(local.extFields).toMatchObject(expected);
   });
 
-  it('refuses a held pop whose signature forbids shortening it', async () => {
+  it('rejects a held pop whose signature forbids shortening it', async () => {
     const pop = { ...request(RequestCode.POP_MESSAGE), extFields: { pollTime: '5000', [SIGNATURE]: 's' } };
     expect(await holdFor(2000, pop)).toMatchObject({ code: 14 });
     expect(group.headers).toEqual([]);

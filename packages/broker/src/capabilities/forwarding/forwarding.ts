@@ -68,7 +68,7 @@ export const forwarding = capability(keys, (core, settings) => {
     switch (hopRule.decide(arrival, { isMaster, epoch, serves: isMaster && serves() })) {
       case 'wait':
         return hold(request, client, limitMs ?? host.clock.monotonicMs() + HOLD_MS);
-      case 'refuse':
+      case 'reject':
         return notMaster;
       case 'forward':
         if (!isMaster) drain.recordActivity();

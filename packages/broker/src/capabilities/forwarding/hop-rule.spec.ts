@@ -16,8 +16,8 @@ it.each<[string, number, number | undefined, RoleState, HopAction]>([
   ['forwarded with an earlier epoch', SEND, 3, master, 'serve'],
   ['forwarded, meant for a later epoch', SEND, 5, master, 'wait'],
   ['forwarded to a slave that is about to lead', SEND, 5, slave, 'wait'],
-  ['forwarded to a master that steps down', SEND, 4, leaving, 'refuse'],
-  ['forwarded to a slave: no loops', SEND, 4, slave, 'refuse'],
+  ['forwarded to a master that steps down', SEND, 4, leaving, 'reject'],
+  ['forwarded to a slave: no loops', SEND, 4, slave, 'reject'],
 ])('%s', (_what, code, hop, role, expected) => {
   expect(hopRule.decide({ needsMaster: standardRequests.get(code)?.servedBy === 'master', hop }, role)).toBe(expected);
 });

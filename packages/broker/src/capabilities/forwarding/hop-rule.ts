@@ -14,10 +14,10 @@ export interface RoleState {
 }
 
 /**
- * - `refuse`: reject it without side effects; the sender looks up the master again.
+ * - `reject`: reject it without side effects; the sender looks up the master again.
  * - `wait`: hold it briefly, because this broker may be about to learn of its election.
  */
-export type HopAction = 'serve' | 'forward' | 'refuse' | 'wait';
+export type HopAction = 'serve' | 'forward' | 'reject' | 'wait';
 
 /** Decides how a replica handles a request. An object, so that mutation tests can replace the rule. */
 export const hopRule = {
@@ -30,7 +30,7 @@ export const hopRule = {
     if (hop === undefined) return 'serve';
     if (!isMaster && !needsMaster) return 'serve';
     if (hop > epoch) return 'wait';
-    if (!isMaster || !serves) return 'refuse';
+    if (!isMaster || !serves) return 'reject';
     return 'serve';
   },
 };

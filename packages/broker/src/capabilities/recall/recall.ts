@@ -124,22 +124,22 @@ export class Recall {
   private checked(topic: string, text: string): RecallHandle {
     const { role, topics, host } = this.deps;
     const o = this.options;
-    const refuse = (code: number, what: string): never => {
+    const reject = (code: number, what: string): never => {
       throw new RequestRejected(code, `recall failed, ${what}`);
     };
-    if (!o.recallMessageEnable) return refuse(ResponseCode.NO_PERMISSION, 'operation is forbidden');
-    if (role.current === 'slave') return refuse(ResponseCode.SLAVE_NOT_AVAILABLE, 'broker service not available');
+    if (!o.recallMessageEnable) return reject(ResponseCode.NO_PERMISSION, 'operation is forbidden');
+    if (role.current === 'slave') return reject(ResponseCode.SLAVE_NOT_AVAILABLE, 'broker service not available');
     if (!role.isMaster || ((o.brokerPermission & PERM_WRITE) === 0 && !o.allowRecallWhenBrokerNotWriteable))
-      return refuse(ResponseCode.SERVICE_NOT_AVAILABLE, 'broker service not available');
-    if (topics.get(topic) === undefined) return refuse(ResponseCode.TOPIC_NOT_EXIST, `the topic[${topic}] not exist`);
+      return reject(ResponseCode.SERVICE_NOT_AVAILABLE, 'broker service not available');
+    if (topics.get(topic) === undefined) return reject(ResponseCode.TOPIC_NOT_EXIST, `the topic[${topic}] not exist`);
     const handle = decodeRecallHandle(text);
-    if (handle === undefined) return refuse(ResponseCode.ILLEGAL_OPERATION, 'recall handle is invalid');
-    if (handle.topic !== topic) return refuse(ResponseCode.ILLEGAL_OPERATION, 'topic not match');
+    if (handle === undefined) return reject(ResponseCode.ILLEGAL_OPERATION, 'recall handle is invalid');
+    if (handle.topic !== topic) return reject(ResponseCode.ILLEGAL_OPERATION, 'topic not match');
     if (handle.brokerName !== o.brokerName)
-      return refuse(ResponseCode.ILLEGAL_OPERATION, 'broker service not available');
+      return reject(ResponseCode.ILLEGAL_OPERATION, 'broker service not available');
     const leftMs = handle.dueMs - host.clock.wallMs();
     if (leftMs <= 0 || leftMs >= o.timerMaxDelaySec * 1000)
-      return refuse(ResponseCode.ILLEGAL_OPERATION, 'timestamp invalid');
+      return reject(ResponseCode.ILLEGAL_OPERATION, 'timestamp invalid');
     return handle;
   }
 }

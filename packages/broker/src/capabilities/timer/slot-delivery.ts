@@ -35,9 +35,9 @@ export class SlotDelivery {
 
   /**
    * @param maxMessages limit for this step
-   * @returns `refused` if the store is rejecting writes (retry later); `broken` if part of the slot's list is missing
+   * @returns `rejected` if the store is rejecting writes (retry later); `broken` if part of the slot's list is missing
    */
-  step(maxMessages: number): 'done' | 'more' | 'refused' | 'broken' {
+  step(maxMessages: number): 'done' | 'more' | 'rejected' | 'broken' {
     switch (this.phase) {
       case 'list':
         if (!this.reader.read(NODES_PER_STEP)) return 'more';
@@ -61,7 +61,7 @@ export class SlotDelivery {
     }
   }
 
-  private deliver(maxMessages: number): 'done' | 'more' | 'refused' {
+  private deliver(maxMessages: number): 'done' | 'more' | 'rejected' {
     for (let i = 0, bytes = 0; i < maxMessages && bytes < BYTES_PER_STEP; i++) {
       const entry = this.entries[this.next];
       if (entry === undefined) return 'done';
@@ -69,7 +69,7 @@ export class SlotDelivery {
       if (message !== undefined) {
         bytes += message.totalSize;
         if (this.isDeleted(message)) this.ports.deleted(message);
-        else if (!this.ports.deliver(message, entry, this.slotMs)) return 'refused';
+        else if (!this.ports.deliver(message, entry, this.slotMs)) return 'rejected';
       }
       this.next++;
     }

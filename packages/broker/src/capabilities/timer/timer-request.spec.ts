@@ -70,7 +70,7 @@ describe('redirectTimed', () => {
     ],
     ['a crowded slot', pair('TIMER_DELAY_SEC', '5'), {}, true, ResponseCode.SYSTEM_ERROR],
     ['a broker without wheel', pair('TIMER_DELAY_SEC', '5'), { timerWheelEnable: false }, false, 1],
-  ])('refuses %s', (_what, properties, rules, crowded, code) =>
+  ])('rejects %s', (_what, properties, rules, crowded, code) =>
     expect(place(properties, rules, crowded)).toMatchObject({ code }),
   );
 });

@@ -285,13 +285,13 @@ export class TimerService {
     this.followClockBack();
     if (!this.leading) this.takeOffer();
     const linked = timerStopEnqueue ? 'idle' : this.link();
-    if (linked === 'refused') return limits.RETRY_MS;
+    if (linked === 'rejected') return limits.RETRY_MS;
     const heldFromMs = this.firstHeldSlot();
     if (linked === 'idle' && this.delivering) this.linkedFirst = 0;
     if (this.leading && !this.delivering) this.openDelivery();
     if (this.delivering && this.position < this.linkedFirst) return 0;
     const delivered = !this.delivering || timerStopDequeue ? 'idle' : this.deliverDue(heldFromMs);
-    if (delivered === 'refused') return limits.RETRY_MS;
+    if (delivered === 'rejected') return limits.RETRY_MS;
     const hasMore = this.delivering && !timerStopDequeue && this.future.run();
     return hasMore || linked === 'more' || delivered === 'more' ? 0 : undefined;
   }
@@ -338,7 +338,7 @@ export class TimerService {
 
   // ---- linking ----
 
-  private link(): 'idle' | 'more' | 'refused' {
+  private link(): 'idle' | 'more' | 'rejected' {
     const { store } = this;
     this.position = Math.max(this.position, store.minOffsetInQueue(TIMER_TOPIC, 0));
     for (let count = 0; count < limits.MESSAGES_PER_TICK;) {
@@ -353,7 +353,7 @@ export class TimerService {
       for (const bytes of found.messages) {
         for (let at = 0; at < bytes.length && this.position < end; count++) {
           const message = decodeMessage(bytes, at);
-          if (!this.handle(message)) return 'refused';
+          if (!this.handle(message)) return 'rejected';
           at += message.totalSize;
           this.reach(message.queueOffset + 1);
         }
@@ -429,7 +429,7 @@ export class TimerService {
   // ---- delivering ----
 
   /** @param heldFromMs the first slot that must not be delivered yet */
-  private deliverDue(heldFromMs: number): 'idle' | 'more' | 'refused' {
+  private deliverDue(heldFromMs: number): 'idle' | 'more' | 'rejected' {
     const { precisionMs } = this.files.shape;
     const now = Math.min(this.alignedNow(), heldFromMs);
     if (now - this.current.readTimeMs > limits.LONG_GAP_SLOTS * precisionMs) this.passGap(now);
@@ -446,7 +446,7 @@ export class TimerService {
       }
       const isInTime = this.host.clock.wallMs() - (slotMs + precisionMs) < limits.IN_TIME_MS;
       const result = this.delivery.step(isInTime ? limits.MESSAGES_PER_TICK_ON_TIME : limits.MESSAGES_PER_TICK);
-      if (result === 'more' || result === 'refused') return result;
+      if (result === 'more' || result === 'rejected') return result;
       this.delivery = undefined;
       if (result === 'broken') {
         this.relink(slotMs);

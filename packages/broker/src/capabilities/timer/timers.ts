@@ -36,8 +36,8 @@ export const timers = capability(declaration, (core, settings) => {
       triggerProperties: TIMED_BY,
       place: (message) => redirectTimed(message, settings, host.clock.wallMs(), () => false),
     });
-    requests.handle(Requests.GetTimerCheckPoint, refusing('The checkpoint is null'));
-    requests.handle(Requests.GetTimerMetrics, refusing('The timer message store is null'));
+    requests.handle(Requests.GetTimerCheckPoint, rejecting('The checkpoint is null'));
+    requests.handle(Requests.GetTimerMetrics, rejecting('The timer message store is null'));
     return {};
   }
   const files = new TimerStore(host, {
@@ -121,6 +121,6 @@ const lifecycleOf = ({ topics }: BrokerCore, timer: TimerService): LifecycleHook
   stop: () => timer.stop(),
 });
 
-const refusing = (remark: string) => (): never => {
+const rejecting = (remark: string) => (): never => {
   throw new RequestRejected(ResponseCode.SYSTEM_ERROR, remark);
 };

@@ -21,13 +21,13 @@ export class GroupAttributes {
     for (const [change, value] of Object.entries(changes)) {
       const name = change.replace(/^[+-]/, '');
       const rule = this.known.get(name);
-      if (rule === undefined) throw refused(`unsupported group attribute "${change}"`);
+      if (rule === undefined) throw rejected(`unsupported group attribute "${change}"`);
       if (change.startsWith('-')) delete wanted[name];
       else if (isAllowed(rule, value)) wanted[name] = value;
-      else throw refused(`${name} must be ${describeRule(rule)}, not ${JSON.stringify(value)}`);
+      else throw rejected(`${name} must be ${describeRule(rule)}, not ${JSON.stringify(value)}`);
     }
     return wanted;
   }
 }
 
-const refused = (remark: string): RequestRejected => new RequestRejected(ResponseCode.SYSTEM_ERROR, remark);
+const rejected = (remark: string): RequestRejected => new RequestRejected(ResponseCode.SYSTEM_ERROR, remark);

@@ -13,12 +13,12 @@ describe('ConsumerOffsets', () => {
   const host = nodeHost(silentLog);
   let saved: Json | undefined;
   let writes = 0;
-  let refuses = false;
+  let rejects = false;
   const fileOf = (read: () => Json | undefined): TableFile => ({
     holds: () => {},
     read,
     change: (patch) => {
-      if (refuses) throw new Error('no space');
+      if (rejects) throw new Error('no space');
       saved = JSON.parse(JSON.stringify(patched(saved, patch))) as Json;
       writes += 1;
     },
@@ -60,9 +60,9 @@ describe('ConsumerOffsets', () => {
   it('retries a failed save', () => {
     const offsets = make();
     offsets.commit('Orders', 'readers', 0, 9);
-    refuses = true;
+    rejects = true;
     expect(() => offsets.saveIfChanged()).toThrow('no space');
-    refuses = false;
+    rejects = false;
     offsets.saveIfChanged();
     expect(writes).toBe(1);
   });

@@ -52,16 +52,16 @@ export class TopicAttributes {
       const name = change.replace(/^[+-]/, '');
       const attribute = this.known.get(name);
       if (attribute === undefined)
-        throw refused(`unsupported attribute "${name}", expected one of ${[...this.known.keys()].join(', ')}`);
+        throw rejected(`unsupported attribute "${name}", expected one of ${[...this.known.keys()].join(', ')}`);
       if (change.startsWith('-')) delete wanted[name];
       else if (isAllowed(attribute.values, value)) wanted[name] = value;
-      else throw refused(`${name}=${value}: expected ${describeRule(attribute.values)}`);
+      else throw rejected(`${name}=${value}: expected ${describeRule(attribute.values)}`);
       const before = present?.[name] ?? attribute.fallback;
       if (attribute.isFixed && present !== undefined && before !== (wanted[name] ?? attribute.fallback))
-        throw refused(`${name} of the topic ${topic} cannot be changed`);
+        throw rejected(`${name} of the topic ${topic} cannot be changed`);
     }
     if (wanted['queue.type'] === 'BatchCQ' && wanted['cleanup.policy'] === 'COMPACTION')
-      throw refused('queue.type=BatchCQ and cleanup.policy=COMPACTION exclude each other');
+      throw rejected('queue.type=BatchCQ and cleanup.policy=COMPACTION exclude each other');
     return wanted;
   }
 }
@@ -73,9 +73,9 @@ export function readAttributeChanges(text = ''): Record<string, string> {
     items.map((item) => {
       const [name = '', value = ''] = item.split('=');
       if (/^-./.test(name) || (/^\+./.test(name) && value !== '')) return [name, value];
-      throw refused(`attribute "${item}" must be +key=value or -key`);
+      throw rejected(`attribute "${item}" must be +key=value or -key`);
     }),
   );
 }
 
-const refused = (remark: string): RequestRejected => new RequestRejected(ResponseCode.SYSTEM_ERROR, remark);
+const rejected = (remark: string): RequestRejected => new RequestRejected(ResponseCode.SYSTEM_ERROR, remark);

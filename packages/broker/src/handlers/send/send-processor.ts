@@ -60,7 +60,7 @@ interface Rejection {
   readonly code: number;
   readonly remark: string;
 }
-const refuse = (code: number, remark: string): Rejection => ({ code, remark });
+const reject = (code: number, remark: string): Rejection => ({ code, remark });
 
 const MULTI_TAG_FLAG = 0x2;
 /** Marks an inner batch, which the consumer unpacks. */
@@ -72,13 +72,13 @@ export class SendProcessor {
 
   readonly handle = ({ header: send, request, peer }: Incoming<typeof Requests.SendMessage>): Response | undefined => {
     if (this.deps.role.current === 'slave') {
-      return this.refused(refuse(ResponseCode.SYSTEM_BUSY, '[REJECTREQUEST]system busy: this broker is a slave'));
+      return this.rejected(reject(ResponseCode.SYSTEM_BUSY, '[REJECTREQUEST]system busy: this broker is a slave'));
     }
 
     const target = this.target(send);
-    if ('code' in target) return this.refused(target);
+    if ('code' in target) return this.rejected(target);
     const unready = this.deps.acks.rejection();
-    if (unready !== undefined && propertyOf(send.properties, 'WAIT') !== 'false') return this.refused(unready);
+    if (unready !== undefined && propertyOf(send.properties, 'WAIT') !== 'false') return this.rejected(unready);
     return send.batch ? this.putBatch(request, peer, send, target) : this.putOne(request, peer, send, target);
   };
 
@@ -88,7 +88,7 @@ export class SendProcessor {
     return { MSG_REGION: regionId, TRACE_ON: traceOn };
   }
 
-  private refused(rejection: Rejection | Response): Response {
+  private rejected(rejection: Rejection | Response): Response {
     return { ...rejection, header: this.always() };
   }
 
@@ -98,23 +98,23 @@ export class SendProcessor {
     const known = topics.get(send.topic);
     if (known === undefined || !role.isMaster) {
       const problem = topicNameProblem(send.topic);
-      if (problem !== undefined) return refuse(ResponseCode.INVALID_PARAMETER, problem);
+      if (problem !== undefined) return reject(ResponseCode.INVALID_PARAMETER, problem);
       if (!role.isMaster)
-        return refuse(ResponseCode.SERVICE_NOT_AVAILABLE, 'service not available now: this broker has no role yet');
+        return reject(ResponseCode.SERVICE_NOT_AVAILABLE, 'service not available now: this broker has no role yet');
     }
     if (topics.isClosed(send.topic)) {
-      return refuse(ResponseCode.NO_PERMISSION, `sending to the topic ${send.topic} is forbidden`);
+      return reject(ResponseCode.NO_PERMISSION, `sending to the topic ${send.topic} is forbidden`);
     }
     if (known?.order === true && (config.brokerPermission & PERM_WRITE) === 0) {
-      return refuse(ResponseCode.NO_PERMISSION, `the broker ${config.brokerName} is not writable`);
+      return reject(ResponseCode.NO_PERMISSION, `the broker ${config.brokerName} is not writable`);
     }
     const topic = known ?? topicForSend(topics, send, config.autoCreateTopicEnable);
     if (topic === undefined) {
-      return refuse(ResponseCode.TOPIC_NOT_EXIST, `topic ${send.topic} not exist, apply first please!`);
+      return reject(ResponseCode.TOPIC_NOT_EXIST, `topic ${send.topic} not exist, apply first please!`);
     }
     const queues = Math.max(topic.readQueueNums, topic.writeQueueNums);
     if (send.queueId >= queues) {
-      return refuse(
+      return reject(
         ResponseCode.INVALID_PARAMETER,
         `request queueId ${send.queueId} is illegal, topic ${send.topic} has ${queues} queues`,
       );
@@ -127,11 +127,11 @@ export class SendProcessor {
 
   /** A consumer sends directly to its retry topic if CONSUMER_SEND_MSG_BACK failed (broker.md 5.3). */
   private retryTarget(send: Send, queueId: number, multiTag: boolean): Target | Rejection {
-    if (send.batch) return refuse(ResponseCode.MESSAGE_ILLEGAL, 'a batch to a retry topic is not supported');
+    if (send.batch) return reject(ResponseCode.MESSAGE_ILLEGAL, 'a batch to a retry topic is not supported');
     const name = send.topic.slice(RETRY_PREFIX.length);
     const group = this.deps.groups.find(name);
     if (group === undefined)
-      return refuse(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `subscription group not exist, ${name}`);
+      return reject(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `subscription group not exist, ${name}`);
     const max = send.maxReconsumeTimes ?? group.retryMaxTimes;
     if (send.reconsumeTimes <= max && !this.deps.locks.anyHeld(name)) {
       return { topic: send.topic, queueId, multiTag, properties: withoutProperty(send.properties, FIRST_POP_TIME) };
@@ -161,11 +161,11 @@ export class SendProcessor {
     };
     const { putHooks, store } = this.deps;
     const placed = putHooks.rejectionOf(message) ?? putHooks.place(message);
-    if ('code' in placed) return this.refused(placed);
+    if ('code' in placed) return this.rejected(placed);
     // The store gives such a record no queue offset, so it would be acknowledged and never delivered.
     if (isUndecided(placed))
-      return this.refused(
-        refuse(
+      return this.rejected(
+        reject(
           ResponseCode.MESSAGE_ILLEGAL,
           'sysFlag is prepared or rolled back, but the message starts no transaction',
         ),
@@ -187,7 +187,7 @@ export class SendProcessor {
 
   private putBatch(request: RemotingCommand, peer: Peer, send: Send, target: Target): Response | undefined {
     if (target.topic.length > 127)
-      return this.refused(refuse(ResponseCode.MESSAGE_ILLEGAL, 'the topic of a batch has more than 127 characters'));
+      return this.rejected(reject(ResponseCode.MESSAGE_ILLEGAL, 'the topic of a batch has more than 127 characters'));
     const { store, brokerProperties, topics, putHooks } = this.deps;
     const batch: BatchInput = {
       topic: target.topic,
@@ -203,20 +203,20 @@ export class SendProcessor {
     };
     const requested: MessageInput = { ...batch, properties: send.properties };
     const placed = putHooks.place(requested);
-    if ('code' in placed) return this.refused(placed);
+    if ('code' in placed) return this.rejected(placed);
     if (placed !== requested)
-      return this.refused(
-        refuse(ResponseCode.MESSAGE_ILLEGAL, 'a batch cannot be delayed or half of a transaction, nor have a priority'),
+      return this.rejected(
+        reject(ResponseCode.MESSAGE_ILLEGAL, 'a batch cannot be delayed or half of a transaction, nor have a priority'),
       );
     const uniqueKey = propertyOf(send.properties, 'UNIQ_KEY');
     const isInner = uniqueKey !== undefined && hasBatchQueues(topics.get(target.topic));
     const sysFlag = isInner ? batch.sysFlag | INNER_BATCH_FLAGS : batch.sysFlag;
     const rejection = putHooks.rejectionOf({ ...requested, sysFlag }, !isInner);
-    if (rejection !== undefined) return this.refused(rejection);
+    if (rejection !== undefined) return this.rejected(rejection);
     if (!isInner) return this.respond(request, peer, store.putBatch(batch), target, send.properties);
     const count = messagesIn(batch.body);
     if (count === undefined)
-      return this.refused(refuse(ResponseCode.MESSAGE_ILLEGAL, 'the body of the batch is malformed'));
+      return this.rejected(reject(ResponseCode.MESSAGE_ILLEGAL, 'the body of the batch is malformed'));
     const result = store.put({
       ...batch,
       sysFlag,
@@ -234,7 +234,7 @@ export class SendProcessor {
     more?: ExtFields,
     count = result.count,
   ): Response | undefined {
-    if (result.status !== 'PUT_OK') return this.refused(rejectionOf(result.status, result.reason));
+    if (result.status !== 'PUT_OK') return this.rejected(rejectionOf(result.status, result.reason));
     const size = result.endOffset - result.physicalOffset;
     this.deps.traffic.in(topic, count, size);
     if (deadLetterGroup !== undefined)

@@ -234,7 +234,12 @@ export class RemotingPeer implements Peer, FrameHolder {
         this.router.typeOf(command.code)?.body,
       );
       if (bodyIsRead === undefined) this.router.dispatch(command, this);
-      else void bodyIsRead.then(() => this.closed || this.router.dispatch(command, this));
+      else {
+        bodyIsRead.then(
+          () => this.closed || this.router.dispatch(command, this),
+          (error: unknown) => this.fail(command, error),
+        );
+      }
     } catch (error) {
       this.fail(command, error);
     }

@@ -32,3 +32,15 @@ it('passes only declared fields between a broker and a client', async () => {
   expect(received).toEqual({ ...declared, bname: 'a' });
   expect(returned).toEqual([0, []]);
 });
+
+it('handles a failed broker lookup while it resends a heartbeat', async () => {
+  const names = jest.fn<Promise<string[]>, []>().mockResolvedValueOnce([]).mockRejectedValue(new Error('unreachable'));
+  const brokers = { names, invoke: jest.fn(), nameOf: () => undefined };
+  const relay = new Relay({ host: nodeHost(silentLog), catalog: standardRequests, brokers }, {} as Peer);
+  await relay.toAll(commandOf({ code: RequestCode.HEART_BEAT }));
+  relay.resendHeartbeat();
+  // An unhandled rejection is raised before the next iteration, and fails the test.
+  await new Promise(setImmediate);
+  relay.stop();
+  expect(names).toHaveBeenCalledTimes(2);
+});

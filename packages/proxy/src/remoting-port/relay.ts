@@ -89,9 +89,11 @@ export class Relay {
   resendHeartbeat(): void {
     const { heartbeat } = this;
     if (heartbeat === undefined || this.peer.closed) return;
-    void this.deps.brokers.names().then((names) => {
-      for (const name of names) this.deps.brokers.invoke(name, heartbeat, this.context(heartbeat)).catch(() => {}); // best effort
-    });
+    const { brokers } = this.deps;
+    brokers
+      .names()
+      .then((names) => Promise.all(names.map((name) => brokers.invoke(name, heartbeat, this.context(heartbeat)))))
+      .catch(() => {}); // best effort: the client's next heartbeat registers it
   }
 
   stop(): void {

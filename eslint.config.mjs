@@ -135,6 +135,11 @@ const restrictedFolders = (folders) => ({
   ],
 });
 
+/** A few files load only their own projects. For the whole workspace, tools/lint.mjs asks for shared programs. */
+const typeInformation = process.env.BATONMQ_LINT_ALL
+  ? { project: ['tsconfig.lint.json', 'packages/console/tsconfig.ui.json'] }
+  : { projectService: true };
+
 export default [
   {
     ignores: [
@@ -157,6 +162,15 @@ export default [
     files: ['**/*.{ts,tsx,mjs}'],
     rules: {
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
+    },
+  },
+  {
+    files: ['packages/*/{src,test,ui}/**/*.{ts,tsx}', 'e2e/**/*.ts'],
+    languageOptions: { parserOptions: { ...typeInformation, tsconfigRootDir: import.meta.dirname } },
+    rules: {
+      '@typescript-eslint/no-floating-promises': 'error',
+      '@typescript-eslint/no-misused-promises': 'error',
+      '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
     },
   },
   {

@@ -75,6 +75,24 @@ const violations = [
     what: "the console's UI renders data as HTML",
     code: `export const violation = (text: string): string => (document.body.innerHTML = text);\n`,
   },
+  {
+    project: 'raft',
+    rule: '@typescript-eslint/no-floating-promises',
+    what: 'a promise that nothing awaits',
+    code: `export function violation(work: () => Promise<void>): void {\n  work();\n}\n`,
+  },
+  {
+    project: 'raft',
+    rule: '@typescript-eslint/no-misused-promises',
+    what: 'an async function where its result is dropped',
+    code: `export const violation = (work: () => Promise<void>): void => [1].forEach(work);\n`,
+  },
+  {
+    project: 'raft',
+    rule: '@typescript-eslint/switch-exhaustiveness-check',
+    what: 'a switch that misses a case',
+    code: `export function violation(kind: 'a' | 'b'): void {\n  switch (kind) {\n    case 'a':\n  }\n}\n`,
+  },
 ].map((violation, index) => ({
   ...violation,
   file: posix.join('packages', violation.project, 'src', violation.folder ?? '', `lint-violation-${index}.ts`),

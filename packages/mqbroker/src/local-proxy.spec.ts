@@ -17,10 +17,18 @@ function compose(which: typeof program, keys: Record<string, string> = {}) {
   return which.compose(nodeHost(silentLog), { map: new Map(Object.entries(all)), source: 'test', machine: anyMachine });
 }
 
+async function startThenStop(proxy: { start(): Promise<void>; stop(): Promise<void> } | undefined): Promise<void> {
+  try {
+    await proxy?.start();
+  } finally {
+    await proxy?.stop();
+  }
+}
+
 async function startAndStop(file: object, brokerKeys = {}): Promise<void> {
   writeFileSync(proxyConfigPath, JSON.stringify({ grpcServerPort: 0, ...file }));
   const [, proxy] = compose(program, brokerKeys).components;
-  await proxy?.start().finally(() => proxy.stop());
+  await startThenStop(proxy);
 }
 
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -36,7 +44,7 @@ describe("a proxy in its broker's process", () => {
     const map = new Map(Object.entries({ namesrvAddr: '127.0.0.1:1', enableProxy: 'true' }));
     const machine = { ...anyMachine, rocketmqHome: directory };
     const [, proxy] = program.compose(nodeHost(silentLog), { map, source: 'test', machine }).components;
-    await expect(proxy?.start().finally(() => proxy.stop())).rejects.toThrow(/needs its own credentials/);
+    await expect(startThenStop(proxy)).rejects.toThrow(/needs its own credentials/);
   });
 
   it('cannot disable the access control of the broker', () =>

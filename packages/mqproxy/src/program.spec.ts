@@ -14,6 +14,14 @@ function warningsOf(keys: Record<string, string>): string[] {
   return warnings;
 }
 
+async function startThenStop(proxy: { start(): Promise<void>; stop(): Promise<void> } | undefined): Promise<void> {
+  try {
+    await proxy?.start();
+  } finally {
+    await proxy?.stop();
+  }
+}
+
 describe('mqproxy', () => {
   it('accepts the default RocketMQ configuration and a name server address', () => {
     const { components, ready } = compose({ rocketMQClusterName: 'DefaultCluster', namesrvAddr: '127.0.0.1:9876' });
@@ -38,7 +46,7 @@ describe('mqproxy', () => {
   it('does not fall back to a self-signed certificate if only the key is configured', async () => {
     const ports = { grpcServerPort: '0', remotingListenPort: '0' };
     const [proxy] = compose({ namesrvAddr: 'a:1', tlsKeyPath: '/key', ...ports }).components;
-    await expect(proxy?.start().finally(() => proxy.stop())).rejects.toThrow('tlsCertPath');
+    await expect(startThenStop(proxy)).rejects.toThrow('tlsCertPath');
   });
 
   it('exports proxy metrics under RocketMQ names', async () => {
@@ -55,7 +63,7 @@ describe('mqproxy', () => {
     [{ aclEnable: 'true' }, /needs its own credentials/],
   ])('rejects the incomplete access control configuration %j', async (keys, expected) => {
     const [proxy] = compose({ namesrvAddr: 'a:1', grpcServerPort: '0', remotingListenPort: '0', ...keys }).components;
-    await expect(proxy?.start().finally(() => proxy.stop())).rejects.toThrow(expected);
+    await expect(startThenStop(proxy)).rejects.toThrow(expected);
   });
 
   it.each(['authenticationEnable', 'authorisationEnabled', 'aclEnabled'])(

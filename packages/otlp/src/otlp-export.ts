@@ -30,7 +30,7 @@ export class OtlpExport implements Lifecycle {
 
   /** Starts exporting every `periodMs`; the first export follows one period later. */
   async start(): Promise<void> {
-    this.cancel = this.host.timers.every(this.destination.periodMs, () => this.deliver());
+    this.cancel = this.host.timers.every(this.destination.periodMs, () => void this.deliver());
   }
 
   /** Stops exporting and closes the destination. */
@@ -39,6 +39,7 @@ export class OtlpExport implements Lifecycle {
     await this.destination.close();
   }
 
+  /** Never rejects: a failure is logged, and the next period retries. */
   private async deliver(): Promise<void> {
     if (this.isBusy || !this.program.hasStarted()) return;
     this.isBusy = true;

@@ -14,12 +14,13 @@ async function example(): Promise<{ arrived: boolean; now: number }> {
     );
   void serve(server.boot());
   const client = world.machine('client').boot();
-  client.timers.after(10, async () => {
+  const greet = async () => {
     const connection = await client.network.connect({ host: 'server', port: 7, timeoutMs: 1000 });
     world.partition(['client'], ['server']);
     connection.write(Buffer.from('hello'));
     client.timers.after(5000, () => world.heal());
-  });
+  };
+  client.timers.after(10, () => void greet());
   const arrived = await world.run(60_000, () => heard === 'hello');
   return { arrived, now: world.now() };
 }

@@ -103,7 +103,7 @@ export const pop = capability(declaration, (core, settings) => {
   core.store.onArrival((topic, queueId, maxOffset, tagsCode) => service.arrived(topic, queueId, maxOffset, tagsCode));
   core.topics.reserve({ topicName: ORDER_INFO_TOPIC, closed: true });
   core.store.retention.hold({ name: 'pop revive', offset: () => service.oldestUnprocessed(), yieldsToFullDisk: true });
-  const retention = new PoppedRetention(deps, service, core.config.cleanResourceInterval);
+  const retention = new PoppedRetention(deps, service, core, core.config.cleanResourceInterval);
   core.store.retention.hold(retention);
   core.topics.addDependents((topic) => service.retryTopics.dependentsOf(topic));
   core.topics.onDeleted((topic) => service.topicDeleted(topic));

@@ -26,18 +26,12 @@ export { LMQ_NAMES, LMQ_OFFSETS } from './lmq/lmq-dispatch';
 export { isLmqTopic } from './lmq/lmq-name';
 export { exportLmqs, type LmqExportHost } from './lmq/export-lmqs';
 
-export { TimerStore, type TimedRecord, type TimerStoreOptions } from './timer/timer-store';
-export {
-  type TimerCheckpoint,
-  type TimerProgress,
-  decodeTimerCheckpoint,
-  encodeTimerCheckpoint,
-} from './timer/timer-checkpoint';
-export { SlotReader, type TimerEntry } from './timer/slot-reader';
-export { slotTime, wheelShape, type WheelShape } from './timer/slot-assignment';
+// For features that keep files of their own in the store's formats.
+export { FileSeries } from './file-series';
+export { OpenFiles } from './open-files';
+export { BATCH_UNIT_BYTES, BatchUnit, writeBatchUnit } from './format/batch-unit';
+export { fileName, startOffsetOf } from './format/file-name';
 
-export { CompactedQueues, type CompactedSizes } from './compaction/compacted-queues';
-export type { CompactedQueue } from './compaction/compacted-queue';
 export type { RetentionHold, RetentionHolds } from './cleaning/retention-holds';
 export type { QueueEnd } from './queue/queue-ends';
 export { DYNAMIC_STORE_OPTIONS } from './options';

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MemoryDisk } from './memory-disk';
+import { MemoryDisk } from '@batonmq/simulator';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { decodeMessage } from '@batonmq/message';
 import { Fixture, message } from './store-fixture';

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { bodiesOf } from './check-store';
-import { MemoryDisk } from './memory-disk';
+import { MemoryDisk } from '@batonmq/simulator';
 import { Fixture, hostOfBoot, message } from './store-fixture';
 
 /** A seeded random number generator, for reproducible runs. */

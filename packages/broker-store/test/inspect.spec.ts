@@ -1,7 +1,7 @@
 import { nodeHost, silentLog } from '@batonmq/host';
 import type { Files } from '@batonmq/host';
 import { inspectStore, reportText } from '../src/index';
-import { MemoryDisk } from './memory-disk';
+import { MemoryDisk } from '@batonmq/simulator';
 import { Fixture, message } from './store-fixture';
 
 const OPTIONS = { mappedFileSizeCommitLog: 4096 };

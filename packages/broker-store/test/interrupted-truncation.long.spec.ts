@@ -1,6 +1,5 @@
-import { World } from '@batonmq/simulator';
+import { World, CrashingFiles } from '@batonmq/simulator';
 import { MessageStore } from '../src/index';
-import { CrashingFiles } from './simulation/crashing-files';
 import { message, testOptions } from './store-fixture';
 
 const QUEUES = 3;

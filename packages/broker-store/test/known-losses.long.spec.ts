@@ -1,6 +1,6 @@
 import { nodeHost, silentLog } from '@batonmq/host';
 import { bodiesOf } from './check-store';
-import { MemoryDisk } from './memory-disk';
+import { MemoryDisk } from '@batonmq/simulator';
 import { Fixture, message } from './store-fixture';
 
 const LOG0 = '/store/commitlog/00000000000000000000';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { bodiesOf } from './check-store';
-import { MemoryDisk } from './memory-disk';
+import { MemoryDisk } from '@batonmq/simulator';
 import { Fixture, message } from './store-fixture';
 
 const FILE = 4096;

@@ -1,6 +1,6 @@
 import { type Host, nodeHost, silentLog } from '@batonmq/host';
 import { bodiesOf } from './check-store';
-import { MemoryDisk } from './memory-disk';
+import { MemoryDisk } from '@batonmq/simulator';
 import { Fixture, message, testOptions } from './store-fixture';
 import { MessageStore } from '../src/index';
 

@@ -22,7 +22,7 @@ it('by default registers nothing and does not load the AWS SDK', () => {
   const registered = ({ metadata, metrics, store }: Broker['core']) => [
     [...metadata.tables.keys()],
     [...metrics].map(({ name }) => name),
-    store.retention.offsetOf('tiered storage'),
+    store.retention.lowestOffset(),
   ];
   expect(registered(coreOf({}))).toEqual(registered(coreOf({}, [])));
   expect(registered(coreOf(ENABLED))).not.toEqual(registered(coreOf({}, [])));

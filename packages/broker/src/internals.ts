@@ -3,6 +3,7 @@
  */
 export { Forwarder } from './capabilities/forwarding/forwarder';
 export { hopRule, type IncomingRequest, type RoleState } from './capabilities/forwarding/hop-rule';
+export { TimerStore } from './capabilities/timer/files/timer-store';
 export { TimerTracker } from './capabilities/timer/timer-tracker';
 export { TimerOutput } from './capabilities/timer/timer-output';
 export { EndTransaction } from './capabilities/transaction/end-transaction';

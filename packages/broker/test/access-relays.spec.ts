@@ -1,6 +1,7 @@
 import { ForwardingHeader } from '@batonmq/protocol';
 import { RequestCode, commandOf, writeJson, type ExtFields } from '@batonmq/remoting';
-import { Forwarder, operators } from '../src';
+import { operators } from '../src';
+import { Forwarder } from '../src/capabilities/forwarding/forwarder';
 import { AuthBrokerFixture } from './auth-broker-fixture';
 
 describe('a relayed request under access control', () => {

@@ -1,6 +1,6 @@
 import { RemotingClient, RequestCode, signWith, writeJson, type RemotingCommand } from '@batonmq/remoting';
 import { pair, parseOffsetMessageId } from '@batonmq/message';
-import { Forwarder } from '../src';
+import { Forwarder } from '../src/capabilities/forwarding/forwarder';
 import { AuthBrokerFixture, credentialsOf } from './auth-broker-fixture';
 
 describe('transactions under access control', () => {

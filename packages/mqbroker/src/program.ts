@@ -1,4 +1,4 @@
-import { Broker, catalogOf, keysOf, type Capability } from '@batonmq/broker';
+import { Broker, FallbackForwarder, catalogOf, fallbackAccess, keysOf, type Capability } from '@batonmq/broker';
 import { openS3, tieredStorage } from '@batonmq/broker-tiered';
 import { capabilities as standardCapabilities } from '@batonmq/capabilities';
 import {
@@ -16,7 +16,6 @@ import type { Host } from '@batonmq/host';
 import { isSafeToStop, type Composition, type Flags, type Program, type Properties } from '@batonmq/launcher';
 import { LocalProxy } from './local-proxy';
 import { withProxyMetrics } from './local-proxy-metrics';
-import { FallbackForwarder } from './fallback-forwarder';
 
 /** Configuration keys for the options that are set by command-line flags. */
 const proxyKeys = schema('local proxy', {
@@ -77,8 +76,11 @@ export const brokerProgram = (capabilities: readonly Capability[]): Program => (
       const { listenPort, fastPort } = brokerAddresses(config);
       return config.keepAddress ? { host: config.bindAddress, ports: [listenPort, fastPort] } : undefined;
     },
-    fallback: (host, properties) =>
-      new FallbackForwarder(host, read(properties, capabilities), catalogOf(capabilities)),
+    fallback: (host, properties) => {
+      const config = read(properties, capabilities);
+      const catalog = catalogOf(capabilities);
+      return new FallbackForwarder(host, config, fallbackAccess(host, config, catalog), catalog);
+    },
   },
   validate: (properties) => validate(read(properties, capabilities)),
   compose: (host, properties) => compose(host, properties, capabilities),

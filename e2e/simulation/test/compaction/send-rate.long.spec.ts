@@ -3,7 +3,7 @@ import { RequestCode } from '@batonmq/remoting';
 import { COMPACTED, Group } from '../in-sync/group';
 
 const topic = 'Prices';
-/** More than the feeder copies in two calls. */
+/** More than the copier copies in two calls. */
 const COUNT = 20_000;
 const BATCH = 500;
 

@@ -1,4 +1,4 @@
-import { TimerStore } from '@batonmq/broker-store';
+import { TimerStore } from '@batonmq/broker/internals';
 import { allowErrorLogs } from '../error-logs';
 import { OneBroker, bodies, pair } from './timed-runs';
 

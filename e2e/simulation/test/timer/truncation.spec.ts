@@ -1,4 +1,4 @@
-import { TimerStore } from '@batonmq/broker-store';
+import { TimerStore } from '@batonmq/broker/internals';
 import { RequestCode } from '@batonmq/remoting';
 import { OneBroker, bodies, pair } from './timed-runs';
 

@@ -1,4 +1,4 @@
-import { TIMER_HOLD } from '@batonmq/broker';
+import type { BrokerCore } from '@batonmq/broker';
 import type { RetentionHold } from '@batonmq/broker-store';
 import { textOf, type Cancel } from '@batonmq/host';
 import { TIMER_TOPIC } from '@batonmq/message';
@@ -25,6 +25,7 @@ export class PoppedRetention implements RetentionHold {
   constructor(
     private readonly deps: Pick<PopDeps, 'host' | 'store' | 'topics' | 'compile'>,
     private readonly service: PopService,
+    private readonly core: Pick<BrokerCore, 'oldestPendingTimer'>,
     private readonly cleanIntervalMs: number,
   ) {}
 
@@ -62,7 +63,7 @@ export class PoppedRetention implements RetentionHold {
     const { store, topics } = this.deps;
     const { reviveTopic } = this.service;
     this.timed ??= new CheckpointScanner(store, TIMER_TOPIC, 0, reviveTopic);
-    this.timed.skipTo(store.retention.offsetOf(TIMER_HOLD));
+    this.timed.skipTo(this.core.oldestPendingTimer());
     for (let queueId = this.delivered.length; queueId < (topics.get(reviveTopic)?.readQueueNums ?? 0); queueId++)
       this.delivered.push(new CheckpointScanner(store, reviveTopic, queueId, reviveTopic));
     const unprocessed = this.service.oldestUnprocessed();

@@ -28,11 +28,6 @@ export class RetentionHolds {
     return Math.min(...[...this.holds].map((hold) => hold.offset()));
   }
 
-  /** Lowest commit log offset that the named hold needs; Infinity if there is no such hold. */
-  offsetOf(name: string): number {
-    return [...this.holds].find((hold) => hold.name === name)?.offset() ?? Infinity;
-  }
-
   /** The holds that need records below a commit log offset. */
   below(offset: number, isForced = false): RetentionHold[] {
     return [...this.holds].filter((hold) => !(isForced && hold.yieldsToForcedCleaning) && hold.offset() < offset);

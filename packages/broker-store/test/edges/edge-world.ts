@@ -1,7 +1,7 @@
 import { type Host, type Logger, nodeHost, silentLog } from '@batonmq/host';
 import type { StoreOptions } from '../../src/index';
 import { bodiesOf } from '../check-store';
-import { MemoryDisk } from '../memory-disk';
+import { MemoryDisk } from '@batonmq/simulator';
 import { Fixture, message } from '../store-fixture';
 
 export const LOG_FILE = 2048;

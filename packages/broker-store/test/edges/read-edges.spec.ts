@@ -1,7 +1,7 @@
 import { type Files, type OpenFile, nodeHost, silentLog } from '@batonmq/host';
 import { decodeMessage } from '@batonmq/message';
 import { bodiesOf } from '../check-store';
-import { MemoryDisk } from '../memory-disk';
+import { MemoryDisk } from '@batonmq/simulator';
 import { Fixture, message } from '../store-fixture';
 import { EdgeWorld, STOP_MODES, LOG_FILE, logFile, numbered } from './edge-world';
 

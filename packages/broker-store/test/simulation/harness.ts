@@ -1,9 +1,8 @@
 import type { Host } from '@batonmq/host';
-import type { Prng, SimMachine, World } from '@batonmq/simulator';
+import { CrashingFiles, type Prng, type SimMachine, type World } from '@batonmq/simulator';
 import type * as production from '../../src/index';
 import { testOptions } from '../store-fixture';
 import { InvariantViolation } from './invariant-violation';
-import { CrashingFiles } from './crashing-files';
 import { History } from './history';
 import { type RunConfig, randomRunConfig } from './run-config';
 

@@ -5,7 +5,7 @@ import type { Bucket } from '../bucket';
 import type { Catalog } from '../catalog';
 import { snapshotName, snapshotsFolder } from '../format/paths';
 import type { TieredSettings } from '../keys';
-import type { Tenure } from '../upload/tenure';
+import type { UploadSession } from '../upload/upload-session';
 import { encodePart, encodeSnapshot, type GroupOffsets, type SnapshotPart } from './snapshot';
 
 /** About a millisecond of work. */
@@ -26,18 +26,18 @@ export class SnapshotWriter {
 
   constructor(
     private readonly deps: SnapshotWriterDeps,
-    private readonly tenure: Tenure,
+    private readonly session: UploadSession,
   ) {}
 
   /** Does nothing if nothing has changed. @throws TieredError */
   async write(): Promise<void> {
     const { core, bucket, catalog, settings } = this.deps;
     const { host, store } = core;
-    this.tenure.check();
+    this.session.check();
     // The hold of tiered storage keeps this below the log end, where later pending messages will be.
     const heldFrom = Math.max(store.log.minOffset(), store.retention.lowestOffset());
     const lines: Buffer[] = [];
-    const crc = await this.tenure.run(this.encodeContent(lines));
+    const crc = await this.session.run(this.encodeContent(lines));
     const logEnd = store.log.maxOffset();
     if (this.written === `${logEnd} ${crc}`) return;
     const header = { takenMs: host.clock.wallMs(), fileSize: store.log.fileSize, logEnd, heldFrom };

@@ -7,7 +7,7 @@ import {
   snapshotsFolder,
   type SnapshotName,
 } from '../format/paths';
-import type { Tenure } from './tenure';
+import type { UploadSession } from './upload-session';
 
 const DELETES_IN_FLIGHT = 8;
 
@@ -56,7 +56,7 @@ export function obsoleteSnapshots(view: CatalogView, all: readonly SnapshotName[
 /** Deletes what {@link orphanedSegments} and {@link obsoleteSnapshots} name. @returns the number of objects */
 export async function collectGarbage(
   bucket: Bucket,
-  tenure: Tenure,
+  session: UploadSession,
   view: CatalogView,
   fileSize: number,
 ): Promise<number> {
@@ -64,7 +64,7 @@ export async function collectGarbage(
   let count = 0;
   const remove = async (folder: string, names: readonly string[]): Promise<void> => {
     for (let at = 0; at < names.length; at += DELETES_IN_FLIGHT) {
-      tenure.check();
+      session.check();
       await Promise.all(names.slice(at, at + DELETES_IN_FLIGHT).map((name) => bucket.delete(folder + name)));
     }
     count += names.length;

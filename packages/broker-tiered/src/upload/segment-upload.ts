@@ -5,7 +5,7 @@ import { chunkName, nonce, segmentFolder } from '../format/paths';
 import { ChunkBuilder } from './chunk-builder';
 import { IndexBuilder } from './index-builder';
 import { LogReader } from './log-reader';
-import type { Tenure } from './tenure';
+import type { UploadSession } from './upload-session';
 
 const CHUNKS_IN_FLIGHT = 4;
 /** Log bytes per event-loop tick: about a millisecond of work. */
@@ -14,7 +14,7 @@ const STEP_BYTES = 512 << 10;
 export interface SegmentUploadDeps extends Pick<BrokerCore, 'host' | 'store' | 'topics'> {
   readonly bucket: Bucket;
   readonly catalog: Catalog;
-  readonly tenure: Tenure;
+  readonly session: UploadSession;
 }
 
 /** Uploads the commit log from `start` to the end of its sealed file, or until the index is full. */
@@ -39,13 +39,13 @@ export class SegmentUpload {
    * @throws TieredError; HostError
    */
   async run(): Promise<() => MetadataChange[]> {
-    const { host, topics, bucket, catalog, tenure } = this.deps;
+    const { host, topics, bucket, catalog, session } = this.deps;
     const { start, folder } = this;
     const index = new IndexBuilder(topics);
     const { end, firstMs, lastMs } = await this.uploadChunks(index);
     // Unlike a chunk, the index can differ between attempts, and an earlier request may still take effect.
     const name = `index-${nonce(host)}`;
-    const { object, header } = await tenure.run(index.encode(host.checksums, folder + name));
+    const { object, header } = await session.run(index.encode(host.checksums, folder + name));
     await bucket.putVerified(folder + name, object);
     const segment: RemoteSegment = { start, end, folder, chunks: index.chunks, index: name, header, firstMs, lastMs };
     // A long list is split into several records. The segment comes last, and the other changes can be repeated.
@@ -61,7 +61,7 @@ export class SegmentUpload {
   }
 
   private async uploadChunks(index: IndexBuilder): Promise<{ end: number; firstMs: number; lastMs: number }> {
-    const { host, store, topics, tenure } = this.deps;
+    const { host, store, topics, session } = this.deps;
     const reader = new LogReader(store.log, host.checksums, this.start, this.fileEnd);
     const inFlight: Promise<void>[] = [];
     let [firstMs, lastMs, pauseAt] = [Number.MAX_SAFE_INTEGER, 0, this.start + STEP_BYTES];
@@ -76,12 +76,12 @@ export class SegmentUpload {
           reader.advance();
           if (reader.position < pauseAt) continue;
           pauseAt = reader.position + STEP_BYTES;
-          await tenure.pause();
+          await session.pause();
         }
         const upload = this.uploadChunk(chunk, index);
         upload.catch(() => {}); // awaited below
         if (inFlight.push(upload) >= CHUNKS_IN_FLIGHT) await inFlight.shift();
-        await tenure.pause();
+        await session.pause();
       }
       await Promise.all(inFlight);
       return { end: hasMore ? reader.position : this.fileEnd, firstMs, lastMs };

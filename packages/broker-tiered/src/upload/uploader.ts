@@ -10,7 +10,7 @@ import { SnapshotWriter } from '../snapshot/snapshot-writer';
 import { expiredSegments, planExpiry } from './expiry';
 import { collectGarbage } from './garbage';
 import { SegmentUpload } from './segment-upload';
-import { Tenure } from './tenure';
+import { UploadSession } from './upload-session';
 
 const POLL_MS = 250;
 const FIRST_RETRY_MS = 500;
@@ -45,7 +45,7 @@ export function nextUpload({ store }: Pick<BrokerCore, 'store'>, catalog: Catalo
 
 /** The master's work. It runs one task at a time, so cleanup never sees an upload of its own in progress. */
 export class Uploader {
-  private readonly tenure: Tenure;
+  private readonly session: UploadSession;
   private readonly snapshots: SnapshotWriter;
   private readonly snapshotTask: Task;
   private readonly tasks: readonly Task[];
@@ -60,9 +60,9 @@ export class Uploader {
     private readonly scope: Scope,
   ) {
     const task = (name: Task['name'], run: Task['run']): Task => ({ name, run, dueMs: 0, retryMs: FIRST_RETRY_MS });
-    this.tenure = new Tenure(deps.core, deps.catalog, masterEpoch, scope);
+    this.session = new UploadSession(deps.core, deps.catalog, masterEpoch, scope);
     this.expiresFromMs = deps.core.host.clock.monotonicMs() + deps.settings.tieredStoreDeleteFileInterval;
-    this.snapshots = new SnapshotWriter(deps, this.tenure);
+    this.snapshots = new SnapshotWriter(deps, this.session);
     this.snapshotTask = task('snapshot', () => this.snapshots.write().then(() => deps.settings.tieredSnapshotInterval));
     this.tasks = [this.snapshotTask, task('upload', () => this.upload()), task('cleanup', () => this.cleanUp())];
   }
@@ -85,7 +85,7 @@ export class Uploader {
     const { core, health } = this.deps;
     let waitMs = task.retryMs;
     try {
-      await this.tenure.settle();
+      await this.session.settle();
       waitMs = await task.run();
       task.retryMs = FIRST_RETRY_MS;
       health.succeeded(task.name);
@@ -98,18 +98,18 @@ export class Uploader {
 
   private async upload(): Promise<number> {
     const { core, bucket, catalog, settings } = this.deps;
-    const { tenure } = this;
+    const { session } = this;
     const next = nextUpload(core, catalog);
     if (next === undefined) return POLL_MS;
     const { start, fileEnd } = next;
     if (this.unfinished?.start !== start) {
-      const deps = { host: core.host, store: core.store, topics: core.topics, bucket, catalog, tenure };
+      const deps = { host: core.host, store: core.store, topics: core.topics, bucket, catalog, session };
       this.unfinished = new SegmentUpload(deps, start, fileEnd, settings.tieredStoreGroupCommitSize);
     }
     const changes = await this.unfinished.run();
     this.unfinished = undefined;
     const from = catalog.end;
-    await tenure.commit(changes());
+    await session.commit(changes());
     if (from > 0 && from < start)
       core.host.log.error({ from, to: start }, 'part of the commit log was deleted while tiered storage was disabled');
     core.host.log.info({ start, end: catalog.end }, 'commit log segment uploaded');
@@ -124,11 +124,11 @@ export class Uploader {
     const localStart = core.store.log.minOffset();
     const expired = expiredSegments(catalog.segments, { storedBeforeMs, localStart, fileSize });
     if (expired.length > 0 && core.host.clock.monotonicMs() >= this.expiresFromMs)
-      await this.tenure.commit((await planExpiry(catalog, finder, expired))());
+      await this.session.commit((await planExpiry(catalog, finder, expired))());
     const view = { state: catalog.state, segments: catalog.segments };
     // The newest snapshot must not refer to deleted objects.
     await this.snapshots.write();
-    const objects = await collectGarbage(bucket, this.tenure, view, fileSize);
+    const objects = await collectGarbage(bucket, this.session, view, fileSize);
     if (objects > 0) core.host.log.info({ objects, start: catalog.start }, 'expired and orphaned objects removed');
     return settings.tieredStoreDeleteFileInterval;
   }

@@ -96,6 +96,8 @@ export class BrokerCore implements Lifecycle {
   readonly requests = new RequestRouter();
   /** Checks publish permission; undefined if authorization is disabled. */
   publishers: Publishers | undefined;
+  /** The commit log offset below which all timer messages are durably delivered; Infinity without a timer. */
+  oldestPendingTimer: () => number = () => Infinity;
   /** Hooks that validate or redirect a message before it is stored. */
   readonly putHooks = new PutHooks();
   /** The progress that slaves sync from their master. */

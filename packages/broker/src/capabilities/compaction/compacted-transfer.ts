@@ -5,7 +5,7 @@ import type { TransferSource } from '../../core/admission/transfer-source';
 import type { BrokerCore } from '../../core/core';
 import { isCompactedTopic } from './compacted-topics';
 import type { CompactionCheckpoint } from './compaction-checkpoint';
-import type { Feed, Feeder } from './feeder';
+import type { QueueCopy, QueueCopier } from './queue-copier';
 
 const GROUP = 'CID_RMQ_SYS_COMPACTION';
 /** The subscription is in the request. */
@@ -16,7 +16,7 @@ const NO_MESSAGES = [ResponseCode.PULL_NOT_FOUND, ResponseCode.PULL_RETRY_IMMEDI
 
 export interface CompactedTransferDeps {
   readonly store: Pick<MessageStore, 'minOffsetInQueue'>;
-  readonly feeder: Feeder;
+  readonly copier: QueueCopier;
   readonly marks: CompactionCheckpoint;
 }
 
@@ -25,29 +25,29 @@ export interface CompactedTransferDeps {
  * must have been transferred. @source MessageFetcher
  */
 export async function transferCompacted(
-  { store, feeder, marks }: CompactedTransferDeps,
-  feeds: readonly Feed[],
+  { store, copier, marks }: CompactedTransferDeps,
+  copies: readonly QueueCopy[],
   master: TransferSource,
 ): Promise<void> {
-  const startOf = ({ topic, queueId }: Feed): number => store.minOffsetInQueue(topic, queueId);
-  const incomplete = feeds.filter((feed) => (marks.syncedOf(feed.name) ?? 0) < startOf(feed));
+  const startOf = ({ topic, queueId }: QueueCopy): number => store.minOffsetInQueue(topic, queueId);
+  const incomplete = copies.filter((copy) => (marks.syncedOf(copy.name) ?? 0) < startOf(copy));
   if (incomplete.length === 0) return;
   // Without a checkpoint on disk, a restart would trust a partial copy.
   marks.write();
-  const copied = new Map<Feed, number>();
-  for (const feed of incomplete) {
-    const start = startOf(feed);
-    while (feed.position < start) {
-      const { records, next } = await pull(master, feed);
-      if (!feeder.isOpen(feed)) break;
-      feed.queue.append(records, start);
-      feed.position = next > feed.position ? Math.min(next, start) : start;
+  const copied = new Map<QueueCopy, number>();
+  for (const copy of incomplete) {
+    const start = startOf(copy);
+    while (copy.position < start) {
+      const { records, next } = await pull(master, copy);
+      if (!copier.isOpen(copy)) break;
+      copy.queue.append(records, start);
+      copy.position = next > copy.position ? Math.min(next, start) : start;
     }
-    await feed.queue.sync();
-    copied.set(feed, start);
+    await copy.queue.sync();
+    copied.set(copy, start);
   }
   master.scope.throwIfEnded();
-  const remaining = [...copied].filter(([feed]) => feeder.isOpen(feed));
+  const remaining = [...copied].filter(([copy]) => copier.isOpen(copy));
   marks.write(Object.fromEntries(remaining.map(([{ name }, offset]) => [name, offset])));
 }
 
@@ -78,7 +78,7 @@ export function serveCompacted(
 
 async function pull(
   master: TransferSource,
-  { topic, queueId, position }: Feed,
+  { topic, queueId, position }: QueueCopy,
 ): Promise<{ records: Buffer; next: number }> {
   const request = Requests.PullMessage.request({
     ...{

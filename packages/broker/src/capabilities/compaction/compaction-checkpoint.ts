@@ -1,11 +1,11 @@
-import type { CompactedQueue } from '@batonmq/broker-store';
+import type { CompactedQueue } from './files/compacted-queue';
 import type { JsonFile } from '../../core/metadata/json-file';
 
 /** Queue offsets by `topic_queueId`. */
 type Offsets = Record<string, number>;
 
 /** An open compacted queue, and the queue offset below which all messages have been copied to it. */
-export interface FedQueue {
+export interface CopiedQueue {
   readonly name: string;
   readonly queue: CompactedQueue;
   readonly position: number;
@@ -80,7 +80,7 @@ export class CompactionCheckpoint {
   }
 
   /** Writes the pending checkpoint if the log is durable up to its end, and prepares the next one. */
-  async save(safeEnd: number, logEnd: number, queues: readonly FedQueue[]): Promise<void> {
+  async save(safeEnd: number, logEnd: number, queues: readonly CopiedQueue[]): Promise<void> {
     if (this.next?.isSynced === true && this.next.logEnd <= safeEnd) {
       this.write(this.next.offsets);
       this.next = undefined;
@@ -89,7 +89,7 @@ export class CompactionCheckpoint {
   }
 
   /** Syncs the queues for the next checkpoint. @param logEnd all their messages lie below this log offset */
-  async prepare(logEnd: number, queues: readonly FedQueue[]): Promise<void> {
+  async prepare(logEnd: number, queues: readonly CopiedQueue[]): Promise<void> {
     const grown = queues.filter(({ name, position }) => position > (this.synced[name] ?? 0));
     if (grown.length === 0) return;
     const offsets = Object.fromEntries(grown.map(({ name, position }) => [name, position]));

@@ -1,10 +1,10 @@
-import { CompactedQueues } from '@batonmq/broker-store';
+import { CompactedQueues } from './files/compacted-queues';
 import { brokerConfig, part, storePaths } from '@batonmq/config';
 import { ResponseCode } from '@batonmq/remoting';
 import { capability } from '../../capability';
 import { JsonFile } from '../../core/metadata/json-file';
 import { Compactor } from './compactor';
-import { Feeder } from './feeder';
+import { QueueCopier } from './queue-copier';
 import { serveCompacted, transferCompacted } from './compacted-transfer';
 import { compactedQueueIds, hasKeys, isCompactedTopic } from './compacted-topics';
 import { CompactionCheckpoint } from './compaction-checkpoint';
@@ -17,7 +17,7 @@ const keys = part(brokerConfig, 'compaction', [
   'maxOffsetMapSize',
 ]);
 
-const FEED_MS = 1000;
+const COPY_MS = 1000;
 
 /**
  * Adds `cleanup.policy=COMPACTION`: the last message of each key is retained after the commit log has expired. Each
@@ -32,25 +32,25 @@ export const compaction = capability(keys, (core, settings) => {
   const files = new CompactedQueues(host, directory, settings);
   const isCompacted = (topic: string): boolean => isCompactedTopic(topics.get(topic));
   const queueIds = compactedQueueIds(topics);
-  const feeder = new Feeder({ ...core, files, marks });
+  const copier = new QueueCopier({ ...core, files, marks });
   const compactor = new Compactor(host, files, marks, () => settings.maxOffsetMapSize);
 
   topics.attributes.allow('cleanup.policy', 'COMPACTION');
   topics.onDeleted((topic) => {
-    feeder.forget(topic);
+    copier.forget(topic);
     marks.removeTopic(topic);
     files.removeTopic(topic);
   });
-  queues.add((topic, queueId) => (isCompacted(topic) ? feeder.caughtUpQueue(topic, queueId) : undefined));
+  queues.add((topic, queueId) => (isCompacted(topic) ? copier.caughtUpQueue(topic, queueId) : undefined));
   putHooks.addValidator((message, isBatch) =>
     isCompacted(message.topic) && !hasKeys(message, isBatch)
       ? { code: ResponseCode.MESSAGE_ILLEGAL, remark: `the topic ${message.topic} is compacted: a message needs KEYS` }
       : undefined,
   );
-  store.beforeTruncate((offset) => feeder.truncate(offset));
+  store.beforeTruncate((offset) => copier.truncate(offset));
   // A read during the truncation copies the messages again.
-  store.onTruncate((offset) => feeder.truncate(offset));
-  checkpointer.add((safeEnd) => marks.save(safeEnd, store.dispatchedOffset(), feeder.all()));
+  store.onTruncate((offset) => copier.truncate(offset));
+  checkpointer.add((safeEnd) => marks.save(safeEnd, store.dispatchedOffset(), copier.all()));
 
   const neededFrom = ([topic, id]: readonly [string, number]): number =>
     store.logOffsetOf(topic, id, marks.syncedOf(`${topic}_${id}`) ?? 0);
@@ -60,31 +60,31 @@ export const compaction = capability(keys, (core, settings) => {
   });
   core.requests.intercept((request) => serveCompacted(core, request));
   core.admission.addTransfer('compacted messages', (master) => {
-    const feeds = queueIds().map((id) => feeder.open(...id));
-    return transferCompacted({ store, feeder, marks }, feeds, master);
+    const copies = queueIds().map((id) => copier.open(...id));
+    return transferCompacted({ store, copier, marks }, copies, master);
   });
 
   /** @returns whether a backlog remains */
-  const feedAll = (): boolean => queueIds().filter((id) => feeder.catchUp(...id)).length > 0;
-  let cancelFeed = (): void => {};
-  const keepFeeding = (): void => {
-    cancelFeed = host.timers.after(feedAll() ? 0 : FEED_MS, keepFeeding);
+  const copyAll = (): boolean => queueIds().filter((id) => copier.catchUp(...id)).length > 0;
+  let cancelCopy = (): void => {};
+  const keepCopying = (): void => {
+    cancelCopy = host.timers.after(copyAll() ? 0 : COPY_MS, keepCopying);
   };
   const stops: (() => void)[] = [];
   return {
     start: () => {
       marks.load();
-      keepFeeding();
+      keepCopying();
       stops.push(
-        () => cancelFeed(),
+        () => cancelCopy(),
         host.timers.every(settings.compactionScheduleInternal, () => void compactor.run()),
       );
     },
     stop: async () => {
       for (const stop of stops.splice(0)) stop();
       await compactor.stop();
-      feedAll();
-      await marks.prepare(store.dispatchedOffset(), feeder.all());
+      copyAll();
+      await marks.prepare(store.dispatchedOffset(), copier.all());
       files.close();
     },
   };

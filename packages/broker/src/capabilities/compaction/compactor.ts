@@ -1,4 +1,5 @@
-import type { CompactedQueue, CompactedQueues } from '@batonmq/broker-store';
+import type { CompactedQueue } from './files/compacted-queue';
+import type { CompactedQueues } from './files/compacted-queues';
 import { textOf, type Host } from '@batonmq/host';
 import type { CompactionCheckpoint } from './compaction-checkpoint';
 

@@ -1,4 +1,4 @@
-import type { SlotReader, TimerEntry } from '@batonmq/broker-store';
+import type { SlotReader, TimerEntry } from './files/slot-reader';
 import { pair, propertyOf, type StoredMessage } from '@batonmq/message';
 import { DELETE_BODY_CRC, deleteKey } from '../../core/timed-properties';
 

@@ -1,4 +1,5 @@
-import { CLOCK_AT_PUT, putTime, type MessageInput, type TimedRecord } from '@batonmq/broker-store';
+import { CLOCK_AT_PUT, putTime, type MessageInput } from '@batonmq/broker-store';
+import type { TimedRecord } from './files/timer-store';
 import { numberOf, propertyOf, type StoredMessage, TIMER_TOPIC, withoutProperty, withProperty } from '@batonmq/message';
 import { originMarkOf } from '../../core/copies-in-the-log';
 

@@ -1,4 +1,5 @@
-import { type MessageStore, type TimerStore } from '@batonmq/broker-store';
+import type { MessageStore } from '@batonmq/broker-store';
+import type { TimerStore } from './files/timer-store';
 import type { Clock } from '@batonmq/host';
 import { HistogramRecorder, type Metric } from '@batonmq/metrics';
 import { TIMER_TOPIC } from '@batonmq/message';

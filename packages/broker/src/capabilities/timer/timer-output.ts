@@ -1,4 +1,7 @@
-import { slotTime, type MessageStore, type TimerEntry, type TimerStore } from '@batonmq/broker-store';
+import type { MessageStore } from '@batonmq/broker-store';
+import { slotTime } from './files/slot-assignment';
+import type { TimerEntry } from './files/slot-reader';
+import type { TimerStore } from './files/timer-store';
 import type { Host } from '@batonmq/host';
 import { TIMER_TOPIC, decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
 import type { AckWaiter } from '../../core/ack-waiter';

@@ -2,9 +2,6 @@ import type { MessageStore, RetentionHold } from '@batonmq/broker-store';
 import { textOf, type Logger } from '@batonmq/host';
 import { CheckpointTracker, type Checkpoint } from '../../core/checkpoint-tracker';
 
-/** Name of the retention hold of pending timer messages. */
-export const TIMER_HOLD = 'timer messages';
-
 /** Once the copies up to `logEnd` are durable, no timer needs the commit log below `offset`. */
 export interface NeededLog extends Checkpoint {
   readonly offset: number;
@@ -12,7 +9,7 @@ export interface NeededLog extends Checkpoint {
 
 /** Keeps a timer message in the commit log until its delivered or rolled copy is flushed and replicated. */
 export class TimerRetention implements RetentionHold {
-  readonly name = TIMER_HOLD;
+  readonly name = 'timer messages';
   readonly yieldsToFullDisk = true;
   private readonly samples = new CheckpointTracker<NeededLog>({ offset: 0, logEnd: -1 });
 

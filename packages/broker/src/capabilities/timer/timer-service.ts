@@ -1,12 +1,7 @@
-import {
-  CLOCK_TOLERANCE_MS,
-  slotTime,
-  type MessageStore,
-  type TimedRecord,
-  type TimerCheckpoint,
-  type TimerProgress,
-  type TimerStore,
-} from '@batonmq/broker-store';
+import { CLOCK_TOLERANCE_MS, type MessageStore } from '@batonmq/broker-store';
+import { slotTime } from './files/slot-assignment';
+import type { TimerCheckpoint, TimerProgress } from './files/timer-checkpoint';
+import type { TimedRecord, TimerStore } from './files/timer-store';
 import { textOf, type Cancel, type Host } from '@batonmq/host';
 import { decodeMessage, type StoredMessage, TIMER_TOPIC } from '@batonmq/message';
 import type { AckWaiter } from '../../core/ack-waiter';

@@ -1,4 +1,6 @@
-import { TimerStore, decodeTimerCheckpoint, encodeTimerCheckpoint, wheelShape } from '@batonmq/broker-store';
+import { wheelShape } from './files/slot-assignment';
+import { decodeTimerCheckpoint, encodeTimerCheckpoint } from './files/timer-checkpoint';
+import { TimerStore } from './files/timer-store';
 import { brokerConfig, part, storePaths } from '@batonmq/config';
 import { numberOf, TIMER_TOPIC, propertyOf } from '@batonmq/message';
 import { ProgressHeader, Requests } from '@batonmq/protocol';
@@ -47,7 +49,9 @@ export const timers = capability(declaration, (core, settings) => {
   });
   const metrics = new TimerMetrics(host.clock, core.file('timermetrics'));
   const timer = new TimerService(host, core.store, files, core.acks, metrics, settings, topics);
-  core.store.retention.hold(new TimerRetention(host.log, core.store, () => timer.neededLog()));
+  const retention = new TimerRetention(host.log, core.store, () => timer.neededLog());
+  core.store.retention.hold(retention);
+  core.oldestPendingTimer = () => retention.offset();
   topics.reserve({ topicName: TIMER_TOPIC, queues: 1, closed: true });
   const delays = new TimerDelays();
   if (settings.enableMessageStoreMetrics)

@@ -20,7 +20,7 @@ interface SnapshotMark {
   readonly digest: string;
 }
 
-/** Journals derived state, and returns a function that afterSave it as saved. */
+/** Journals derived state, and returns a function that marks it as saved. */
 type Saver = () => () => void;
 
 /** The complete content of tables, by table name. */

@@ -4,6 +4,8 @@ import {
   type FileStat,
   type Files,
   HostError,
+  nodeHost,
+  silentLog,
   type OpenFile,
   type OpenMode,
 } from '@batonmq/host';
@@ -30,6 +32,7 @@ export class MemoryDisk {
   private failingWrite: { code: 'DISK_FULL' | 'FILE_IO'; after: number } | undefined;
   private failingSyncs = false;
   private generation = 0;
+  private readonly clock = nodeHost(silentLog).clock;
   syncs = 0;
   /** An injected bug: syncs succeed without doing anything. */
   lyingSyncs = false;
@@ -57,7 +60,12 @@ export class MemoryDisk {
   }
 
   set(path: string, bytes: Buffer): void {
-    this.files.set(path, { now: Buffer.from(bytes), synced: Buffer.from(bytes), entry: true, modifiedMs: Date.now() });
+    this.files.set(path, {
+      now: Buffer.from(bytes),
+      synced: Buffer.from(bytes),
+      entry: true,
+      modifiedMs: this.clock.wallMs(),
+    });
   }
 
   touch(path: string, modifiedMs: number): void {
@@ -98,7 +106,7 @@ export class MemoryDisk {
     const alive = (): void => {
       if (generation !== this.generation) throw new HostError('FILE_IO', 'the process is dead');
     };
-    const putService = (): void => {
+    const writing = (): void => {
       alive();
       if (this.failingWrite !== undefined && this.failingWrite.after-- <= 0)
         throw new HostError(this.failingWrite.code, 'injected');
@@ -113,8 +121,13 @@ export class MemoryDisk {
       let content = this.files.get(path);
       if (content === undefined) {
         if (mode !== 'create') throw new HostError('FILE_NOT_FOUND', path);
-        putService();
-        content = { now: Buffer.alloc(0), synced: Buffer.alloc(0), entry: false, modifiedMs: Date.now() };
+        writing();
+        content = {
+          now: Buffer.alloc(0),
+          synced: Buffer.alloc(0),
+          entry: false,
+          modifiedMs: this.clock.wallMs(),
+        };
         this.files.set(path, content);
       }
       const file = content;
@@ -137,14 +150,14 @@ export class MemoryDisk {
           throw new Error('not used');
         },
         writeSync: (source, start, length, position) => {
-          putService();
+          writing();
           if (position + length > file.now.length)
             file.now = Buffer.concat([file.now, Buffer.alloc(position + length - file.now.length)]);
           source.copy(file.now, position, start, start + length);
-          file.modifiedMs = Date.now();
+          file.modifiedMs = this.clock.wallMs();
         },
         truncateSync: (bytes) => {
-          putService();
+          writing();
           const next = Buffer.alloc(bytes);
           file.now.copy(next);
           file.now = next;

@@ -1,6 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { BATCH_UNIT_BYTES } from '../format/batch-unit';
-import { OpenFiles } from '../open-files';
+import { BATCH_UNIT_BYTES, OpenFiles } from '@batonmq/broker-store';
 import { CompactedQueue } from './compacted-queue';
 
 const MAX_OPEN_FILES = 64;

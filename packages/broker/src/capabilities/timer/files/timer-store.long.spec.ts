@@ -1,6 +1,7 @@
 import { silentLog } from '@batonmq/host';
-import { TimerStore, type TimedRecord, type TimerProgress } from '../src/index';
-import { MemoryDisk } from './memory-disk';
+import type { TimerProgress } from './timer-checkpoint';
+import { TimerStore, type TimedRecord } from './timer-store';
+import { MemoryDisk } from '@batonmq/simulator';
 
 const START = 1_700_000_000_000;
 const SHAPE = { precisionMs: 1000, slots: 300, windowSlots: 200 };

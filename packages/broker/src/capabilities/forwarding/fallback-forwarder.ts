@@ -1,5 +1,5 @@
+import type { NodeAccess } from '@batonmq/auth';
 import { NameServers } from '@batonmq/cluster-client';
-import { Forwarder, fallbackAccess } from '@batonmq/broker';
 import { brokerAddresses, type BrokerConfig, type RemotingServerConfig } from '@batonmq/config';
 import type { Host, Lifecycle } from '@batonmq/host';
 import {
@@ -19,6 +19,7 @@ import {
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
+import { Forwarder } from './forwarder';
 import { NameServerWatch } from './name-server-watch';
 import { ConnectionDrain } from './connection-drain';
 
@@ -32,20 +33,20 @@ const RESTARTING: Response = {
 
 /** Serves a broker's ports while its process is down, by forwarding requests to the current master. */
 export class FallbackForwarder implements Lifecycle {
-  private readonly access: ReturnType<typeof fallbackAccess>;
   private readonly client: RemotingClient;
   private readonly forwarder: Forwarder;
   private readonly servers: readonly RemotingServer[];
   private readonly watch: NameServerWatch;
   private readonly drain: ConnectionDrain;
 
+  /** @param access see `fallbackAccess` */
   constructor(
     private readonly host: Host,
     config: BrokerConfig & RemotingServerConfig,
+    private readonly access: NodeAccess,
     private readonly catalog: RequestCatalog = standardRequests,
   ) {
     const { address, listenPort, fastPort } = brokerAddresses(config);
-    this.access = fallbackAccess(host, config, catalog);
     const { sign } = this.access;
     const fallback = internalAddressFallback(host.timers, (master) => nameServers.internalAddressOf(master), sign);
     this.client = new RemotingClient(host, { fallback });

@@ -1,7 +1,7 @@
-import type { MasterWatch } from '@batonmq/broker';
 import { NameServers, responseCodeOf } from '@batonmq/cluster-client';
 import { textOf, type Cancel, type Host } from '@batonmq/host';
 import { ResponseCode, type OutgoingRequest, type RemotingClient } from '@batonmq/remoting';
+import type { MasterWatch } from './forwarder';
 
 const FRESH_MS = 50;
 

@@ -10,6 +10,7 @@ import {
   type ExtFields,
 } from '@batonmq/remoting';
 import { World } from '@batonmq/simulator';
+import { fallbackAccess } from '../access/fallback-access';
 import { FallbackForwarder } from './fallback-forwarder';
 
 /** A fallback forwarder, a name server, and a master that trusts all brokers, as with an address whitelist. */
@@ -49,7 +50,7 @@ function setup(keys: Record<string, string>, { nameServerChecks = false } = {}) 
   const { values } = readConfig([brokerConfig, remotingServerConfig], map, 'a test', host.machine);
   const warn = jest.fn();
   const log = Object.create(host.log, { warn: { value: warn } }) as typeof host.log;
-  void new FallbackForwarder({ ...host, log }, values).start();
+  void new FallbackForwarder({ ...host, log }, values, fallbackAccess({ ...host, log }, values)).start();
 
   const send: { code: number; header: ExtFields } = { code: RequestCode.SEND_MESSAGE_V2, header: { b: 'orders' } };
   async function invoke(from: keyof typeof hosts, accessKey?: string, request = send): Promise<number> {

@@ -1,15 +1,16 @@
-import type { CompactedQueues, MessageStore } from '@batonmq/broker-store';
+import type { MessageStore } from '@batonmq/broker-store';
+import type { CompactedQueues } from './files/compacted-queues';
 import { textOf, type Host } from '@batonmq/host';
 import type { Admission } from '../../core/admission/admission';
 import type { QueueSource } from '../../core/queues';
-import type { CompactionCheckpoint, FedQueue } from './compaction-checkpoint';
+import type { CompactionCheckpoint, CopiedQueue } from './compaction-checkpoint';
 
 const READ_BYTES = 1 << 20;
 const READ_MESSAGES = 800;
 /** Reads per call; later calls continue with a long backlog. */
 const MAX_READS = 8;
 
-export interface FeederDeps {
+export interface QueueCopierDeps {
   readonly host: Pick<Host, 'log'>;
   readonly store: Pick<
     MessageStore,
@@ -20,38 +21,38 @@ export interface FeederDeps {
   readonly marks: CompactionCheckpoint;
 }
 
-export interface Feed extends FedQueue {
+export interface QueueCopy extends CopiedQueue {
   readonly topic: string;
   readonly queueId: number;
   position: number;
 }
 
 /** Copies confirmed messages from the log to the compacted queues. */
-export class Feeder {
-  private readonly feeds = new Map<string, Feed>();
+export class QueueCopier {
+  private readonly copies = new Map<string, QueueCopy>();
 
-  constructor(private readonly deps: FeederDeps) {}
+  constructor(private readonly deps: QueueCopierDeps) {}
 
-  all(): Feed[] {
-    return [...this.feeds.values()];
+  all(): QueueCopy[] {
+    return [...this.copies.values()];
   }
 
   /** False once the topic has been deleted. */
-  isOpen(feed: Feed): boolean {
-    return this.feeds.get(feed.name) === feed;
+  isOpen(copy: QueueCopy): boolean {
+    return this.copies.get(copy.name) === copy;
   }
 
   /** Loads the queue on first use. @throws HostError */
-  open(topic: string, queueId: number): Feed {
+  open(topic: string, queueId: number): QueueCopy {
     const name = `${topic}_${queueId}`;
-    const known = this.feeds.get(name);
+    const known = this.copies.get(name);
     if (known !== undefined) return known;
     const { files, marks } = this.deps;
     const queue = files.load(topic, queueId, this.trustedEnd(topic, queueId, marks.syncedOf(name)));
     marks.lower(name, queue.maxOffset);
-    const feed = { name, topic, queueId, queue, position: queue.maxOffset };
-    this.feeds.set(name, feed);
-    return feed;
+    const copy = { name, topic, queueId, queue, position: queue.maxOffset };
+    this.copies.set(name, copy);
+    return copy;
   }
 
   /** Without a checkpoint, only those messages are kept that the log can no longer provide. */
@@ -89,34 +90,34 @@ export class Feeder {
     }
   }
 
-  private copy(feed: Feed): boolean {
+  private copy(copy: QueueCopy): boolean {
     const { store, admission } = this.deps;
-    const { topic, queueId, queue } = feed;
+    const { topic, queueId, queue } = copy;
     // Queues are append-only, so older messages must come from the master first.
-    if (admission.needsTransfer && feed.position < store.minOffsetInQueue(topic, queueId)) return false;
+    if (admission.needsTransfer && copy.position < store.minOffsetInQueue(topic, queueId)) return false;
     const end = store.maxOffsetInQueue(topic, queueId);
-    for (let reads = 0; reads < MAX_READS && feed.position < end; reads++) {
-      const { messages, nextBeginOffset } = store.scan(topic, queueId, feed.position, READ_MESSAGES, READ_BYTES);
+    for (let reads = 0; reads < MAX_READS && copy.position < end; reads++) {
+      const { messages, nextBeginOffset } = store.scan(topic, queueId, copy.position, READ_MESSAGES, READ_BYTES);
       for (const records of messages) queue.append(records);
-      if (nextBeginOffset <= feed.position) return false;
-      feed.position = nextBeginOffset;
+      if (nextBeginOffset <= copy.position) return false;
+      copy.position = nextBeginOffset;
     }
-    return feed.position < end;
+    return copy.position < end;
   }
 
   /** Removes the messages from a commit log offset on. */
   truncate(logEnd: number): void {
     const { store, marks } = this.deps;
-    for (const feed of this.feeds.values()) {
-      const end = store.queueOffsetAt(feed.topic, feed.queueId, logEnd);
-      if (feed.position <= end) continue;
-      feed.position = end;
-      feed.queue.truncateTo(end);
-      marks.lower(feed.name, end);
+    for (const copy of this.copies.values()) {
+      const end = store.queueOffsetAt(copy.topic, copy.queueId, logEnd);
+      if (copy.position <= end) continue;
+      copy.position = end;
+      copy.queue.truncateTo(end);
+      marks.lower(copy.name, end);
     }
   }
 
   forget(topic: string): void {
-    for (const feed of this.feeds.values()) if (feed.topic === topic) this.feeds.delete(feed.name);
+    for (const copy of this.copies.values()) if (copy.topic === topic) this.copies.delete(copy.name);
   }
 }

@@ -2,6 +2,7 @@ import { brokerConfig, readConfig, remotingServerConfig } from '@batonmq/config'
 import { HOP, NOT_MASTER } from '@batonmq/protocol';
 import { RemotingClient, RequestCode, RemotingServer, writeJson } from '@batonmq/remoting';
 import { World } from '@batonmq/simulator';
+import { fallbackAccess } from '../access/fallback-access';
 import { FallbackForwarder } from './fallback-forwarder';
 
 const PORT = 10911;
@@ -15,7 +16,7 @@ function begin(world: World, namesrvAddr = '192.0.2.1:9876'): { fallback: Fallba
     ['brokerIP1', machine.address],
   ]);
   const { values } = readConfig([brokerConfig, remotingServerConfig], map, 'a test', host.machine);
-  const fallback = new FallbackForwarder(host, values);
+  const fallback = new FallbackForwarder(host, values, fallbackAccess(host, values));
   void fallback.start();
   return { fallback, address: `${machine.address}:${PORT}` };
 }

@@ -1,7 +1,11 @@
 import { parentDirectory, type Files, type Logger } from '@batonmq/host';
-import { startOffsetOf } from '../format/file-name';
-import type { OpenFiles } from '../open-files';
-import type { GetResult, GetStatus, MessageFilter } from '../read/get-result';
+import {
+  startOffsetOf,
+  type OpenFiles,
+  type GetResult,
+  type GetStatus,
+  type MessageFilter,
+} from '@batonmq/broker-store';
 import { CompactedSegment, fits, type CompactedLayout } from './compacted-segment';
 import { KeyedRecord, eachKeyedRecord } from './keyed-record';
 import { OffsetMap } from './offset-map';

@@ -1,18 +1,24 @@
-import { World, type SimMachine } from '@batonmq/simulator';
-import { decodeMessage, propertiesOf, propertyOf } from '@batonmq/message';
-import { CompactedQueues, type CompactedQueue } from '../src/index';
-import { oneRecord } from './one-record';
-import { CrashingFiles } from './simulation/crashing-files';
+import { World, CrashingFiles, type SimMachine } from '@batonmq/simulator';
+import { nodeChecksums } from '@batonmq/host';
+import { RecordEncoder, decodeMessage, hostBytes, propertiesOf, propertyOf } from '@batonmq/message';
+import type { CompactedQueue } from './compacted-queue';
+import { CompactedQueues } from './compacted-queues';
 
 const KEYS = 18;
 /** Space for about ten messages. */
 const SIZES = { compactionCqMappedFileSize: 500, compactionMappedFileSize: 2500 };
 
-const record = (offset: number, key: string, body: string): Buffer => {
-  const bytes = Buffer.from(oneRecord({ body: Buffer.from(body), properties: `KEYS\u0001${key}\u0002` }));
-  bytes.writeUInt32BE(offset, 24);
+const HOST = hostBytes(Buffer.from([127, 0, 0, 1]), 10911);
+const ENVELOPE = { queueId: 3, sysFlag: 0, bornTimestamp: 1, reconsumeTimes: 0, preparedTransactionOffset: 0 };
+
+function record(offset: number, key: string, text: string): Buffer {
+  const [body, properties] = [Buffer.from(text), `KEYS\u0001${key}\u0002`];
+  const encoder = new RecordEncoder(HOST);
+  const bytes = Buffer.alloc(encoder.measure(Buffer.from('TopicTest'), false, HOST, body, 0, body.length, properties));
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  encoder.write(bytes, view, 0, ENVELOPE, 0, HOST, nodeChecksums.crc32(body) & 0x7fff_ffff, offset, 1_073_745_920, 1);
   return bytes;
-};
+}
 
 interface Read {
   readonly offset: number;

@@ -1,8 +1,6 @@
 import type { Files, OpenFile } from '@batonmq/host';
 import { BLANK_BYTES, FOUND, MAGIC_BLANK } from '@batonmq/message';
-import { BATCH_UNIT_BYTES, BatchUnit, writeBatchUnit } from '../format/batch-unit';
-import { fileName } from '../format/file-name';
-import type { OpenFiles } from '../open-files';
+import { BATCH_UNIT_BYTES, BatchUnit, writeBatchUnit, fileName, type OpenFiles } from '@batonmq/broker-store';
 import { KeyedRecord, eachKeyedRecord } from './keyed-record';
 
 /** Directories and file sizes of one compacted queue. */

@@ -10,8 +10,8 @@ import { newHistory } from '../format/paths';
  */
 const EPOCHS_PER_MASTER = 10_000;
 
-/** The time in which this broker is master in one epoch. Its methods throw SCOPE_ENDED once that is over. */
-export class Tenure {
+/** The uploads of one master epoch. Its methods throw SCOPE_ENDED once this broker is no longer master in it. */
+export class UploadSession {
   /** The log has no catalog change that is still to be confirmed. */
   private isSettled = false;
 

@@ -1,5 +1,5 @@
 import { parentDirectory, type Files, type OpenFile } from '@batonmq/host';
-import { StoreError } from '../errors';
+import { StoreError } from '@batonmq/broker-store';
 import type { TimerWheel } from './timer-wheel';
 import { SLOT_BYTES } from './timer-wheel';
 

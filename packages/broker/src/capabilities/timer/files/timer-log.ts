@@ -1,6 +1,5 @@
 import type { Files, Logger } from '@batonmq/host';
-import { FileSeries } from '../file-series';
-import { OpenFiles } from '../open-files';
+import { FileSeries, OpenFiles } from '@batonmq/broker-store';
 import { BLANK_NODE_BYTES, NODE_BYTES, NodeView, blankNode, lastNodePosition, writeNode } from './timer-node';
 
 const MAX_OPEN_FILES = 4;

@@ -4,7 +4,6 @@ import { type KeySpec } from './key-spec';
 import { nearestKey } from './nearest-key';
 import { formatProperties, parseProperties } from './properties';
 import { readValue } from './read-config';
-import { currentKeyName, withCurrentKeyNames } from './renamed-keys';
 import { replaceProperties } from './replace-properties';
 import { type AnySchema } from './schema';
 
@@ -56,7 +55,7 @@ export class LiveConfig<T extends object> {
     private readonly options: LiveConfigOptions<T>,
   ) {
     this.keys = Object.assign({}, ...[...options.schemas].reverse().map(({ keys }) => keys)) as typeof this.keys;
-    this.blackList = new Set(options.blackList.map(currentKeyName));
+    this.blackList = new Set(options.blackList);
     this.live = new Set(options.live as readonly string[]);
   }
 
@@ -67,7 +66,7 @@ export class LiveConfig<T extends object> {
 
   /** All keys with the values in effect, sorted, as properties text; secrets are left out. */
   text(): string {
-    const shown = new Map<string, unknown>(withCurrentKeyNames(this.options.others ?? new Map()));
+    const shown = new Map<string, unknown>(this.options.others);
     for (const [key, value] of Object.entries(this.values)) if (this.keys[key] !== undefined) shown.set(key, value);
     for (const key of shown.keys()) if (this.keys[key]?.secret === true) shown.delete(key);
     return formatProperties(shown);
@@ -86,7 +85,7 @@ export class LiveConfig<T extends object> {
         found,
       });
     }
-    const properties = withCurrentKeyNames(parseProperties(text, 'the request'));
+    const properties = parseProperties(text, 'the request');
     for (const key of properties.keys()) {
       if (this.blackList.has(key))
         throw new ConfigError('CONFIG_FORBIDDEN', 'Can not update config in black list.', { key });

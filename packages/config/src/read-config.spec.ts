@@ -16,12 +16,6 @@ const read = (lines: string) =>
   readConfig([engine, cabin], parseProperties(lines), 'car.conf', { ...anyMachine, homeDir: '/h' });
 
 describe('readConfig', () => {
-  it.each([true, false])('warns about a removed key set to %s', (value) => {
-    expect(read(`enableRouteAliases=${value}`).warnings).toEqual([
-      expect.stringContaining('enableRouteAliases in car.conf is ignored: route aliases were removed'),
-    ]);
-  });
-
   it('has defaults for all keys, the first schema before the others', () => {
     expect(read('')).toEqual({
       values: { wheels: 4, garage: '/h/garage', turbo: false, seats: 5 },

@@ -1,9 +1,7 @@
 import { ConfigError } from './config-error';
 import { type KeySpec } from './key-spec';
-import { REMOVED_KEYS } from './keys/removed-keys';
 import { anyMachine, type Defaults } from './machine-defaults';
 import { nearestKey } from './nearest-key';
-import { withCurrentKeyNames } from './renamed-keys';
 import { type AnySchema, type ValuesOf } from './schema';
 import { findSecuritySwitch } from './security-switches';
 
@@ -64,12 +62,7 @@ export function readConfig(
   const hints: string[] = [];
   const unknownKeys: string[] = [];
   let misspelt: ConfigError | undefined;
-  for (const [key, text] of withCurrentKeyNames(properties)) {
-    const removal = REMOVED_KEYS.get(key);
-    if (removal !== undefined) {
-      warnings.push(`${key} in ${source} is ignored: ${removal}; delete the key`);
-      continue;
-    }
+  for (const [key, text] of properties) {
     const spec = known.get(key);
     if (spec === undefined) {
       const nearest = nearestKey(key, known.keys());

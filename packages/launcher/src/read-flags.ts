@@ -29,8 +29,6 @@ export interface OwnFlags {
   readonly aliases?: Readonly<Record<string, string>>;
   /** Appended to the output of `--help`. */
   readonly helpText?: string;
-  /** Former names of flags, mapped to the current ones. Accepted like `aliases`, but omitted from `--help`. */
-  readonly hiddenAliases?: Readonly<Record<string, string>>;
 }
 
 /** The parsed flags, or the exit code after printing help (0) or a usage error (1). */
@@ -45,7 +43,7 @@ export function readFlags(
   program: string,
   description: string,
   argv: readonly string[],
-  { flags: own = [], aliases = {}, hiddenAliases = {}, helpText }: OwnFlags = {},
+  { flags: own = [], aliases = {}, helpText }: OwnFlags = {},
 ): FlagsOutcome {
   const command = new Command(program)
     .description(description)
@@ -60,7 +58,7 @@ export function readFlags(
   for (const { flag, description: text } of own) command.option(flag, text);
   const spellings = Object.entries(aliases).map(([alias, flag]) => `  ${alias}  as ${flag}`);
   if (spellings.length > 0) command.addHelpText('after', `\nOther spellings:\n${spellings.join('\n')}`);
-  const canonical = new Map(Object.entries({ ...hiddenAliases, ...aliases }));
+  const canonical = new Map(Object.entries(aliases));
   if (helpText !== undefined) command.addHelpText('after', `\n${helpText}`);
   try {
     command.parse(argv.map((word) => word.replace(/^[^=]+/, (name) => canonical.get(name) ?? name)));

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { allEntries, commandRegistry, unsupportedCommands, nearest } from './cli/command-registry';
 import { complete, completionScript } from './cli/completion';
 import { ExitCode } from './cli/exit-code';
-import { withCurrentNames } from './cli/former-names';
 import { run, type Streams } from './cli/run';
 
 /**
@@ -13,7 +12,7 @@ import { run, type Streams } from './cli/run';
  * @example const code = await main(['topicList', '-n', '127.0.0.1:9876'], { out: console.log, error: console.error });
  */
 export async function main(argv: readonly string[], streams: Streams): Promise<number> {
-  const [name = 'help', ...rest] = withCurrentNames(argv);
+  const [name = 'help', ...rest] = argv;
   const entry = allEntries().find((one) => one.name === name);
   if (entry !== undefined) return run(name, entry.description, entry.load(), rest, streams);
   if (['help', '-h', '--help'].includes(name)) {

@@ -6,7 +6,6 @@ import { restoreCommand } from './restore-command';
 
 const subcommands = new Map([
   ['checkpointMetadata', checkpointMetadataCommand],
-  ['foldTables', checkpointMetadataCommand], // its former name
   ['restore', restoreCommand],
 ]);
 const run = subcommands.get(process.argv[2] ?? '')?.(process.argv.slice(3)) ?? launch(program);

@@ -43,7 +43,6 @@ export const brokerProgram = (capabilities: readonly Capability[]): Program => (
     },
   ],
   aliases: { '-pc': '--proxyConfigPath' },
-  hiddenAliases: { '--no-keeper': '--no-supervisor' },
   helpText: [
     'Subcommands:',
     '  checkpointMetadata  prepare the store of a killed broker for Java or an older release',

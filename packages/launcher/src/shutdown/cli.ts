@@ -20,5 +20,4 @@ const command = new Command('mqshutdown')
     process.exitCode = await shutDown(`mq${program.toLowerCase()}`, options, (line) => console.log(line));
   });
 
-// `--patience` is the former name of `--timeout`.
-void command.parseAsync(process.argv.map((word) => word.replace(/^--patience(?==|$)/, '--timeout')));
+void command.parseAsync();

@@ -2,7 +2,6 @@ export { Admin, type AdminOptions } from './admin';
 export { allocateAveragely } from '@batonmq/client/internal';
 export { ClientError, responseCodeOf, type ClientErrorCode } from '@batonmq/cluster-client';
 export { isDenied, isUnsupported } from './errors';
-export { electionTerm } from '@batonmq/protocol';
 export { readDeliveries, type Delivery } from '@batonmq/client/internal';
 
 export type { ClientOptions } from '@batonmq/client/internal';

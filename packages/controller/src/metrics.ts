@@ -1,5 +1,4 @@
 import type { Metric, Labels } from '@batonmq/metrics';
-import { electionTerm } from '@batonmq/protocol';
 import type { BrokerLiveness } from './shell/broker-liveness';
 import type { BrokerSet } from './core/broker-set';
 import type { ControllerStatus } from './controller';
@@ -69,7 +68,7 @@ export function controllerMetrics({
     {
       ...{ name: 'batonmq_elections_total', kind: 'counter', help: 'elections that were accepted, by their cause' },
       *read() {
-        for (const [cause, value] of failoverStats.elections) yield { labels: { cause: electionTerm(cause) }, value };
+        for (const [cause, value] of failoverStats.elections) yield { labels: { cause }, value };
       },
     },
     {

@@ -98,7 +98,7 @@ describe('operator requests', () => {
           { brokerId: 3, alive: true, inSync: false },
         ],
       },
-      { masterEpoch: 1, masterBrokerId: 1, cause: 'broker-asked' },
+      { masterEpoch: 1, masterBrokerId: 1, cause: 'broker-request' },
     ]);
     expect(elections?.[0]?.['timeMs']).toBeGreaterThan(elections?.[1]?.['timeMs'] as number);
     const one = await tell(RequestCode.CONTROLLER_GET_ELECTIONS, { clusterName: 'DefaultCluster', count: '1' });

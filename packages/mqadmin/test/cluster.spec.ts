@@ -173,7 +173,7 @@ describe('mqadmin against a cluster', () => {
       await mq.waitForSync();
       expect(await json('electionHistory', '-a', mq.controllers, '-b', 'broker-a')).toMatchObject([
         { masterEpoch: 2, masterBrokerId: next, cause: 'operator', because: 'designated' },
-        { masterEpoch: 1, cause: 'broker-asked' },
+        { masterEpoch: 1, cause: 'broker-request' },
       ]);
       expect((await run('electionHistory', '-a', mq.controllers)).out).toMatch(/operator[^]*broker-request/);
       const preview = await run('previewElection', '-a', mq.controllers, '-b', 'broker-a');

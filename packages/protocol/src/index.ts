@@ -51,5 +51,4 @@ export { OffsetInfo, withHandles, type PopResponse, type PoppedMessage } from '.
 export { batchAcksOf, decodeBatchAcks, encodeBatchAcks, type BatchAck, type BatchAckBody } from './pop/batch-ack';
 export { ProgressHeader, StaticTopicHeader } from './shared-fields';
 export { internalAddressFallback, internalAddressOf } from './internal-address';
-export { electionTerm } from './election-terms';
 export { controllerMembers, type ControllerMember } from './controller-members';

@@ -9,8 +9,7 @@ import { liveBroker } from './live-view';
  * Exceeds the SyncStateSet epoch of most groups. A master from another controller accepts only a higher epoch than its
  * own, which it does not report (controller.md 8.5). See `SetEpochBumper`.
  */
-export const ADOPTED_SET_EPOCH_STEP = 1000;
-const LEGACY_STEP = 1_000_000;
+const ADOPTED_SET_EPOCH_STEP = 1000;
 
 /**
  * Adopts an unknown broker set, from its brokers' reports or a saved state. A serving master continues in a new epoch;
@@ -28,7 +27,7 @@ export function adoptBrokers(set: BrokerSet | undefined, command: AdoptBrokersCo
   const all = new Map([...(set?.members ?? []), ...members.map((member) => [member.brokerId, member] as const)]);
   const known = (id: number): boolean => all.has(id);
   const serving = masterBrokerId !== undefined && known(masterBrokerId) ? masterBrokerId : undefined;
-  const step = command.syncStateSetEpochStep ?? LEGACY_STEP;
+  const step = command.syncStateSetEpochStep ?? ADOPTED_SET_EPOCH_STEP;
   const adopted: BrokerSet = {
     clusterName,
     brokerName,

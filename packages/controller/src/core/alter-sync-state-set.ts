@@ -8,8 +8,7 @@ import { liveBroker, type LiveView } from './live-view';
 
 /**
  * Removes unknown or dead additions from a proposal, if a change remains. RocketMQ rejects the whole proposal, so one
- * forged id on the HA port blocks all changes. Runs on the leader before proposing, because controllers of the previous
- * release would apply the unfiltered command differently.
+ * forged id on the HA port blocks all changes. Runs on the leader before proposing.
  */
 export function withoutIneligible(
   set: BrokerSet | undefined,

@@ -81,7 +81,7 @@ export interface AdoptBrokersCommand {
   /** The highest known epoch. */
   readonly masterEpoch: number;
   readonly syncStateSetEpoch: number;
-  /** Added to the set epoch. Absent in logs of older versions, which added 1,000,000. */
+  /** Added to the set epoch; by default `ADOPTED_SET_EPOCH_STEP`. */
   readonly syncStateSetEpochStep?: number | undefined;
   readonly highestBrokerId: number;
   /** Replace an existing set. */

@@ -4,17 +4,17 @@ import type { Event } from './event';
 import type { LiveView } from './live-view';
 
 /**
- * What triggered an election. These values are stored and sent; users see them through `electionTerm`.
+ * What triggered an election.
  * - master-lost: the master's connection closed or its heartbeats expired.
  * - master-restarted: the recorded master registered again.
- * - office-not-taken: the elected broker was alive, but did not confirm or gave up.
- * - broker-asked: a broker found no master and requested an election.
+ * - master-unconfirmed: the elected broker was alive, but did not confirm or gave up.
+ * - broker-request: a broker found no master and requested an election.
  * - operator: mqadmin electMaster.
  * - preferred: a broker with a lower brokerElectionPriority caught up.
  * - adopted: the set came from another controller or a saved state.
  */
 export type ElectionCause =
-  'master-lost' | 'master-restarted' | 'office-not-taken' | 'broker-asked' | 'operator' | 'preferred' | 'adopted';
+  'master-lost' | 'master-restarted' | 'master-unconfirmed' | 'broker-request' | 'operator' | 'preferred' | 'adopted';
 
 /** A member's state at election time. The log position is known only for live members. */
 export interface ElectionCandidate {
@@ -110,9 +110,9 @@ function causeOf(command: Command): ElectionCause {
   if (command.kind === 'registerBroker') return 'master-restarted';
   if (command.kind !== 'electMaster') return 'adopted';
   if (command.cause !== undefined) return command.cause;
-  if (command.passOver === true || command.declinedEpoch !== undefined) return 'office-not-taken';
+  if (command.passOver === true || command.declinedEpoch !== undefined) return 'master-unconfirmed';
   if (command.designateElect) return 'operator';
-  return command.brokerId < 0 ? 'master-lost' : 'broker-asked';
+  return command.brokerId < 0 ? 'master-lost' : 'broker-request';
 }
 
 function candidatesIn(set: BrokerSet, live: LiveView): ElectionCandidate[] {

@@ -14,7 +14,7 @@ const choose = (
 const elected = (...args: Parameters<typeof choose>): number | undefined => choose(...args).elected;
 
 describe('the policy, step by step (controller.md 5.2)', () => {
-  test('1 no live candidate', () => expect(choose({})).toEqual({ elected: undefined, because: 'nobody-alive' }));
+  test('1 no live candidate', () => expect(choose({})).toEqual({ elected: undefined, because: 'no-live-candidate' }));
   test('2 the present master stays', () =>
     expect(choose({ presentMaster: 1 }, 1, { id: 2, epoch: 9 })).toEqual({ elected: 1, because: 'present-master' }));
   test('2 also when it is designated', () =>

@@ -3,7 +3,7 @@ import type { LiveBroker } from './live-view';
 /** The elected broker id, or undefined, and the reason. */
 export type ElectionChoice =
   | { readonly elected: number; readonly because: 'present-master' | 'designated' | 'best' }
-  | { readonly elected: undefined; readonly because: 'nobody-alive' | 'designated-not-eligible' };
+  | { readonly elected: undefined; readonly because: 'no-live-candidate' | 'designated-not-eligible' };
 
 /** Input of the election policy. All numbers are broker ids. */
 export interface ElectionInput {
@@ -33,7 +33,7 @@ function electFrom(pool: readonly number[], { presentMaster, designated, live }:
     return { elected: presentMaster, because: 'present-master' };
   }
   const alive = pool.map(live).filter((broker) => broker !== undefined);
-  if (alive.length === 0) return { elected: undefined, because: 'nobody-alive' };
+  if (alive.length === 0) return { elected: undefined, because: 'no-live-candidate' };
   if (designated !== undefined) {
     return alive.some(({ brokerId }) => brokerId === designated)
       ? { elected: designated, because: 'designated' }

@@ -1,5 +1,4 @@
 import { ControllerError } from '../controller-error';
-import { ADOPTED_SET_EPOCH_STEP } from './adopt-brokers';
 import type { StoredSet } from './broker-set';
 import type { AdoptBrokersCommand } from './command';
 import type { LiveView } from './live-view';
@@ -30,6 +29,6 @@ export function restoreCommand(set: StoredSet, master: number | undefined, overw
   return {
     kind: 'adoptBrokers',
     ...{ clusterName, brokerName, members, masterEpoch, syncStateSetEpoch, highestBrokerId, syncStateSet },
-    ...{ masterBrokerId: master, syncStateSetEpochStep: ADOPTED_SET_EPOCH_STEP, overwrite, live },
+    ...{ masterBrokerId: master, overwrite, live },
   } satisfies AdoptBrokersCommand;
 }

@@ -14,9 +14,8 @@ export interface SnapshotContent {
 interface StoredContent {
   readonly v: number;
   readonly sets: readonly StoredSet[];
-  /** Absent in snapshots of older versions. */
-  readonly elections?: readonly ElectionRecord[];
-  readonly cleaned?: readonly string[];
+  readonly elections: readonly ElectionRecord[];
+  readonly cleaned: readonly string[];
 }
 
 /** Encodes canonical JSON: equal states have equal bytes. Readable by this and later versions. */

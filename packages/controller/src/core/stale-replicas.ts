@@ -39,10 +39,7 @@ function hasMoreAcknowledged(other: LogReport | undefined, own: LogReport): bool
   return other !== undefined && other.epoch >= own.epoch && (other.acknowledgedOffset ?? -1) > own.maxOffset;
 }
 
-/**
- * The view for an election, in which stale replicas count as dead. The leader applies the rule before it proposes, so
- * that controllers of older builds reach the same decision from the command.
- */
+/** The view for an election, in which stale replicas count as dead. */
 export function withoutStale(live: LiveView, stale: readonly StaleReplica[]): LiveView {
   const excluded = live.alive.filter((broker) => stale.some(({ brokerId }) => brokerId === broker.brokerId));
   return {

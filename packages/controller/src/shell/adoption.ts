@@ -1,5 +1,4 @@
 import { textOf, type Host, type Scope } from '@batonmq/host';
-import { ADOPTED_SET_EPOCH_STEP } from '../core/adopt-brokers';
 import { planAdoption, type AdoptionPlan, type ReportedState, type UnregisteredBroker } from '../core/plan-adoption';
 import type { ControllerStateMachine } from '../core/state-machine';
 import type { BrokerLiveness } from './broker-liveness';
@@ -107,7 +106,6 @@ export class Adoption {
       syncStateSet: 'master' in plan ? [plan.master] : plan.syncStateSet,
       masterEpoch: Math.max(servingEpoch, ...brokers.map(({ epoch }) => epoch)),
       syncStateSetEpoch: 0,
-      syncStateSetEpochStep: ADOPTED_SET_EPOCH_STEP,
       highestBrokerId: 0,
       live: liveness.view(brokerName),
     });

@@ -19,7 +19,6 @@ async function requestTransfer(confirmsMastership: boolean, code: number | undef
 test.each([
   ['a BatonMQ master accepts the transfer', OURS, 0, 'ready'],
   ['ours is busy with another change', OURS, 2, 'rejected'],
-  ['ours of an earlier release acknowledges nothing that its successor lacks', OURS, 3, 'unasked'],
   ['ours hangs', OURS, SILENCE, 'unasked'],
   ['one that was taken over and proves to be ours', UNKNOWN, 0, 'ready'],
   ["RocketMQ's", UNKNOWN, 3, 'rejected'],

@@ -21,8 +21,9 @@ export async function validateNewPeer(
     const metadata = Requests.ControllerGetMetadataInfo.response.header.of(response);
     if (metadata.group !== group)
       return `the controller at ${address} belongs to group ${metadata.group}, not ${group}`;
-    // Older releases do not report their id.
-    if ((metadata.selfId ?? id) !== id) return `the controller at ${address} is ${metadata.selfId}, not ${id}`;
+    if (metadata.selfId === undefined)
+      return `the controller at ${address} is RocketMQ's, which cannot join this group`;
+    if (metadata.selfId !== id) return `the controller at ${address} is ${metadata.selfId}, not ${id}`;
     return undefined;
   } catch (error) {
     return `start ${id} first: ${textOf(error)}`;

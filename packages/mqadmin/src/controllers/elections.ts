@@ -1,4 +1,3 @@
-import { electionTerm } from '@batonmq/admin';
 import { requiredText, text, integerOr } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { table, timeText } from '../output/view';
@@ -22,8 +21,8 @@ export const electionHistory = subcommand({
       '#MasterEpoch': ({ masterEpoch }) => masterEpoch,
       '#Master': ({ masterBrokerId, formerMasterBrokerId }) =>
         `${idOf(formerMasterBrokerId)} -> ${idOf(masterBrokerId)}`,
-      '#Cause': ({ cause }) => electionTerm(cause),
-      '#Because': ({ because }) => (because === undefined ? undefined : electionTerm(because)),
+      '#Cause': ({ cause }) => cause,
+      '#Because': ({ because }) => because,
       '#Candidates': ({ candidates }) =>
         candidates
           .map(

@@ -89,7 +89,7 @@ export const election = object({
   /** The log position is known only for replicas that were alive. */
   candidates: list(object({ ...candidate, epoch: maybe(number), maxOffset: maybe(number) })),
 });
-/** One entry of the controller's election history. Display `cause` and `because` with `electionTerm`. */
+/** One entry of the controller's election history. */
 export type Election = Decoded<typeof election>;
 
 export const electionPreview = object({

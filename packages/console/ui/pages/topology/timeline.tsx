@@ -9,8 +9,8 @@ import { t, type Text } from '../../i18n';
 const CAUSES: Partial<Record<string, readonly [Tone, Text]>> = {
   'master-lost': ['bad', 'Master lost'],
   'master-restarted': ['warning', 'Master restarted'],
-  'office-not-taken': ['warning', 'Elected broker did not confirm'],
-  'broker-asked': ['neutral', 'Requested by a broker'],
+  'master-unconfirmed': ['warning', 'Elected broker did not confirm'],
+  'broker-request': ['neutral', 'Requested by a broker'],
   operator: ['accent', 'Planned switch'],
   preferred: ['accent', 'Preferred master returned'],
   adopted: ['neutral', 'Restored state'],

@@ -99,7 +99,7 @@ describe('a configuration on the wire', () => {
     expect(decodeConfiguration(Buffer.concat([encodeConfiguration(now), unknown]), 0)).toEqual(now);
   });
 
-  it('is absent in snapshots of older members, and rejected when malformed', () => {
+  it('is absent in restored snapshots, and rejected when malformed', () => {
     const chunk = { kind: 'snapshot', term: 1, index: 8, snapshotTerm: 1, offset: 0, totalBytes: 0 } as const;
     const [sent] = decodeBatch(encodeBatch([{ ...chunk, data: Buffer.alloc(0) }]));
     expect(sent).not.toHaveProperty('configuration');

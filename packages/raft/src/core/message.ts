@@ -65,7 +65,7 @@ export interface SnapshotChunk {
   readonly offset: number;
   readonly totalBytes: number;
   readonly data: Buffer;
-  /** The configuration at `index`. Absent from versions without membership changes. */
+  /** The configuration at `index`. Absent in a restored snapshot, to which the initial one applies. */
   readonly configuration?: Configuration;
 }
 

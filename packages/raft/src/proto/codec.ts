@@ -16,9 +16,7 @@ const BatchType = root.lookupType('batonmq.raft.Batch');
 const HelloType = root.lookupType('batonmq.raft.Hello');
 
 /** Raised with any change that an older member would misunderstand. */
-export const PROTOCOL_VERSION = 2;
-/** First version that supports ticket checks. */
-export const TICKET_CHECK_VERSION = 2;
+export const PROTOCOL_VERSION = 1;
 /** Oldest supported version. Two members can connect if their version ranges overlap. */
 export const OLDEST_VERSION = 1;
 /** Largest snapshot a peer may announce: memory is reserved for it. */
@@ -34,7 +32,7 @@ export interface Hello {
   readonly to: string;
   /** In a response: why the connection is rejected; empty if accepted. */
   readonly rejection: string;
-  /** Where the sender listens. Empty from a version without membership change. */
+  /** Where the sender listens. */
   readonly address?: string;
   /** Index of the sender's configuration. */
   readonly peersIndex?: number;
@@ -55,9 +53,8 @@ export function encodeHello(hello: Hello): Buffer {
 /** @throws RaftError PROTOCOL */
 export function decodeHello(bytes: Buffer): Hello {
   const hello = decodeAs(HelloType, bytes) as unknown as Hello;
-  const { protocolVersion, group, from, to, rejection, address } = hello;
+  const { protocolVersion, oldestVersion, group, from, to, rejection, address } = hello;
   const { ticket, isYours, whoIs, mine, whoIsAddress } = hello;
-  const oldestVersion = hello.oldestVersion || protocolVersion;
   const requests = { ticket, isYours, whoIs, mine, whoIsAddress };
   const peersIndex = num(hello.peersIndex);
   return { protocolVersion, oldestVersion, group, from, to, rejection, address, peersIndex, ...requests };

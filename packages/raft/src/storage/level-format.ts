@@ -42,7 +42,7 @@ export interface SnapshotRecord extends LogPoint {
   readonly bytes: number;
   readonly pieces: number;
   readonly crc: number;
-  /** Absent when written by a version without membership change. */
+  /** Absent in a restored snapshot, to which the initial configuration applies. */
   readonly configuration?: Configuration;
 }
 

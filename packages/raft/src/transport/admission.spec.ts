@@ -31,14 +31,6 @@ it('verifies a ticket once and caches the result', async () => {
   expect(await b.authenticate(identityOf('b'), { ...toC, to: 'b' })).toMatchObject({ accepted: false });
 });
 
-it('skips the ticket check only for a member that really runs version 1', async () => {
-  const former = { ...helloTo(identityOf('a'), 'b'), protocolVersion: 1 };
-  const { admission: b } = asked(() => former);
-  expect(await b.authenticate(identityOf('b'), former)).toMatchObject({ accepted: true });
-  const { admission: other } = asked(() => helloTo(identityOf('a'), 'b'));
-  expect(await other.authenticate(identityOf('b'), former)).toMatchObject({ accepted: false });
-});
-
 it('rejects a flood of forged hellos without querying', async () => {
   const { admission, requests } = asked(() => helloTo(identityOf('a'), 'b'));
   const hello = helloTo(identityOf('a'), 'b');

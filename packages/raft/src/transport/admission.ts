@@ -1,6 +1,6 @@
 import { textOf, type Host } from '@batonmq/host';
 import type { NodeId } from '../core/types';
-import { TICKET_CHECK_VERSION, type Hello } from '../proto/codec';
+import type { Hello } from '../proto/codec';
 import { helloTo, validateHello } from './handshake';
 import type { Peer, TransportIdentity } from './transport';
 
@@ -90,9 +90,9 @@ export class Admission {
     } catch (error) {
       return `cannot verify ${peer.id} at ${peer.address}: ${textOf(error)}`;
     }
-    const { from, group, protocolVersion, mine } = response;
+    const { from, group, mine } = response;
     if (from !== peer.id || group !== identity.group) return `${peer.address} is ${from} of ${group}, not ${peer.id}`;
-    if (protocolVersion >= TICKET_CHECK_VERSION && mine !== true) {
+    if (mine !== true) {
       return `a connection claims to be ${peer.id}, which denies it at ${peer.address}`;
     }
     return undefined;

@@ -69,7 +69,7 @@ export function subscribeToSnapshots(sender: RSocket, take: (bytes: Buffer) => v
       if (payload.data) take(payload.data);
       stream.request(1);
     },
-    onError: () => {}, // the connection is gone, or the peer is of a version without this stream
+    onError: () => {}, // the connection is gone
     onComplete: () => {},
     onExtension: () => {},
   });

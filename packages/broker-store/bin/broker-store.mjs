@@ -13,7 +13,7 @@ inspect: Prints segments, queues, epochs, checkpoint, index files and the first 
 Read-only; takes no lock. Exit code: 0 no problem, 1 problem found, 2 invalid arguments.
 
 export-lmq: Writes the light message queues of a cleanly stopped store as RocketMQ's queue files, and removes their index.
-Run it before RocketMQ or an earlier release opens the store. The file size defaults to that of the other queues.
+Run it before RocketMQ opens the store. The file size defaults to that of the other queues.
 `;
 
 function fail(text) {

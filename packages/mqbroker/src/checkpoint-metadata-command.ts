@@ -5,8 +5,8 @@ import { codeOf, nodeHost, silentLog, textOf } from '@batonmq/host';
 
 const USAGE = `usage: mqbroker checkpointMetadata (-c <broker.conf> | --store <storePathRootDir>)
 
-Merges the metadata journal of a killed broker into topics.json and the other JSON files, so that a Java broker or an
-older release can open the store. The broker must be stopped.
+Merges the metadata journal of a killed broker into topics.json and the other JSON files, so that a Java broker
+can open the store. The broker must be stopped.
 `;
 
 /**

@@ -45,7 +45,7 @@ export const brokerProgram = (capabilities: readonly Capability[]): Program => (
   aliases: { '-pc': '--proxyConfigPath' },
   helpText: [
     'Subcommands:',
-    '  checkpointMetadata  prepare the store of a killed broker for Java or an older release',
+    '  checkpointMetadata  prepare the store of a killed broker for a Java broker',
     '  restore             build a store from tiered storage after the loss of all disks',
   ].join('\n'),
   defaultFile: defaultBrokerFile,

@@ -12,7 +12,6 @@ import {
   type RemotingCommand,
 } from '@batonmq/remoting';
 import { NameServer, type NameServerConfig } from '../src';
-import { invokeAs } from './as-java';
 
 /** A real host with a manual clock and manually triggered periodic tasks. */
 function hostWithManualClock() {
@@ -432,18 +431,6 @@ describe('a name server on loopback', () => {
     });
     await slave.stop();
   });
-
-  it.each(['JAVA', 'GO', 'OTHER'])(
-    'lists only real brokers and queues in the route for a %s client',
-    async (language) => {
-      await start();
-      // Brokers of earlier builds still send this field during a rolling upgrade.
-      await register(0, { batonPassesOn: 'true' });
-      await register(1, { batonPassesOn: 'true' });
-      const response = await invokeAs(language, host, server.port, { code: 105, extFields: { topic: 'T' } });
-      expect(jsonOf(response)).toMatchObject({ brokerDatas: [{ brokerName: 'b' }], queueDatas: [{ brokerName: 'b' }] });
-    },
-  );
 
   it('rejects unknown requests and keeps running', async () => {
     await start();

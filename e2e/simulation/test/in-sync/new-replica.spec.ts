@@ -2,31 +2,28 @@ import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { COMPACTED, Group } from './group';
 
 describe('a replica with a new disk', () => {
-  it.each(['this build', 'an older build'])(
-    'continues expired queues and has compacted keys, with a master of %s',
-    async (build) => {
-      const group = await Group.start();
-      const topics = { Orders: '', Batches: '+queue.type=BatchCQ', Prices: COMPACTED };
-      for (const [topic, attributes] of Object.entries(topics)) {
-        await group.createTopic(topic, attributes);
-        // Exactly one consume queue file.
-        await group.send(topic, 60);
-      }
-      await group.expireLog();
-      if (build === 'an older build')
-        group.master.service!.core.requests.intercept(({ code }) =>
-          code === RequestCode.GET_QUEUE_ENDS ? { code: ResponseCode.REQUEST_CODE_NOT_SUPPORTED } : undefined,
-        );
-      await group.replaceDisk();
-      await group.failOver();
-      expect(group.count('Prices')).toBe(60);
-      await group.powerCycle();
-      for (const topic of Object.keys(topics)) expect(await group.send(topic)).toMatchObject({ queueOffset: '60' });
-      await group.cluster.world.run(100);
-      expect(Object.keys(topics).map((topic) => group.count(topic))).toEqual([1, 1, 61]);
-      expect(group.store.hasBatchQueues('Batches')).toBe(true);
-    },
-  );
+  it.each(['BatonMQ', 'Java'])('continues expired queues and has compacted keys, with a %s master', async (master) => {
+    const group = await Group.start();
+    const topics = { Orders: '', Batches: '+queue.type=BatchCQ', Prices: COMPACTED };
+    for (const [topic, attributes] of Object.entries(topics)) {
+      await group.createTopic(topic, attributes);
+      // Exactly one consume queue file.
+      await group.send(topic, 60);
+    }
+    await group.expireLog();
+    if (master === 'Java')
+      group.master.service!.core.requests.intercept(({ code }) =>
+        code === RequestCode.GET_QUEUE_ENDS ? { code: ResponseCode.REQUEST_CODE_NOT_SUPPORTED } : undefined,
+      );
+    await group.replaceDisk();
+    await group.failOver();
+    expect(group.count('Prices')).toBe(60);
+    await group.powerCycle();
+    for (const topic of Object.keys(topics)) expect(await group.send(topic)).toMatchObject({ queueOffset: '60' });
+    await group.cluster.world.run(100);
+    expect(Object.keys(topics).map((topic) => group.count(topic))).toEqual([1, 1, 61]);
+    expect(group.store.hasBatchQueues('Batches')).toBe(true);
+  });
 
   it('completes its transfer without a restart after a failed sync of its queues', async () => {
     const group = await Group.start();

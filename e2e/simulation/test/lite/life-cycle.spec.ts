@@ -52,7 +52,7 @@ describe('a lite topic', () => {
     await until(() => cluster.brokers.every(({ service }) => service?.store.lmqs.count() === 0));
   });
 
-  it('continues on a replica whose previous release did not index it', async () => {
+  it('continues on a replica that RocketMQ ran without indexing it', async () => {
     const { cluster, admin, producer, send, run, until, ends } = await liteFixture();
     await send('a', '0', '1');
     await run(

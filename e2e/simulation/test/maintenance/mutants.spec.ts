@@ -2,7 +2,7 @@ import type { Broker } from '@batonmq/broker';
 import type { Controller } from '@batonmq/controller';
 import type { SimulatedCluster } from '@batonmq/testing';
 import { planReplication, runScenario } from '../../src';
-import { controllersReplaced, alternatingReleases, type Operation } from './operations';
+import { controllersReplaced, alternatingProtocols, type Operation } from './operations';
 
 const SEEDS = 20;
 
@@ -17,7 +17,7 @@ interface Mutant {
 const mutants: readonly Mutant[] = [
   {
     name: 'a broker that cannot verify its HA connection is treated as untrusted',
-    during: alternatingReleases,
+    during: alternatingProtocols,
     mutate: ({ brokers }) => {
       for (const node of brokers)
         node.onCreated(({ core: { remoting } }: Broker) => {

@@ -2,7 +2,7 @@ import type { Broker } from '@batonmq/broker';
 import { Admin } from '@batonmq/admin';
 import type { SimulatedCluster } from '@batonmq/testing';
 import { withFaults, type ScenarioPlan } from '../../src';
-import { useLegacyProtocol } from './legacy-protocol';
+import { useRocketMqProtocol } from './rocketmq-protocol';
 
 /** A maintenance operation performed during the fault phase of a scenario. */
 export interface Operation {
@@ -20,23 +20,24 @@ function whenInSync(cluster: SimulatedCluster, work: () => void): void {
 
 const POLL_INTERVAL_MS = 20;
 
-/** Older brokers cannot report data lost to a power or disk failure. */
+/** Java brokers cannot report data lost to a power or disk failure. */
 const withoutLossesOfPower = (drawn: ScenarioPlan): ScenarioPlan =>
   withFaults(drawn, (faults) =>
     faults.filter(({ fault: { kind } }) => !['crash', 'bad-disk', 'full-disk', 'lose-store'].includes(kind)),
   );
 
-/** Alternates each broker's release on every restart, to cover all combinations. */
-export const alternatingReleases: Operation = {
-  name: 'brokers change release on every restart',
+/** Alternates each broker between RocketMQ's protocol and ours on every restart, to cover all combinations. */
+export const alternatingProtocols: Operation = {
+  name: 'brokers change between RocketMQ and BatonMQ on every restart',
+  adjust: withoutLossesOfPower,
   begin: ({ brokers }) => {
     let starts = 0;
     for (const [index, node] of brokers.entries()) {
-      let isFormer = index % 2 === 0;
+      let isJava = index % 2 === 0;
       node.onCreated((broker: Broker) => {
         starts++;
-        if (isFormer) useLegacyProtocol(broker, 'release before');
-        isFormer = !isFormer;
+        if (isJava) useRocketMqProtocol(broker);
+        isJava = !isJava;
       });
     }
     return () => starts - brokers.length;
@@ -50,7 +51,7 @@ const takenOver: Operation = {
   name: 'other controllers take the group over',
   adjust: withoutLossesOfPower,
   begin: (cluster) => {
-    for (const node of cluster.brokers) node.onCreated((broker: Broker) => useLegacyProtocol(broker, 'RocketMQ'));
+    for (const node of cluster.brokers) node.onCreated(useRocketMqProtocol);
     const takeOver = (): void => {
       for (const { name } of cluster.controllers) cluster.loseStore(name);
       for (const { name } of cluster.controllers) cluster.restart(name);
@@ -102,4 +103,4 @@ export const controllersReplaced: Operation = {
   },
 };
 
-export const operations: readonly Operation[] = [alternatingReleases, takenOver, controllersReplaced];
+export const operations: readonly Operation[] = [alternatingProtocols, takenOver, controllersReplaced];

@@ -5,7 +5,7 @@ import type { ReplicaAddresses } from '../controller/replica-addresses';
 
 /**
  * Result of verifying a connection with the broker whose id it claims. `shown`: the broker sent the proof on its HA
- * connection. `mute`: it does not support proofs (Java, or an older release) or cannot be asked for one (NAT).
+ * connection. `mute`: it does not support proofs (Java) or cannot be asked for one (NAT).
  * `moved`: another replica has its address. `silent`: no response, or it is restarting or busy.
  */
 export type ProbeResult = 'shown' | 'denied' | 'moved' | 'mute' | 'silent' | 'unknown-id' | 'own-id';

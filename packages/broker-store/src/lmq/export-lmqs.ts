@@ -20,7 +20,7 @@ export type LmqExportHost = Pick<Host, 'files' | 'checksums' | 'machine' | 'log'
 
 /**
  * Converts the LMQ index of a stopped store into RocketMQ's queue files, one directory and file per LMQ, and removes
- * the index. RocketMQ and earlier versions of this store can then open it; this version imports the files again. An
+ * the index. RocketMQ can then open the store; BatonMQ imports the files again. An
  * interrupted export leaves the index in use, and a failed one also removes the files it wrote.
  * @param queueFileSize the store's `mappedFileSizeConsumeQueue`; by default that of its existing queue files
  * @returns the number of LMQs written; 0 if the store has no index
@@ -64,7 +64,7 @@ export async function exportLmqs(host: LmqExportHost, root: string, queueFileSiz
 
 function mustRecover(reason: string): StoreError {
   return new StoreError('STORE_CORRUPT', reason, {
-    hint: 'start the broker with this release and stop it cleanly, then export again',
+    hint: 'start the BatonMQ broker and stop it cleanly, then export again',
   });
 }
 

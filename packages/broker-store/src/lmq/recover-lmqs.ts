@@ -83,7 +83,7 @@ async function startIndex(deps: LmqRecoveryDeps, directories: ConsumeQueue[], fi
 }
 
 /**
- * Without `enableLmq`, RocketMQ and earlier releases replicate the messages of lite topics but write no LMQ files for
+ * Without `enableLmq`, RocketMQ replicates the messages of lite topics but writes no LMQ files for
  * them. The files are therefore known to be complete only up to their last unit.
  * @returns Infinity if no topic of type LITE has had a message
  */

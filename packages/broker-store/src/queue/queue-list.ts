@@ -6,11 +6,10 @@ type Row = readonly [topic: string, queueId: number, first: number, maxOffset: n
 
 interface Listed {
   readonly queues: readonly Row[];
-  /** Absent in files written by earlier versions. */
-  readonly batches?: readonly Row[];
+  readonly batches: readonly Row[];
 }
 
-const NONE: Listed = { queues: [] };
+const NONE: Listed = { queues: [], batches: [] };
 
 /**
  * `<root>/queuelist.json`: the queues and their ranges at the last clean shutdown. It distinguishes a lost queue from a
@@ -47,7 +46,7 @@ export class QueueList {
   damaged(queues: QueueTable, logEnd: number): Set<string> {
     const names = new Set<string>();
     const list = this.load(logEnd);
-    for (const [topic, queueId, first, maxOffset] of list.batches ?? []) {
+    for (const [topic, queueId, first, maxOffset] of list.batches) {
       const queue = queues.batch.find(topic, queueId);
       if (queue === undefined || queue.firstStored !== first || queue.maxOffset < maxOffset)
         names.add(`${topic}/${queueId}`);

@@ -15,7 +15,7 @@ export interface AdmissionDeps extends TransferSourceDeps {
 
 /**
  * What a replica must have, besides the log, before it joins the SyncStateSet. Until then it replicates as a learner.
- * Nothing about this is persisted: every process checks once, which also completes stores of older builds.
+ * Nothing about this is persisted: every process checks once, which also completes stores taken over from RocketMQ.
  */
 export class Admission {
   private readonly requirements: { readonly name: string; readonly isMet: () => boolean }[] = [];

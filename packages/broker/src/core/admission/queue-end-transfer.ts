@@ -29,7 +29,7 @@ export async function transferQueueEnds(deps: QueueEndTransferDeps, master: Tran
   }
 }
 
-/** For Java masters and older builds. They cannot list their LMQs. */
+/** For Java masters, which cannot list their LMQs. */
 async function transferFromTopicStats({ store, topics }: QueueEndTransferDeps, master: TransferSource): Promise<void> {
   const isEmpty = (topic: string, id: number): boolean =>
     store.minOffsetInQueue(topic, id) === store.maxOffsetInQueue(topic, id);

@@ -8,8 +8,8 @@ type StorePlaces = Pick<
 >;
 
 /**
- * Merges the metadata journal of a killed broker into RocketMQ's JSON files. Run it before a Java broker or an older
- * release opens the store. Does nothing after a clean stop.
+ * Merges the metadata journal of a killed broker into RocketMQ's JSON files. Run it before a Java broker
+ * opens the store. Does nothing after a clean stop.
  * @returns the names of the files written
  * @throws HostError FILE_LOCKED while a broker uses the store; BrokerError METADATA_UNREADABLE
  */

@@ -6,7 +6,7 @@ import { tableOf } from './patch';
 import type { TableFile, Tables } from './tables';
 
 /**
- * The {@link SnapshotMark}, in topics.json. Java brokers and older releases drop the field when they write the file,
+ * The {@link SnapshotMark}, in topics.json. Java brokers drop the field when they write the file,
  * which invalidates the snapshot, as it should.
  */
 const MARK_FIELD = 'batonSnapshot';

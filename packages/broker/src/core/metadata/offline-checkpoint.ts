@@ -11,7 +11,7 @@ export function currentFingerprint({ files, checksums }: OfflineHost, path: stri
   return fingerprintOf(files.readAll(path) ?? files.readAll(`${path}.bak`), checksums);
 }
 
-/** Whether a Java broker or an older release rewrote the file after the journal. A corrupt file does not count. */
+/** Whether a Java broker rewrote the file after the journal. A corrupt file does not count. */
 export function isForeign(host: OfflineHost, path: string, { fingerprints }: Journaled): boolean {
   if (fingerprints.has(currentFingerprint(host, path))) return false;
   try {

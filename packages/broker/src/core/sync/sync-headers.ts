@@ -1,12 +1,12 @@
 import { flag, header, optional, sentAs, text } from '@batonmq/remoting';
 
-/** Requests a table in pages, starting after a token. Java masters ignore it and return the full table. */
+/** Requests the consumer offsets in pages, starting after a token. Java masters ignore it and return the full table. */
 export const PageRequest = header('PageRequest', { since: sentAs('batonSince', optional(text())) });
 
 export const PageResponse = header('PageResponse', {
   /** The token for the next request. */
   upTo: sentAs('batonUpTo', optional(text())),
   more: sentAs('batonMore', optional(flag(false))),
-  /** For consumer offsets: identifies the deletions and resets that they reflect. */
+  /** Identifies the deletions and resets that the offsets reflect. */
   generation: sentAs('batonGeneration', optional(text())),
 });

@@ -51,9 +51,9 @@ export class SyncSession {
   }
 
   /** Like `fetch`, but undefined after a lasting rejection: the master may lack the feature, or have it disabled. */
-  async fetchOptional(code: number, header?: ExtFields): Promise<RemotingCommand | undefined> {
+  async fetchOptional(code: number): Promise<RemotingCommand | undefined> {
     try {
-      return await this.fetch(code, header);
+      return await this.fetch(code);
     } catch (error) {
       if (error instanceof RequestRejected && !TEMPORARY_CODES.includes(error.responseCode)) return undefined;
       throw error;

@@ -5,7 +5,7 @@ import { parseKey } from '../metadata/metadata-key';
 import { compareStatus, statusOf, type MetadataStatus } from '../metadata/metadata-status';
 import { type SnapshotPage } from '../metadata/snapshot-server';
 import type { SyncSession } from './sync-session';
-import { FIRST_PAGE, TablePoller } from './table-poller';
+import { TablePoller } from './table-poller';
 
 const Topics = Requests.GetAllTopicConfig;
 
@@ -29,10 +29,10 @@ export class TableSync {
   async check(session: SyncSession): Promise<number> {
     const { host, store, metadata } = this.deps;
     const logEnd = store.log.maxOffset();
-    const response = await session.fetch(RequestCode.GET_ALL_TOPIC_CONFIG, {
-      ...Topics.header.encode({ metadataQuery: 'status' }),
-      ...FIRST_PAGE,
-    });
+    const response = await session.fetch(
+      RequestCode.GET_ALL_TOPIC_CONFIG,
+      Topics.header.encode({ metadataQuery: 'status' }),
+    );
     if (Topics.response.header.field(response, 'metadataQuery') === undefined) {
       await this.poller.poll(session, response, logEnd);
       return CHECK_MS;

@@ -15,7 +15,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The upgrade suites build an earlier commit.
+          # The rolling-upgrade suite builds the latest release, once there is one.
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-node@v4

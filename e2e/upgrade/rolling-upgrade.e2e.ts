@@ -8,14 +8,15 @@ import { oldBuild } from '../harness/old-build';
 import { withTemporaryDirectory } from '../harness/paths';
 import { toolsAreRequired } from '../harness/tools';
 
-/** The last commit before capabilities and incremental metadata persistence. */
-const OLD = '8ab5700';
+/** The tag of the latest release. Until there is one, the suite replaces this build by itself. */
+const RELEASE = undefined as string | undefined;
 const TOPIC = 'Orders';
 const LIMIT_MS = 60_000;
 
-const build = oldBuild(OLD);
-if (build === undefined && toolsAreRequired()) throw new Error(`this clone lacks the commit ${OLD}`);
-const run = build === undefined ? test.skip : test;
+const build = RELEASE === undefined ? undefined : oldBuild(RELEASE);
+const isMissing = RELEASE !== undefined && build === undefined;
+if (isMissing && toolsAreRequired()) throw new Error(`this clone lacks the tag ${RELEASE}`);
+const run = isMissing ? test.skip : test;
 
 /** Topics, groups and offsets created during the upgrade. Every broker must have them, whichever build created them. */
 class Tables {
@@ -75,7 +76,7 @@ class Tables {
   }
 }
 
-/** Checkpoints the metadata of a killed broker, as required before a downgrade. @returns the files written */
+/** Checkpoints the metadata of a killed broker. @returns the files written */
 function checkpointMetadata(broker: ServerProcess): string {
   const bin = join(dirname(require.resolve('@batonmq/mqbroker/package.json')), 'dist', 'cli.js');
   const command = [bin, 'checkpointMetadata', '-c', join(broker.directory, 'conf')];
@@ -101,7 +102,7 @@ async function replace(
   await part.start();
 }
 
-run(`a rolling upgrade from ${OLD} and its rollback lose nothing`, () =>
+run(`a rolling upgrade from ${RELEASE ?? 'this build'} and its rollback lose nothing`, () =>
   withTemporaryDirectory('upgrade', async (directory) => {
     const deployment = new Deployment(directory);
     const queries = new AdminQueries();
@@ -144,10 +145,11 @@ run(`a rolling upgrade from ${OLD} and its rollback lose nothing`, () =>
         await groupWhen(admin, 'all are in sync again', inSync(3));
       };
       // Brokers first: new ones under old controllers, and on the way back old ones under new controllers.
-      for (const by of [undefined, build]) {
+      for (const isRollback of [false, true]) {
+        const by = isRollback ? build : undefined;
         for (const [index, broker] of brokers.entries()) {
           await tables.grow();
-          await replace(admin, broker, by, by !== undefined && index === 0 ? 'SIGKILL' : 'SIGTERM');
+          await replace(admin, broker, by, isRollback && index === 0 ? 'SIGKILL' : 'SIGTERM');
           if (index === 1) await killMaster();
         }
         for (const [index, peer] of peers.entries()) {

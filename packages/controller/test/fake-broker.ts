@@ -51,7 +51,7 @@ export class FakeBroker {
     private readonly brokerName = 'broker-a',
   ) {
     this.client = new RemotingClient(host);
-    this.server = new RemotingServer(host, { host: '127.0.0.1', port: 0 });
+    this.server = new RemotingServer(host, { host: ip, port: 0 });
     this.server.handle(RequestCode.GET_BROKER_EPOCH_CACHE, () => this.atAddress.epochCache());
     this.server.handle(RequestCode.TRANSFER_MASTERSHIP, ({ code, extFields }) => {
       if (!this.handsOver) return { code: 3, remark: ` request type ${code} not supported` };

@@ -153,7 +153,7 @@ export class AccessInterceptor implements Publishers {
     const denied = userType === 'Super' ? undefined : this.missing(request, account, peer, requiresAuthorization);
     if (denied !== undefined) return this.rejectUnauthorized(request, account, peer, denied);
     if (this.audit.writesGrants) {
-      this.audit.granted({ user: username, request: request.code, from: peer.remote, because: userType });
+      this.audit.granted({ user: username, request: request.code, from: peer.remote, reason: userType });
     }
     return undefined;
   }
@@ -161,7 +161,7 @@ export class AccessInterceptor implements Publishers {
   /** The reason is only logged, so that the response cannot be used to enumerate users. */
   private rejectUnauthenticated(request: RemotingCommand, peer: Sender, because: string): Response {
     this.audit.rejected(
-      { user: accessKeyOf(request), request: request.code, from: peer.remote, because },
+      { user: accessKeyOf(request), request: request.code, from: peer.remote, reason: because },
       'unauthenticated',
     );
     return noPermission('the request is not signed by a known user: check accessKey and secretKey');
@@ -207,12 +207,12 @@ export class AccessInterceptor implements Publishers {
     const user = account.user.username;
     const base = { user, request: request.code, from: peer.remote };
     if (typeof denied === 'string') {
-      this.audit.rejected({ ...base, because: denied });
+      this.audit.rejected({ ...base, reason: denied });
       return noPermission(`User:${user} may not send request ${request.code}: ${denied}`);
     }
     const resource = `${denied.on}:${denied.name ?? '*'}`;
     const actions = actionNames(denied.oneOf);
-    this.audit.rejected({ ...base, because: denied.because, resource, actions });
+    this.audit.rejected({ ...base, reason: denied.because, resource, actions });
     return noPermission(
       `User:${user} has no permission to access ${resource} (${actions.join(' or ')}): ${denied.because}`,
     );

@@ -7,7 +7,7 @@ function setup() {
   const log = { ...silentLog, warn: (fields: Fields) => void lines.push(fields) };
   return { audit: new Audit({ clock: { monotonicMs: () => nowMs }, log }), lines, pass: (ms: number) => (nowMs += ms) };
 }
-const of = (user: string) => ({ user, request: 10, from: '10.0.0.1:4711', because: 'no' });
+const of = (user: string) => ({ user, request: 10, from: '10.0.0.1:4711', reason: 'no' });
 
 describe('the audit log', () => {
   it('logs 100 distinct denials per ten seconds and counts the rest', () => {
@@ -30,7 +30,7 @@ describe('the audit log', () => {
   it('truncates client-supplied text', () => {
     const { audit, lines } = setup();
     const long = 'x'.repeat(100_000);
-    audit.rejected({ ...of(long), resource: long, because: long });
+    audit.rejected({ ...of(long), resource: long, reason: long });
     expect(JSON.stringify(lines).length).toBeLessThan(1200);
   });
 });

@@ -5,7 +5,7 @@ export interface Decision {
   readonly user: string | undefined;
   readonly request: number;
   readonly from: string;
-  readonly because: string;
+  readonly reason: string;
   /** `Topic:orders` */
   readonly resource?: string | undefined;
   readonly actions?: readonly string[] | undefined;
@@ -43,14 +43,14 @@ export class Audit {
   ) {}
 
   rejected(whole: Decision, who: Rejected = 'users'): void {
-    const { user, resource, because } = whole;
+    const { user, resource, reason } = whole;
     const decision = {
       ...whole,
       user: user && short(user),
       resource: resource && short(resource),
-      because: short(because),
+      reason: short(reason),
     };
-    const key = `${decision.user} ${decision.request} ${decision.resource} ${decision.because}`;
+    const key = `${decision.user} ${decision.request} ${decision.resource} ${decision.reason}`;
     const nowMs = this.host.clock.monotonicMs();
     const kind = this.kinds.get(key);
     if (kind !== undefined && nowMs - kind.sinceMs < PERIOD_MS) {

@@ -90,7 +90,7 @@ describe('NodeAccess', () => {
       expect(asks(access, ['admin', 'p'])).toBe(true);
     }
     const line = { audit: 'granted', user: 'admin', request: RequestCode.GET_BROKER_CONFIG, from: peer.remote };
-    expect(lines).toEqual([{ ...line, because: 'Super' }]);
+    expect(lines).toEqual([{ ...line, reason: 'Super' }]);
   });
 
   it('fails to start with an invalid file', async () => {

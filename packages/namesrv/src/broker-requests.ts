@@ -92,7 +92,7 @@ function* registerBroker(
       return { code: ResponseCode.SYSTEM_ERROR, remark: 'register broker failed' };
     case 'untrusted':
       host.log.warn(
-        { clusterName, brokerName, brokerId, brokerAddr, peer: peer.remote, why: result.why },
+        { clusterName, brokerName, brokerId, brokerAddr, peer: peer.remote, reason: result.why },
         'registration rejected: untrusted sender or epoch',
       );
       return { code: ResponseCode.NO_PERMISSION, remark: `registration rejected: ${result.why}` };

@@ -164,7 +164,7 @@ export class RemotingServer implements Lifecycle {
 
   private readonly onClosed = (peer: RemotingPeer, reason: Error | undefined): void => {
     this.peers.delete(peer.id);
-    if (reason !== undefined) this.host.log.info({ peer: peer.remote, reason: reason.message }, 'connection closed');
+    if (reason !== undefined) this.host.log.info({ peer: peer.remote, error: reason.message }, 'connection closed');
     for (const listener of this.closedListeners) this.notify(listener, peer);
   };
 

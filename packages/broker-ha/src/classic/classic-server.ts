@@ -111,7 +111,7 @@ export class ClassicServer implements Lifecycle {
     this.connections.delete(slave);
     if (reason !== undefined && this.logLimiter.due(codeOf(reason) ?? 'other')) {
       const { hint } = reason as { hint?: string };
-      this.host.log.warn({ peer: slave.remote, reason: textOf(reason), hint }, 'a slave connection closed');
+      this.host.log.warn({ peer: slave.remote, error: textOf(reason), hint }, 'a slave connection closed');
     }
     this.changed();
   }

@@ -165,7 +165,7 @@ export class HaServer implements Lifecycle {
   private logClose(link: SlaveLink, reason: Error): void {
     if (!link.admitted && !this.logLimiter.due(codeOf(reason) ?? 'other')) return;
     const { hint } = reason as { hint?: string };
-    const fields = { slave: link.slaveId, peer: link.remote, reason: textOf(reason), hint };
+    const fields = { slave: link.slaveId, peer: link.remote, error: textOf(reason), hint };
     if (codeOf(reason) !== 'HA_LOG_EXPIRED') this.host.log.info(fields, 'a slave connection closed');
     else if (!link.admitted || this.logLimiter.due(`expired ${link.slaveId}`))
       this.host.log.warn(fields, 'a slave is behind the retained log and cannot catch up');

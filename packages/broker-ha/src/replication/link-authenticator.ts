@@ -90,7 +90,7 @@ export class LinkAuthenticator {
     if (this.logLimiter.due(why)) {
       const hint = HINTS[why];
       this.host.log.warn(
-        { slave: slaveId, peer: remote, why: REJECTION_REASONS[why], hint },
+        { slave: slaveId, peer: remote, reason: REJECTION_REASONS[why], hint },
         'rejected an HA connection: replica identity not verified',
       );
     }

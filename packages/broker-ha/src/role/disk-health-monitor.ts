@@ -58,7 +58,7 @@ export class DiskHealthMonitor {
     if (unhealthy === this.unhealthy) return;
     this.unhealthy = unhealthy;
     if (unhealthy) {
-      this.host.log.error({ error: reason }, 'commit log not writable; stepping down and suspending heartbeats');
+      this.host.log.error({ reason }, 'commit log not writable; stepping down and suspending heartbeats');
       ports.suspendHeartbeats();
     } else {
       this.host.log.info({}, 'commit log writable again; resuming heartbeats');

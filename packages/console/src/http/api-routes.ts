@@ -45,7 +45,7 @@ export function apiRoutes(
         log.info(fields, 'action succeeded');
         return result ?? {};
       } catch (error) {
-        log.warn({ ...fields, problem: textOf(error) }, 'action failed');
+        log.warn({ ...fields, error: textOf(error) }, 'action failed');
         throw error;
       } finally {
         workspace.invalidate();

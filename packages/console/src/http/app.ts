@@ -1,4 +1,4 @@
-import type { Logger } from '@batonmq/host';
+import { textOf, type Logger } from '@batonmq/host';
 import fastify, { type FastifyInstance } from 'fastify';
 import { failureOf } from '../errors';
 import type { ConsoleOptions } from '../options';
@@ -24,7 +24,11 @@ export async function createApp(options: ConsoleOptions, log: Logger): Promise<F
   });
   app.setErrorHandler((error, request, reply) => {
     const { status, ...failure } = failureOf(error);
-    if (failure.code === 'INTERNAL') log.error({ err: error, route: request.routeOptions.url }, 'a request failed');
+    if (failure.code === 'INTERNAL')
+      log.error(
+        { error: textOf(error), stack: (error as Error).stack, route: request.routeOptions.url },
+        'a request failed',
+      );
     return reply.status(status).type('application/json').removeHeader('content-disposition').send(failure);
   });
 

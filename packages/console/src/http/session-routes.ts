@@ -45,7 +45,7 @@ export async function sessionRoutes(api: FastifyInstance, options: ConsoleOption
     const { username: user, password } = parseInput(loginInput, request.body);
     const credentials = { accessKey: user, secretKey: password };
     await verifyLogin(clusterProbe(cluster), credentials).catch((error: unknown) => {
-      log.warn({ user, from: request.ip, problem: textOf(error) }, 'login failed');
+      log.warn({ user, from: request.ip, error: textOf(error) }, 'login failed');
       throw error;
     });
     sessions.close(request.cookies[COOKIE]);

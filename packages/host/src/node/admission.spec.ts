@@ -27,7 +27,7 @@ describe('connection admission', () => {
     const admission = new Admission(limits, { ...silentLog, warn: (fields) => void lines.push(fields) }, 1024);
     const first = arrive(admission, 10);
     for (let count = 0; count < 100; count += 1) expect(arrive(admission, 11).isIn).toBe(false);
-    expect(lines).toEqual([{ address: '10.0.0.1', why: '1 connections are open', rejected: 1 }]);
+    expect(lines).toEqual([{ address: '10.0.0.1', reason: '1 connections are open', rejected: 1 }]);
     first.leave();
     expect(arrive(admission, 11).isIn).toBe(true);
   });

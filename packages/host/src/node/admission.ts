@@ -33,8 +33,8 @@ export class Admission {
    * @returns false if the connection was rejected and closed
    */
   admit(socket: Socket, isProxy = false): boolean {
-    const why = this.rejectionReason(socket);
-    if (why !== undefined) return this.reject(socket, socket.remoteAddress ?? '?', why);
+    const reason = this.rejectionReason(socket);
+    if (reason !== undefined) return this.reject(socket, socket.remoteAddress ?? '?', reason);
     if (!isProxy && !this.admitFrom(socket, undefined)) return false;
     this.total += 1;
     socket.once('close', () => (this.total -= 1));
@@ -58,9 +58,9 @@ export class Admission {
     return true;
   }
 
-  private reject(socket: Socket, address: string, why: string): false {
+  private reject(socket: Socket, address: string, reason: string): false {
     socket.destroy();
-    this.report(address, why);
+    this.report(address, reason);
     return false;
   }
 
@@ -75,12 +75,12 @@ export class Admission {
   }
 
   /** Logs rejections at a limited rate. */
-  private report(address: string, why: string): void {
+  private report(address: string, reason: string): void {
     this.rejected += 1;
     const now = performance.now();
     if (now - this.reportedMs < REPORT_EVERY_MS) return;
     this.reportedMs = now;
-    this.log.warn({ address, why, rejected: this.rejected }, 'rejecting connections');
+    this.log.warn({ address, reason, rejected: this.rejected }, 'rejecting connections');
     this.rejected = 0;
   }
 }

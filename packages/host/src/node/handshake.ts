@@ -33,7 +33,7 @@ export function openSocket(
 ): void {
   detectProtocol(socket, deps, (isTls, remote) => {
     const { mode, certificate } = deps.tls?.server() ?? { mode: 'disabled', certificate: undefined };
-    const reject = (why: string): void => rejectSocket(socket, deps.log, why);
+    const reject = (reason: string): void => rejectSocket(socket, deps.log, reason);
     if (isTls && mode === 'disabled') return reject('TLS is disabled');
     if (isTls && certificate === undefined) return reject('no TLS certificate is configured');
     const plaintextAllowed = deps.plainFrom?.(remote ?? `${socket.remoteAddress}:${socket.remotePort}`) === true;
@@ -82,8 +82,8 @@ function detectProtocol(
   socket.resume();
 }
 
-function rejectSocket(socket: Socket, log: Logger, why: string): void {
-  log.info({ remote: `${socket.remoteAddress}:${socket.remotePort}`, why }, 'connection rejected');
+function rejectSocket(socket: Socket, log: Logger, reason: string): void {
+  log.info({ remote: `${socket.remoteAddress}:${socket.remotePort}`, reason }, 'connection rejected');
   socket.destroy();
 }
 

@@ -176,7 +176,7 @@ export class FramedTransport implements RaftTransport {
   }
 
   private reject(connection: Connection, because: string): void {
-    this.host.log.warn({ remote: connection.remote, because }, 'rejected a raft peer');
+    this.host.log.warn({ remote: connection.remote, reason: because }, 'rejected a raft peer');
     connection.end();
   }
 }

@@ -145,7 +145,7 @@ export class RSocketTransport implements RaftTransport {
     if (response !== undefined) return { requestResponse: responder(() => encodeHello(response)) };
     const verdict = await this.admission.authenticate(self, hello);
     if (!verdict.accepted) {
-      this.host.log.warn({ because: verdict.because }, 'rejected a raft peer');
+      this.host.log.warn({ reason: verdict.because }, 'rejected a raft peer');
       throw new RaftError('PROTOCOL', verdict.because);
     }
     const { peer, unknownPeerIndex } = verdict;

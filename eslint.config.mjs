@@ -69,6 +69,11 @@ const hostOnlyRules = {
   ],
 };
 
+/** What every app may import. */
+const libraries = ['ground', 'testkit', 'engine', 'service', 'consensus', 'capability', 'capabilities', 'runtime'].map(
+  (layer) => `type:${layer}`,
+);
+
 /** Allowed dependencies between layers (CONTRIBUTING.md). @param more extra tags that tests may import */
 const moduleBoundaries = (...more) => [
   'error',
@@ -98,18 +103,22 @@ const moduleBoundaries = (...more) => [
         onlyDependOnLibsWithTags: ['type:ground', 'type:engine', 'type:capability', 'service:broker'],
       },
       {
-        sourceTag: 'type:app',
+        sourceTag: 'type:runtime',
         onlyDependOnLibsWithTags: [
           'type:ground',
           'type:testkit',
           'type:engine',
           'type:service',
-          'type:consensus',
-          'type:capability',
-          'type:capabilities',
-          'type:app',
+          'type:runtime',
           ...more,
         ],
+      },
+      { sourceTag: 'type:app', onlyDependOnLibsWithTags: [...libraries, ...more] },
+      // mqbrokercontainer, and mqproxy in local mode, run the program of mqbroker.
+      { sourceTag: 'type:broker-app', onlyDependOnLibsWithTags: [...libraries, 'app:mqbroker', ...more] },
+      {
+        sourceTag: 'type:cluster-app',
+        onlyDependOnLibsWithTags: [...libraries, 'type:app', 'type:broker-app', ...more],
       },
       { sourceTag: 'type:testkit', onlyDependOnLibsWithTags: ['type:ground'] },
       { sourceTag: 'type:world', onlyDependOnLibsWithTags: ['*'] },
@@ -215,7 +224,7 @@ export default [
       'packages/batonmq/**',
       'packages/console/**',
       'packages/launcher/**',
-      'packages/proxy-node/**',
+      'packages/{admin,proxy}-node/**',
       '**/*.spec.ts',
     ],
     rules: hostOnlyRules,

@@ -24,6 +24,18 @@ const violations = [
     code: `import { Broker } from '@batonmq/broker';\nexport const violation = Broker;\n`,
   },
   {
+    project: 'console',
+    rule: '@nx/enforce-module-boundaries',
+    what: 'an app imports another app',
+    code: `import { main } from '@batonmq/mqadmin';\nexport const violation = main;\n`,
+  },
+  {
+    project: 'otlp',
+    rule: '@nx/enforce-module-boundaries',
+    what: 'a library imports an app',
+    code: `import { main } from '@batonmq/mqadmin';\nexport const violation = main;\n`,
+  },
+  {
     project: 'controller',
     rule: 'no-restricted-imports',
     what: 'a node: module outside the host',

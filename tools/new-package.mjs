@@ -3,9 +3,9 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 
 const [folder, type, ...named] = process.argv.slice(2);
-if (!folder || !/^(ground|engine|service|capability|app|testkit|world)$/.test(type ?? '')) {
+if (!folder || !/^(ground|engine|service|capability|runtime|app|testkit|world)$/.test(type ?? '')) {
   console.error(
-    'usage: node tools/new-package.mjs <folder> <ground|engine|service|capability|app|testkit|world> [dependency folders...]',
+    'usage: node tools/new-package.mjs <folder> <ground|engine|service|capability|runtime|app|testkit|world> [dependency folders...]',
   );
   process.exit(2);
 }

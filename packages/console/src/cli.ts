@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { textOf } from '@batonmq/host';
 import { pinoLog, version } from '@batonmq/launcher';
-import { accessOf, environmentOf, type AccessFlags } from '@batonmq/mqadmin';
+import { accessOf, environmentOf, type AccessFlags } from '@batonmq/admin-node';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { ConsoleError } from './errors';
 import { CONSOLE_PORT } from './options';

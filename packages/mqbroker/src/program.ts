@@ -13,7 +13,8 @@ import {
   validateBroker,
 } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
-import { isSafeToStop, type Composition, type Flags, type Program, type Properties } from '@batonmq/launcher';
+import { isSafeToStop } from '@batonmq/admin-node';
+import type { Composition, Flags, Program, Properties } from '@batonmq/launcher';
 import { LocalProxy } from './local-proxy';
 import { withProxyMetrics } from './local-proxy-metrics';
 

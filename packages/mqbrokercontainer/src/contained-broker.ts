@@ -14,7 +14,8 @@ import {
   type RemotingServerConfig,
 } from '@batonmq/config';
 import { codeOf, startAll, textOf, type Host } from '@batonmq/host';
-import { isSafeToStop, loadProperties, supervise, type HealthCheck } from '@batonmq/launcher';
+import { isSafeToStop } from '@batonmq/admin-node';
+import { loadProperties, supervise, type HealthCheck } from '@batonmq/launcher';
 import { program as mqbroker } from '@batonmq/mqbroker';
 import type { Claims } from './conflicts';
 import { ContainerError } from './errors';

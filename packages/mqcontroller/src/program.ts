@@ -12,13 +12,8 @@ import {
 import { Controller, raftConsensus } from '@batonmq/controller';
 import { etcdConsensus } from '@batonmq/controller-etcd';
 import type { Host } from '@batonmq/host';
-import {
-  isSafeToStop,
-  type Composition,
-  type Program,
-  type Properties,
-  type MonitoringOptions,
-} from '@batonmq/launcher';
+import { isSafeToStop } from '@batonmq/admin-node';
+import type { Composition, Program, Properties, MonitoringOptions } from '@batonmq/launcher';
 
 /**
  * The standalone controller, with the flags and keys of RocketMQ's `mqcontroller`.

@@ -12,7 +12,8 @@ import {
 import { Controller, raftConsensus } from '@batonmq/controller';
 import { etcdConsensus } from '@batonmq/controller-etcd';
 import type { Host, Lifecycle } from '@batonmq/host';
-import { isSafeToStop, type Composition, type Program, type Properties } from '@batonmq/launcher';
+import { isSafeToStop } from '@batonmq/admin-node';
+import type { Composition, Program, Properties } from '@batonmq/launcher';
 import { NameServer } from '@batonmq/namesrv';
 import { nameServerAccess } from './access';
 

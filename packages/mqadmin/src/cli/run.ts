@@ -2,7 +2,7 @@ import { Command, CommanderError, Option } from 'commander';
 import { Admin } from '@batonmq/admin';
 import { codeOf, textOf } from '@batonmq/host';
 import type { View } from '../output/view';
-import { accessOf, environmentOf, type Access, type AccessFlags } from './access';
+import { accessOf, environmentOf, type Access, type AccessFlags } from '@batonmq/admin-node';
 import { confirm } from './confirmation';
 import { ExitCode, exitCodeOf } from './exit-code';
 import type { Flags } from './flags';

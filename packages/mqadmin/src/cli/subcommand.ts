@@ -1,6 +1,6 @@
 import type { Admin } from '@batonmq/admin';
 import type { View } from '../output/view';
-import type { Access } from './access';
+import type { Access } from '@batonmq/admin-node';
 import type { Flags, ValuesOf } from './flags';
 
 /** The environment passed to a subcommand. */

@@ -1,6 +1,5 @@
 import type { AuthKeys } from '@batonmq/auth';
 import { textOf, type Host } from '@batonmq/host';
-import type { HealthCheck } from './monitoring';
 
 /** The process that `isSafeToStop` checks, and how to reach its cluster. */
 export interface StoppedNode {
@@ -17,7 +16,7 @@ export interface StoppedNode {
  * Creates the `/isSafeToStop` check, the equivalent of `mqadmin isSafeToStop`. The admin client is loaded on first use,
  * and concurrent calls share one result. The check reports one risk per line; a failed query also counts as unsafe.
  */
-export function isSafeToStop(host: Host, node: StoppedNode): HealthCheck {
+export function isSafeToStop(host: Host, node: StoppedNode): () => Promise<string | undefined> {
   let pending: Promise<string | undefined> | undefined;
   return () => {
     pending ??= risksOf(host, node)

@@ -18,6 +18,7 @@ import { PlaintextPolicy } from './replication/plaintext-policy';
 import { HaAddressPusher } from './replication/ha-address-pusher';
 import { ReplicaProbe } from './replication/replica-probe';
 import { epochCacheBody, runtimeInfoBody } from './reports';
+import { DeclinedElection } from './role/declined-election';
 import { DiskHealthMonitor } from './role/disk-health-monitor';
 import { Mastership, type Acceptance } from './role/mastership';
 import { RoleChanger } from './role/role-changer';
@@ -43,6 +44,7 @@ export class ReplicationService implements ReplicaGroup {
   /** The replicas of this group as registered with the controllers. */
   readonly replicas: Pick<ReplicaAddresses, 'memberAt'>;
   private readonly epochs: EpochFile;
+  private readonly declined: DeclinedElection;
   private readonly server: HaServer;
   private readonly client: HaClient;
   private readonly plaintextPolicy: PlaintextPolicy;
@@ -62,6 +64,7 @@ export class ReplicationService implements ReplicaGroup {
     private listener?: RoleListener,
   ) {
     this.epochs = new EpochFile(host, options.storePathEpochFile);
+    this.declined = new DeclinedElection(host, `${options.storePathEpochFile}.declined`);
     this.logReporter = new LogReporter(host.clock, options, log);
     const replicaAddresses = new ReplicaAddresses(
       () => host.clock.monotonicMs(),
@@ -82,9 +85,9 @@ export class ReplicationService implements ReplicaGroup {
       fetchHaInfo: (address) => this.fetchHaInfo(address),
       securityFor: (haAddress, address) => this.plaintextPolicy.securityFor(haAddress, address),
       isComplete: () => this.listener?.isComplete?.() ?? true,
-      guaranteedEnd: () => this.roles.guaranteedEnd(),
+      guaranteedEnd: () =>
+        this.declined.offsetIn(this.epochs.lastEpoch()) ?? log.confirmedEnd?.() ?? log.confirmOffset(),
       onAligned: () => {
-        this.roles.aligned();
         if (this.logReporter.verified()) this.session.heartbeat();
       },
       beforeTransfer: (address) => this.listener?.beforeTransfer?.(address),
@@ -94,6 +97,7 @@ export class ReplicationService implements ReplicaGroup {
     this.roles = new RoleChanger(host, {
       log,
       epochs: this.epochs,
+      declined: this.declined,
       server: this.server,
       client: this.client,
       createMastership: (scope) =>
@@ -144,6 +148,7 @@ export class ReplicationService implements ReplicaGroup {
   async start(): Promise<void> {
     this.requireListener();
     this.epochs.load();
+    this.declined.load();
     this.epochs.truncateSuffix(this.log.maxOffset());
     await this.server.start();
     this.cancels.push(

@@ -1,6 +1,7 @@
 import { RequestCode } from '@batonmq/remoting';
 import { allowErrorLogs } from '../error-logs';
 import { Group, type BrokerNode } from '../in-sync/group';
+import { settle } from '../raw-client';
 
 const DEFAULTS = { allAckInSyncStateSet: 'false', fileReservedTime: '72' };
 const ALL_ACK = { ...DEFAULTS, allAckInSyncStateSet: 'true' };
@@ -52,7 +53,8 @@ describe.each([
   ['default settings', DEFAULTS],
   ['allAckInSyncStateSet', ALL_ACK],
 ])('with %s, an elected broker', (_name, keys) => {
-  it.each(Object.entries(BREAKAGES))('gives way to another if %s, and follows it', async (_what, breakage) => {
+  /** Kills the master, and waits until the successor has given way to the third replica. */
+  async function failOverTwice(breakage: Breakage, elected = (_group: Group, _broken: BrokerNode): void => {}) {
     const group = await started(keys, 3);
     const { cluster, master } = group;
     const [broken, healthy] = slavesOf(group) as [BrokerNode, BrokerNode];
@@ -73,10 +75,29 @@ describe.each([
       () => cluster.groupState()?.masterBrokerId === broken.service!.core.role.replicaId,
     );
     expect(broken.service!.store.log.maxOffset()).toBeGreaterThan(end);
+    elected(group, broken);
     await cluster.until('the other replica serves', 8000, () => cluster.master === healthy);
+    return { group, broken };
+  }
+
+  it.each(Object.entries(BREAKAGES))('gives way to another if %s, and follows it', async (_what, breakage) => {
+    const { group } = await failOverTwice(breakage);
     await group.inSync(2);
     await group.send('Orders');
     expect(group.count('Orders')).toBe(6);
+  });
+
+  it('follows its successor also if it restarts first', async () => {
+    const { group, broken } = await failOverTwice(BREAKAGES['a step keeps failing']!, (one, node) =>
+      one.cluster.world.partition(
+        [node.name],
+        one.cluster.brokers.filter((other) => other !== node).map(({ name }) => name),
+      ),
+    );
+    await settle(group.cluster, broken.stop());
+    broken.start();
+    group.cluster.world.heal();
+    await group.inSync(2);
   });
 
   it('keeps its election while a long catch-up makes progress', async () => {

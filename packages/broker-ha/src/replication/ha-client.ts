@@ -41,7 +41,7 @@ export interface HaClientPorts {
   securityFor(haAddress: string, brokerAddress: string): Promise<LinkSecurity>;
   /** An established connection was lost. */
   onLost(): void;
-  /** See `RoleChanger.guaranteedEnd`. */
+  /** The end of the confirmed log, which every later master has if the ack rule guarantees that. */
   guaranteedEnd(): number;
   /** The log is now a prefix of the master's. */
   onAligned(): void;

@@ -57,6 +57,7 @@ export class Mastership implements SlaveListener {
   private cancelTransferTimer: Cancel = () => {};
   private nextTransferMs = Number.NEGATIVE_INFINITY;
   private isDeadlineArmed = false;
+  private wasCutOff = false;
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'log'>,
@@ -310,6 +311,13 @@ export class Mastership implements SlaveListener {
   }
 
   private check(): void {
+    const isCutOff = this.isCutOff();
+    if (isCutOff && !this.wasCutOff)
+      this.host.log.warn(
+        { set: this.set.union },
+        'rejecting sends: neither a controller nor every member of the SyncStateSet responds',
+      );
+    this.wasCutOff = isCutOff;
     const proposal = this.set.takeProposal(this.now());
     this.settle();
     if (proposal !== undefined) this.scope.spawn('change the SyncStateSet', () => this.send(proposal));

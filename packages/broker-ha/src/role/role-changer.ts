@@ -8,12 +8,14 @@ import { Backoff } from '../replication/backoff';
 import type { HaClient } from '../replication/ha-client';
 import type { HaServer } from '../replication/ha-server';
 import { OncePerMinute } from '../replication/once-per-minute';
+import type { DeclinedElection } from './declined-election';
 import type { Mastership } from './mastership';
 import { TakeoverWatch } from './takeover-watch';
 
 export interface RoleChangerDeps {
   readonly log: ReplicaLog;
   readonly epochs: EpochFile;
+  readonly declined: DeclinedElection;
   readonly server: HaServer;
   readonly client: HaClient;
   createMastership(scope: Scope): Mastership;
@@ -47,8 +49,6 @@ export class RoleChanger {
   private current: Mastership | undefined;
   /** An epoch that this broker has begun to give up. The request may take effect at any time, so it must not serve. */
   private declinedEpoch: number | undefined;
-  /** See `guaranteedEnd`. */
-  private confirmedBeforeElection: number | undefined;
   private readonly watch: TakeoverWatch;
   private readonly backoff: Backoff;
   private readonly logLimiter: OncePerMinute;
@@ -70,20 +70,6 @@ export class RoleChanger {
   /** Set from the confirmation of an election until the master role has ended. */
   get mastership(): Mastership | undefined {
     return this.current;
-  }
-
-  /**
-   * The end of what every later master has, if the ack rule guarantees that. An elected broker confirms its whole log by
-   * itself, which guarantees nothing unless it goes on to serve.
-   */
-  guaranteedEnd(): number {
-    const { log } = this.deps;
-    return this.confirmedBeforeElection ?? log.confirmedEnd?.() ?? log.confirmOffset();
-  }
-
-  /** Call when the log has been aligned with a master's. */
-  aligned(): void {
-    this.confirmedBeforeElection = undefined;
   }
 
   /** Assignments are ignored until this is called. */
@@ -207,6 +193,7 @@ export class RoleChanger {
   /** Our controllers respond with a later epoch. RocketMQ's cannot elect another broker, so this one tries again. */
   private async decline(assignment: RoleAssignment, attempt: Scope): Promise<void> {
     this.requireOwn(assignment, await attempt.wait(this.deps.confirm(assignment.epoch)), attempt);
+    this.deps.declined.clear();
     this.declinedEpoch = undefined;
     this.next ??= assignment;
   }
@@ -220,13 +207,15 @@ export class RoleChanger {
    * 5. Record the new role and epoch last.
    */
   private async becomeMaster(assignment: RoleAssignment, attempt: Scope): Promise<void> {
-    const { log, epochs, server, client } = this.deps;
+    const { log, epochs, declined, server, client } = this.deps;
     const { epoch, masterAddress } = assignment;
     this.checkEpoch(assignment);
     this.leaveRole();
     client.detach();
+    const inherited = declined.offsetIn(epochs.lastEpoch()) ?? log.dispatchedOffset?.() ?? log.confirmOffset();
     this.watch.start(epoch, (waitedMs) => {
       this.host.log.warn({ epoch, waitedMs }, 'no progress towards serving as master; giving up the election');
+      if (epochs.lastEpoch() === epoch) declined.save(epoch, inherited);
       this.declinedEpoch = epoch;
       this.attempt?.end();
     });
@@ -239,7 +228,6 @@ export class RoleChanger {
     const end = log.maxOffset();
     const resumed = epochs.lastEpoch() === epoch;
     if (!resumed) epochs.append(epoch, end);
-    this.confirmedBeforeElection ??= Math.min(log.confirmOffset(), log.dispatchedOffset?.() ?? Infinity);
     const mastership = this.beginMastership();
     mastership.begin({
       selfId: this.selfId,
@@ -257,7 +245,6 @@ export class RoleChanger {
     mastership.accept();
     await this.notifyMaster(mastership, attempt);
     this.watch.succeeded();
-    this.confirmedBeforeElection = undefined;
     this.setRole({ role: 'master', epoch, masterId: this.selfId, masterAddress });
   }
 

@@ -98,12 +98,12 @@ function choose(set: BrokerSet, command: ElectMasterCommand): ElectionChoice {
   });
 }
 
-/** The replaced broker stays a candidate, since the next one may also fail to confirm. */
-function chooseAnother(set: BrokerSet, { live, unclean, declinedEpoch }: ElectMasterCommand): ElectionChoice {
+/** The replaced broker stays a candidate, since the next one may also fail to confirm. Never unclean: it is alive, and may only be slow. */
+function chooseAnother(set: BrokerSet, { live }: ElectMasterCommand): ElectionChoice {
   const { masterBrokerId, electorate = [] } = set;
   return electMaster({
     syncStateSet: electorate.filter((id) => id !== masterBrokerId),
-    others: unclean && declinedEpoch !== undefined ? [...set.members.keys()].filter((id) => id !== masterBrokerId) : [],
+    others: [],
     presentMaster: undefined,
     designated: undefined,
     live: (id) => liveBroker(live, set, id),

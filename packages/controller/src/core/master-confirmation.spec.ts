@@ -21,8 +21,8 @@ class Scenario {
     const command = { brokerName: NAME, brokerId: -1, designateElect: false, unclean: false, passOver: true };
     return this.apply(decideElection(this.set, { kind: 'electMaster', ...command, live: liveView(alive) }));
   }
-  decline(brokerId: number, declinedEpoch: number, alive: number[]): Decision {
-    const command = { brokerName: NAME, brokerId, designateElect: false, unclean: false, declinedEpoch };
+  decline(brokerId: number, declinedEpoch: number, alive: number[], unclean = false): Decision {
+    const command = { brokerName: NAME, brokerId, designateElect: false, unclean, declinedEpoch };
     return this.apply(decideElection(this.set, { kind: 'electMaster', ...command, live: liveView(alive) }));
   }
   register(brokerId: number, alive: number[], unsyncedTailLost: boolean): Decision {
@@ -216,6 +216,13 @@ describe('a broker that gives up after its confirmation', () => {
     const { scenario, epoch } = confirmed();
     scenario.alter([2, 3]);
     scenario.decline(2, epoch, [1, 2]);
+    expect(scenario.master).toBe(2);
+  });
+
+  it('is never replaced by an unclean election', () => {
+    const { scenario, epoch } = confirmed();
+    scenario.alter([2, 3]);
+    scenario.decline(2, epoch, [1, 2], true);
     expect(scenario.master).toBe(2);
   });
 

@@ -13,6 +13,8 @@ export interface Replica {
   readonly brokerId: number;
   readonly brokerAddress: string;
   readonly alive: boolean;
+  /** An asyncLearner, which never joins the SyncStateSet. Known only among BatonMQ brokers and controllers. */
+  readonly learner?: boolean | undefined;
 }
 
 /** A replica group as reported by the active controller. Master id and address are undefined without a master. */

@@ -44,3 +44,4 @@ export type { NodeState, PartialList } from './views/reachability';
 export type { StuckReason } from './views/stuck-reasons';
 export type { TopicDetail, TopicSize } from './views/topic-detail';
 export type { ControllerView, ReplicaGroupView, ReplicaView, Topology } from './views/topology';
+export type { LearnerStatus } from './doctor/checks/replicas';

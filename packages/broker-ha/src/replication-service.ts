@@ -111,6 +111,7 @@ export class ReplicationService implements ReplicaGroup {
       listener: () => this.requireListener(),
       elect: () => this.session.elect(),
       confirm: (declinedEpoch) => this.session.confirm(declinedEpoch),
+      fenced: () => this.session.heartbeat(),
       changed: (masterScope) => {
         if (masterScope !== undefined) this.logReporter.verified();
         this.session.heartbeat();
@@ -361,6 +362,7 @@ export class ReplicationService implements ReplicaGroup {
     return new ControllerSession(host, this.options, this.remoting, {
       heartbeat: () => ({
         epoch: this.epochs.lastEpoch(),
+        assignedEpoch: this.roles.assignedEpoch,
         maxOffset: log.maxOffset(),
         confirmOffset: log.confirmOffset(),
         ...this.logReporter.report(),

@@ -238,6 +238,7 @@ export class Controller implements Lifecycle {
       adoption,
       client,
       unclean,
+      leadership: () => this.leadership?.scope,
       counters: this.counters,
       log,
     }).register(table);

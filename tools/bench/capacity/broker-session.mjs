@@ -46,7 +46,7 @@ export class BrokerSession {
       ...{ storePathBrokerIdentity: `/${address}/identity`, watchdogProbeFile: 'unused' },
     };
     this.session = new ControllerSession({ ...base, files, watchdog }, options, this.#client, {
-      heartbeat: () => ({ epoch: this.role?.epoch ?? 0, maxOffset: 0, confirmOffset: 0 }),
+      heartbeat: () => ({ epoch: this.role?.epoch ?? 0, assignedEpoch: 0, maxOffset: 0, confirmOffset: 0 }),
       assignment: (role) => (this.role = role),
       hasRole: () => this.role?.masterId !== undefined,
       isMaster: () => this.isMaster,

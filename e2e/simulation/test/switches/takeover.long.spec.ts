@@ -150,7 +150,10 @@ describe.each([
     const [kept, other] = slavesOf(group) as [BrokerNode, BrokerNode];
     const rest = [other, ...cluster.controllers].map(({ name }) => name);
     cluster.world.partition([master.name, kept.name], rest);
-    await cluster.until('a successor', 20_000, () => other.service!.core.role.isMaster);
+    // One of three is too few for an election with inSyncReplicas=2. The master cannot know that.
+    const isReplaced = !('inSyncReplicas' in keys);
+    if (!isReplaced) allowErrorLogs(/could not be confirmed/);
+    expect(await cluster.world.run(20_000, () => other.service!.core.role.isMaster)).toBe(isReplaced);
     const header = { a: 'shop', b: 'Orders', c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0' };
     const send = async (): Promise<number> =>
       (await group.invoke(RequestCode.SEND_MESSAGE_V2, header, 'm', master.address)).code;

@@ -5,7 +5,15 @@ import { abandoned, deadLetters, stuck } from './checks/consumers';
 import { etcd, oneLeader, quorum, votes } from './checks/controllers';
 import { completeness, registeredGroups } from './checks/inventory';
 import { nameServersAgree } from './checks/name-servers';
-import { epochs, inSync, masters, registeredReplicas, replicationLag } from './checks/replicas';
+import {
+  epochs,
+  inSync,
+  masters,
+  registeredReplicas,
+  replicationLag,
+  learnersOf,
+  type LearnerStatus,
+} from './checks/replicas';
 import { staleReplicas } from './checks/stale-replicas';
 import { tieredStorage } from './checks/tiered-storage';
 import { writable, writableRoutes } from './checks/write-permissions';
@@ -64,6 +72,8 @@ export interface DoctorOptions {
 export interface DoctorReport {
   /** Most severe first; empty if the cluster is healthy. */
   readonly findings: readonly Finding[];
+  /** Not problems: learners are never in sync. */
+  readonly learners: readonly LearnerStatus[];
   /** How many of each were queried, reachable or not. */
   readonly checked: Readonly<
     Record<'nameServers' | 'controllers' | 'replicaGroups' | 'brokers' | 'consumerGroups', number>
@@ -97,5 +107,5 @@ export async function diagnose(
     brokers: last.brokers.length,
     consumerGroups: last.groups.length,
   };
-  return { findings, checked, hasInventory: last.clusters !== undefined };
+  return { findings, learners: learnersOf(last), checked, hasInventory: last.clusters !== undefined };
 }

@@ -114,8 +114,12 @@ export class ControllerSession {
     if (this.id > 0 && !this.suspended) this.controller.heartbeat(this.buildHeartbeat());
   }
 
-  /** @returns the role assignment, if there is a master now */
+  /**
+   * A learner does not ask, because a Java controller would elect it.
+   * @returns the role assignment, if there is a master now
+   */
   async elect(): Promise<RoleAssignment | undefined> {
+    if (this.options.asyncLearner) return undefined;
     await this.heartbeatAndWait();
     return this.confirm();
   }
@@ -126,6 +130,8 @@ export class ControllerSession {
    */
   async confirm(declinedEpoch?: number): Promise<RoleAssignment | undefined> {
     if (this.suspended) return undefined;
+    // Sent first on the same connection: the controller compares this log end with those of the other candidates.
+    this.heartbeat();
     const request = electRequest(this.options, this.id, this.host.clock.wallMs(), declinedEpoch);
     const response = await this.controller.call(request);
     const elected =

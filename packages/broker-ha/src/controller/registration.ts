@@ -8,18 +8,13 @@ import type { ControllerClient } from './controller-client';
 import { IdentityFile } from './identity-file';
 import { applyIdRequest, nextIdRequest, registerRequest, assignmentOf } from './requests';
 
-type RegistrationOptions = Pick<
-  HaOptions,
-  'brokerClusterName' | 'brokerName' | 'brokerAddr' | 'haServerAddr' | 'storePathBrokerIdentity'
->;
-
 /** Obtains the broker's permanent id and registers its address with the controller. */
 export class Registration {
   private readonly file: IdentityFile;
 
   constructor(
     private readonly host: Pick<Host, 'files' | 'clock' | 'log'>,
-    private readonly options: RegistrationOptions,
+    private readonly options: HaOptions,
     private readonly controller: ControllerClient,
   ) {
     this.file = new IdentityFile(host, options.storePathBrokerIdentity);

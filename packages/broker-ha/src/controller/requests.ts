@@ -10,6 +10,7 @@ type Names = Pick<HaOptions, 'brokerClusterName' | 'brokerName' | 'brokerAddr'>;
 export interface HeartbeatValues extends LogReport {
   readonly id: number;
   readonly epoch: number;
+  readonly assignedEpoch: number;
   readonly maxOffset: number;
   readonly confirmOffset: number;
   readonly timeoutMs: number;
@@ -23,6 +24,7 @@ export function heartbeatRequest(names: Names, values: HeartbeatValues): Outgoin
     brokerAddr: names.brokerAddr,
     brokerId: values.id,
     epoch: values.epoch,
+    assignedEpoch: values.assignedEpoch,
     maxOffset: values.maxOffset,
     confirmOffset: values.confirmOffset,
     acknowledgedOffset: values.acknowledgedOffset,
@@ -43,14 +45,21 @@ export function applyIdRequest(names: Names, appliedBrokerId: number, registerCh
 }
 
 export function registerRequest(
-  names: Names & Pick<HaOptions, 'haServerAddr'>,
+  names: Names & Pick<HaOptions, 'haServerAddr' | 'allAckInSyncStateSet' | 'inSyncReplicas' | 'asyncLearner'>,
   brokerId: number,
   invokeTime: number,
   unsyncedTailLost: boolean,
 ): OutgoingRequest {
   const { brokerClusterName: clusterName, brokerName, brokerAddr: brokerAddress } = names;
   const internalAddress = internalAddressOf(brokerAddress, names.haServerAddr);
-  const extra = { internalAddress, confirmsMastership: true, unsyncedTailLost };
+  const ackReplicas = names.allAckInSyncStateSet ? undefined : names.inSyncReplicas;
+  const extra = {
+    internalAddress,
+    confirmsMastership: true,
+    unsyncedTailLost,
+    ackReplicas,
+    learner: names.asyncLearner,
+  };
   const values = { clusterName, brokerName, brokerId, brokerAddress, invokeTime, ...extra };
   return Requests.ControllerRegisterBroker.request(values);
 }

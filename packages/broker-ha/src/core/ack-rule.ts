@@ -30,9 +30,12 @@ export function ackedOffset(rule: AckRule, written: number, memberAcks: readonly
   return Math.min(written, others[rule.inSyncReplicas - 2] ?? -1);
 }
 
-/** Upper bound of the master's confirm offset: the members' acks with allAck, otherwise the local log end. */
-export function confirmBound(rule: AckRule, written: number, memberAcks: readonly number[]): number {
-  return rule.allAckInSyncStateSet ? ackedOffset(rule, written, memberAcks) : written;
+/**
+ * The offset up to which the log survives every clean election from a set with these members. A set smaller than
+ * `inSyncReplicas` acknowledges no sends, but what all its members have is safe.
+ */
+export function safeOffset(rule: AckRule, written: number, memberAcks: readonly number[]): number {
+  return Math.max(ackedOffset(rule, written, memberAcks), Math.min(written, ...memberAcks));
 }
 
 /** Whether a send may be appended at all. The set counts with the larger of old and proposed size while it changes. */

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { ackedOffset, confirmBound, enoughInSync, type AckRule } from './ack-rule';
+import { ackedOffset, enoughInSync, safeOffset, type AckRule } from './ack-rule';
 import { JOIN_LAG_MS, mayJoin, type JoinCandidate } from './expand';
 import { Replica } from './replica';
 import { ReplicationWaiters } from './replication-waiters';
@@ -19,12 +19,12 @@ describe('ack rule', () => {
     ['all, one without report', all, [90, -1], -1, -1],
     ['one', some(1), [5, 5], 100, 100],
     ['zero', some(0), [], 100, 100],
-    ['two of three', some(2), [90, 80], 90, 100],
-    ['three of three', some(3), [90, 80], 80, 100],
-    ['three of two', some(3), [90], -1, 100],
-    ['two, one without report', some(2), [-1, 70], 70, 100],
+    ['two of three', some(2), [90, 80], 90, 90],
+    ['three of three', some(3), [90, 80], 80, 80],
+    ['three of two', some(3), [90], -1, 90],
+    ['two, one without report', some(2), [-1, 70], 70, 70],
   ] as const)('%s', (_name, rule, acks, acked, confirm) => {
-    expect([ackedOffset(rule, 100, acks), confirmBound(rule, 100, acks)]).toEqual([acked, confirm]);
+    expect([ackedOffset(rule, 100, acks), safeOffset(rule, 100, acks)]).toEqual([acked, confirm]);
   });
 
   it.each([

@@ -1,4 +1,4 @@
-import { ackedOffset, confirmBound, enoughInSync, type AckRule } from './ack-rule';
+import { ackedOffset, enoughInSync, safeOffset, type AckRule } from './ack-rule';
 import { Replica } from './replica';
 import { membersToDrop } from './shrink';
 import { mayJoin, type JoinVerdict } from './expand';
@@ -63,8 +63,11 @@ export const LOST_PROPOSAL_MS = 10_000;
  * and the joining candidates. With allAck, acks and the confirm offset wait for all of them, so any possible successor
  * has every acknowledged message (`expand-window`).
  *
+ * With `inSyncReplicas` = k, elections rely on k members of the controller's set having every acknowledged message. Acks
+ * of leaving members therefore do not count, and a set is proposed only when it has k copies.
+ *
  * Invariants: the master is in the local set. The confirm offset never decreases within an epoch, and never advances
- * beyond the written log or, with allAck, beyond the ack of an effective member.
+ * beyond the written log or what a clean election can lose under the ack rule.
  */
 export class SyncStateSet {
   private readonly replicas = new Map<number, Replica>();
@@ -73,7 +76,10 @@ export class SyncStateSet {
   /** How often in a row the controller rejected a candidate. */
   private readonly rejections = new Map<number, number>();
   private readonly proposed = new Set<number>();
-  private shrinking = false;
+  /** Members that a proposal may have removed. */
+  private readonly proposedOut = new Set<number>();
+  /** Members that the next proposal will remove. */
+  private leaving: readonly number[] = [];
   private start: MastershipStart = NOT_STARTED;
   private localIds: readonly number[] = [];
   private setEpoch = 0;
@@ -137,7 +143,7 @@ export class SyncStateSet {
   }
   /** Whether a proposed shrink may have been applied. If so, the remaining set may depend on this disk alone. */
   get mayHaveShrunk(): boolean {
-    return this.shrinking;
+    return this.proposedOut.size > 0;
   }
   /** The proposed set whose outcome is not yet known; undefined if there is none. */
   get inFlight(): Proposal | undefined {
@@ -220,9 +226,18 @@ export class SyncStateSet {
     this.considerAll(nowMs);
     if (this.pendingProposal !== undefined || nowMs < this.nextProposalMs) return undefined;
     const ids = this.wanted(nowMs);
-    if (sameIds(ids, this.localIds)) return undefined;
+    this.leaving = this.localIds.filter((id) => !ids.includes(id));
+    if (sameIds(ids, this.localIds)) {
+      this.recompute();
+      return undefined;
+    }
+    if (
+      !this.options.allAckInSyncStateSet &&
+      safeOffset(this.options, this.writtenEnd, this.acksOf(ids)) < this.confirm
+    )
+      return undefined;
     this.pendingProposal = { masterEpoch: this.start.masterEpoch, baseSetEpoch: this.setEpoch, ids };
-    if (this.localIds.some((id) => !ids.includes(id))) this.shrinking = true;
+    for (const id of this.leaving) this.proposedOut.add(id);
     for (const id of ids) {
       this.proposed.add(id);
       this.joining.delete(id);
@@ -287,7 +302,8 @@ export class SyncStateSet {
 
   private forgetProposed(): void {
     this.proposed.clear();
-    this.shrinking = false;
+    this.proposedOut.clear();
+    this.leaving = [];
   }
 
   private replicaOf(id: number, nowMs: number): Replica {
@@ -356,10 +372,16 @@ export class SyncStateSet {
 
   private recompute(): void {
     const { options, writtenEnd } = this;
-    const acks = this.acksOf(options.allAckInSyncStateSet ? this.inForce : this.localIds);
-    this.confirm = Math.max(this.confirm, confirmBound(options, writtenEnd, acks));
-    if (this.localIds.length < options.minInSyncReplicas) return;
-    this.acked = Math.max(this.acked, ackedOffset(options, writtenEnd, acks));
+    const acked = ackedOffset(options, writtenEnd, this.acksOf(this.countedIds()));
+    this.confirm = Math.max(this.confirm, acked, options.allAckInSyncStateSet ? -1 : this.replicatedToAll());
+    if (this.localIds.length >= options.minInSyncReplicas) this.acked = Math.max(this.acked, acked);
+  }
+
+  /** The members whose acks the rule counts. Without allAck, those that are in every set that the controller may have. */
+  private countedIds(): readonly number[] {
+    if (this.options.allAckInSyncStateSet) return this.inForce;
+    if (this.leaving.length === 0 && this.proposedOut.size === 0) return this.localIds;
+    return this.localIds.filter((id) => !this.leaving.includes(id) && !this.proposedOut.has(id));
   }
 
   private acksOf(ids: readonly number[]): number[] {

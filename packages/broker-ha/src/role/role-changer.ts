@@ -28,6 +28,8 @@ export interface RoleChangerDeps {
   elect(): Promise<RoleAssignment | undefined>;
   /** Confirms this broker's election, or with `declinedEpoch` gives it up. */
   confirm(declinedEpoch?: number): Promise<RoleAssignment | undefined>;
+  /** `assignedEpoch` has grown. */
+  fenced(): void;
   /** @param masterScope set if the role is master */
   changed(masterScope: Scope | undefined): void;
 }
@@ -40,6 +42,7 @@ export interface RoleChangerDeps {
 export class RoleChanger {
   private role: OwnRole = { role: 'none', epoch: 0, masterId: undefined, masterAddress: '' };
   private selfId = -1;
+  private highestEpoch = 0;
   private next: RoleAssignment | undefined;
   private target: RoleAssignment | undefined;
   private working = false;
@@ -65,6 +68,11 @@ export class RoleChanger {
   /** The role after the last completed change. */
   get own(): OwnRole {
     return this.role;
+  }
+
+  /** The highest epoch that this process was assigned. It acknowledges nothing for the masters that this replaced. */
+  get assignedEpoch(): number {
+    return this.highestEpoch;
   }
 
   /** Set from the confirmation of an election until the master role has ended. */
@@ -95,6 +103,10 @@ export class RoleChanger {
     if (mustFence(decision)) {
       this.current?.fence();
       this.deps.client.detach();
+    }
+    if (assignment.epoch > this.highestEpoch) {
+      this.highestEpoch = assignment.epoch;
+      this.deps.fenced();
     }
     this.next = assignment;
     this.attempt?.end();

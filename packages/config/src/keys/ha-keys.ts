@@ -40,7 +40,7 @@ export const haKeys = {
   inSyncReplicas: int(1, {
     min: 0,
     unit: 'replicas',
-    doc: 'replicas, master included, that a send waits for without allAckInSyncStateSet',
+    doc: 'replicas, master included, that must have a message before it is acknowledged or consumed, without allAckInSyncStateSet',
   }),
   minInSyncReplicas: int(1, {
     min: 0,
@@ -57,7 +57,9 @@ export const haKeys = {
     doc: 'truncates a slave to the flushed offset of the master at startup',
   }),
   syncFromLastFile: flag(false, { doc: "an empty slave starts at the master's last file instead of its first" }),
-  asyncLearner: flag(false, { doc: 'this replica never joins the SyncStateSet' }),
+  asyncLearner: flag(false, {
+    doc: 'this replica never joins the SyncStateSet, and only mqadmin electMaster can make it master',
+  }),
   maxChecksumRange: long(1024 ** 3, { ...controllerDecides, unit: 'B', doc: 'log bytes compared when a slave joins' }),
   maxSlaveResendLength: long(256 * 1024 ** 2, { ...unusedInRocketMq, unit: 'B', doc: 'log bytes sent again' }),
   duplicationEnable: flag(false, {

@@ -143,6 +143,7 @@ export const chinese = {
   'Took {duration}': '耗时 {duration}',
   'Master lost': '主节点失联',
   'Master restarted': '主节点重启',
+  'Another replica had more messages': '另一副本的消息更多',
   'Elected broker did not confirm': '当选的 Broker 未确认',
   'Requested by a broker': '由 Broker 发起',
   'Planned switch': '计划内切换',

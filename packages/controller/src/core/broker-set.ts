@@ -9,6 +9,10 @@ export interface Member {
   readonly registerCheckCode: string;
   /** Confirms its election before acknowledging any send. True only for BatonMQ brokers. */
   readonly confirmsMastership?: boolean;
+  /** Its inSyncReplicas; undefined with allAckInSyncStateSet, and for Java brokers. */
+  readonly ackReplicas?: number | undefined;
+  /** An asyncLearner, which only an operator can make master. Java brokers do not report it. */
+  readonly learner?: boolean | undefined;
 }
 
 /**
@@ -36,6 +40,10 @@ export interface BrokerSet {
    * these members may replace it.
    */
   readonly electorate?: readonly number[] | undefined;
+  /** The elected broker may confirm only after the candidates have reported their log ends (`log-reports.ts`). */
+  readonly awaitsReports?: boolean | undefined;
+  /** The last broker whose election was final, and its acknowledgement rule at that time. */
+  readonly lastMaster?: Pick<Member, 'brokerId' | 'ackReplicas'> | undefined;
   /**
    * The electorate of a master that has confirmed and not yet changed the SyncStateSet. These members still have all
    * acknowledged messages if that master declares that it has not served.

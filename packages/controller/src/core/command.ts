@@ -44,6 +44,8 @@ export interface RegisterBrokerCommand {
   readonly brokerAddress: string;
   readonly confirmsMastership?: boolean | undefined;
   readonly internalAddress?: string | undefined;
+  readonly ackReplicas?: number | undefined;
+  readonly learner?: boolean | undefined;
   /** A power failure may have lost acknowledged, unsynced data. */
   readonly unsyncedTailLost?: boolean | undefined;
   readonly live: LiveView;

@@ -5,7 +5,8 @@ import type { ElectMasterCommand } from './command';
 import { accept, reject, type Decision } from './decision';
 import { electMaster, type ElectionChoice } from './election-policy';
 import { applyEvent, type Event } from './event';
-import { liveBroker, mayBeAlive, type LiveView } from './live-view';
+import { electable, liveBroker, mayBeAlive, type LiveView } from './live-view';
+import { ackReplicasOf, isQuorum, liveCandidates, longerThan, needsQuorum, quorumOf, reportsOf } from './log-reports';
 
 /** Epochs are int32 on the wire. Higher values in heartbeats are implausible and ignored. */
 const MAX_CREDIBLE_EPOCH = 2 ** 31 - 1 - 2 ** 20;
@@ -22,6 +23,9 @@ export function decideElection(set: BrokerSet | undefined, command: ElectMasterC
     return reject(ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, `decided meanwhile, in epoch ${set.masterEpoch}`);
   }
   if (command.declinedEpoch === set.masterEpoch && brokerId === set.masterBrokerId) return decline(set, command);
+  if (set.awaitsReports === true && isConfirmation(set, command)) return compareLogs(set, command);
+  const hasQuorum = !needsQuorum(set) || isQuorum(set, liveCandidates(set, live));
+  if (!hasQuorum && command.passOver === true && !command.unclean) return abandon(set, live);
   const { elected, because } = command.passOver === true ? chooseAnother(set, command) : choose(set, command);
   if (elected === undefined && command.passOver === true) {
     return reject(
@@ -33,9 +37,58 @@ export function decideElection(set: BrokerSet | undefined, command: ElectMasterC
   // A repeated rejection of an earlier epoch must not confirm this one.
   if (elected === set.masterBrokerId)
     return keepMaster(set, command.declinedEpoch === undefined ? brokerId : ANY_BROKER);
-  const event = electionOf(set, elected, live, because);
-  const next = applyEvent(set, event) as BrokerSet;
-  return accept({ header: electionHeader(next), body: electionBody(next) }, event);
+  if (because === 'designated') return elect(set, designationOf(set, elected, command));
+  if (hasQuorum) return elect(set, electionOf(set, elected, live, because));
+  return command.unclean ? elect(set, forced(electionOf(set, elected, live, because))) : tooFew(set, 'are alive');
+}
+
+/** Whether this is the elected broker's own request, which makes a provisional election final. */
+export function isConfirmation(
+  set: BrokerSet,
+  {
+    brokerId,
+    designateElect,
+    declinedEpoch,
+  }: Pick<ElectMasterCommand, 'brokerId' | 'designateElect' | 'declinedEpoch'>,
+): boolean {
+  return brokerId === set.masterBrokerId && !designateElect && declinedEpoch === undefined;
+}
+
+function elect(set: BrokerSet, ...events: Event[]): Decision {
+  const next = events.reduce<BrokerSet | undefined>(applyEvent, set) as BrokerSet;
+  return accept({ header: electionHeader(next), body: electionBody(next) }, ...events);
+}
+
+/** Lets the elected broker confirm, unless a candidate has more, or may have more and has not reported. */
+function compareLogs(set: BrokerSet, { brokerId, unclean, live }: ElectMasterCommand): Decision {
+  const reports = reportsOf(set, live);
+  const own = reports.find((one) => one.brokerId === brokerId);
+  const isEnough = isQuorum(set, reports);
+  if (own === undefined || (!isEnough && !unclean)) return tooFew(set, 'have reported their log end');
+  // A learner's log counts, but cannot be chosen: the election waits for an operator.
+  const best = longerThan(own, reports) ?? own;
+  if (best === own && isEnough) return keepMaster(set, brokerId);
+  if (electable(live, set, best.brokerId) === undefined) return tooFew(set, 'can become master');
+  const event = electionOf(set, best.brokerId, live, best === own ? 'best' : 'longer-log');
+  return elect(set, isEnough ? event : forced(event));
+}
+
+/**
+ * Ends an election that cannot get enough reports by naming the last master again. It may be cut off from the controllers
+ * only, and the members then go on acknowledging it.
+ */
+function abandon(set: BrokerSet, live: LiveView): Decision {
+  const last = set.lastMaster?.brokerId as number;
+  if (last === set.masterBrokerId || !candidatesOf(set).includes(last)) return tooFew(set, 'are alive');
+  return elect(set, electionOf(set, last, live, 'too-few-replicas'));
+}
+
+/** Changes nothing: "no master" would stop members from acknowledging a master that the controllers cannot see. */
+function tooFew(set: BrokerSet, what: string): Decision {
+  const found = `fewer than ${quorumOf(set)} of the replicas [${candidatesOf(set)}] of ${set.brokerName} ${what}`;
+  const advice = 'start the others, or accept the loss with mqadmin electMaster';
+  const remark = `${found}, so the next master could lack acknowledged messages; ${advice}`;
+  return reject(ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, remark);
 }
 
 /**
@@ -46,25 +99,41 @@ function decline(set: BrokerSet, command: ElectMasterCommand): Decision {
   const declined: Event = { kind: 'electionDeclined', brokerName: set.brokerName };
   const open = applyEvent(set, declined) as BrokerSet;
   const { elected = command.brokerId, because } = chooseAnother(open, command);
-  const event = electionOf(open, elected, command.live, because);
-  const next = applyEvent(open, event) as BrokerSet;
-  return accept({ header: electionHeader(next), body: electionBody(next) }, declined, event);
+  return elect(set, declined, electionOf(open, elected, command.live, because));
+}
+
+type Election = Extract<Event, { kind: 'masterElected' }>;
+
+/** An election that goes ahead without the reports that would make it safe. */
+const forced = (event: Election): Election => ({ ...event, awaitsReports: undefined, mayLoseMessages: true });
+
+/** An operator's choice stands. Logs are compared only in a planned switch, in case the old master has resumed. */
+function designationOf(set: BrokerSet, elected: number, { unclean, live }: ElectMasterCommand): Election {
+  const event = electionOf(set, elected, live, 'designated');
+  const isPlanned = liveBroker(live, set, set.lastMaster?.brokerId as number) !== undefined;
+  if (needsQuorum(set) && !isPlanned) return forced(event);
+  return needsQuorum(set) && !unclean ? event : { ...event, awaitsReports: undefined };
 }
 
 /**
  * The event that makes `elected` master, in an epoch above all recorded or reported ones. The election is provisional
  * if the broker confirms elections and there are other candidates.
  */
-export function electionOf(set: BrokerSet, elected: number, live: LiveView, because: string): Event {
+export function electionOf(set: BrokerSet, elected: number, live: LiveView, because: string): Election {
   const candidates = candidatesOf(set);
+  const isClean = candidates.includes(elected);
+  const unconfirmed = set.members.get(elected)?.confirmsMastership === true && candidates.length > 1 && isClean;
+  // With one copy nothing is promised. Comparing only once lets a shorter log replace a broker that fails to take over.
+  const compares = needsQuorum(set) || (ackReplicasOf(set) !== undefined && set.electorate === undefined);
   return {
     kind: 'masterElected',
     brokerName: set.brokerName,
     masterBrokerId: elected,
     masterEpoch: highestEpoch(set, live) + 1,
     because,
-    unconfirmed:
-      set.members.get(elected)?.confirmsMastership === true && candidates.length > 1 && candidates.includes(elected),
+    unconfirmed,
+    awaitsReports: (unconfirmed && compares && elected !== set.lastMaster?.brokerId) || undefined,
+    mayLoseMessages: (!isClean && set.masterEpoch > 0) || undefined,
   };
 }
 
@@ -81,7 +150,8 @@ export function noMasterEvent(set: BrokerSet, because: string): Event {
 
 function choose(set: BrokerSet, command: ElectMasterCommand): ElectionChoice {
   const { brokerId, designateElect, unclean, live } = command;
-  const aliveMember = set.members.has(brokerId) && liveBroker(live, set, brokerId) !== undefined;
+  const eligible = (id: number) => (designateElect && id === brokerId ? liveBroker : electable)(live, set, id);
+  const aliveMember = set.members.has(brokerId) && eligible(brokerId) !== undefined;
   // The first requester becomes the first master. RocketMQ accepts any id here (controller.md 15.1).
   if (set.masterEpoch === 0 && aliveMember) return { elected: brokerId, because: 'designated' };
   // An operator removed all in-sync members, so only an operator can choose the master.
@@ -94,7 +164,7 @@ function choose(set: BrokerSet, command: ElectMasterCommand): ElectionChoice {
     presentMaster: masterBrokerId !== undefined && mayBeAlive(live, set, masterBrokerId) ? masterBrokerId : undefined,
     // Designating -1 leaves the choice to the policy; RocketMQ would depose a live master.
     designated: designateElect && brokerId !== ANY_BROKER ? brokerId : undefined,
-    live: (id) => liveBroker(live, set, id),
+    live: eligible,
   });
 }
 
@@ -106,7 +176,7 @@ function chooseAnother(set: BrokerSet, { live }: ElectMasterCommand): ElectionCh
     others: [],
     presentMaster: undefined,
     designated: undefined,
-    live: (id) => liveBroker(live, set, id),
+    live: (id) => electable(live, set, id),
   });
 }
 

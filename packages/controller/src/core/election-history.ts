@@ -8,13 +8,21 @@ import type { LiveView } from './live-view';
  * - master-lost: the master's connection closed or its heartbeats expired.
  * - master-restarted: the recorded master registered again.
  * - master-unconfirmed: the elected broker was alive, but did not confirm or gave up.
+ * - longer-log: a candidate reported a longer log than the elected broker's.
  * - broker-request: a broker found no master and requested an election.
  * - operator: mqadmin electMaster.
  * - preferred: a broker with a lower brokerElectionPriority caught up.
  * - adopted: the set came from another controller or a saved state.
  */
 export type ElectionCause =
-  'master-lost' | 'master-restarted' | 'master-unconfirmed' | 'broker-request' | 'operator' | 'preferred' | 'adopted';
+  | 'master-lost'
+  | 'master-restarted'
+  | 'master-unconfirmed'
+  | 'longer-log'
+  | 'broker-request'
+  | 'operator'
+  | 'preferred'
+  | 'adopted';
 
 /** A member's state at election time. The log position is known only for live members. */
 export interface ElectionCandidate {
@@ -38,6 +46,8 @@ export interface ElectionRecord {
   readonly cause: ElectionCause;
   /** The reason for the result, as returned by the election policy. */
   readonly because?: string | undefined;
+  /** An unclean election or an operator's choice that may have lost acknowledged messages. */
+  readonly mayLoseMessages?: boolean | undefined;
   readonly candidates: readonly ElectionCandidate[];
 }
 
@@ -100,8 +110,9 @@ export function recordOf(event: Event, before: BrokerSet, command: Command): Ele
     masterEpoch: event.masterEpoch,
     masterBrokerId: event.masterBrokerId,
     formerMasterBrokerId: before.masterBrokerId,
-    cause: causeOf(command),
+    cause: event.because === 'longer-log' ? 'longer-log' : causeOf(command),
     because: event.because,
+    mayLoseMessages: event.mayLoseMessages,
     candidates: candidatesIn(before, live),
   };
 }

@@ -8,14 +8,7 @@ export type Event =
       readonly brokerName: string;
       readonly member: Member;
     }
-  | {
-      readonly kind: 'memberUpdated';
-      readonly brokerName: string;
-      readonly brokerId: number;
-      readonly address: string;
-      readonly internalAddress?: string | undefined;
-      readonly confirmsMastership: boolean;
-    }
+  | { readonly kind: 'memberUpdated'; readonly brokerName: string; readonly member: Member }
   | { readonly kind: 'syncStateSetAltered'; readonly brokerName: string; readonly syncStateSet: readonly number[] }
   /** If `masterBrokerId` is undefined, no successor was found and the candidates are unchanged. */
   | {
@@ -27,6 +20,10 @@ export type Event =
       readonly because?: string | undefined;
       /** Until it confirms, another member of the previous SyncStateSet may replace the master. */
       readonly unconfirmed?: boolean;
+      /** See `BrokerSet`. */
+      readonly awaitsReports?: boolean | undefined;
+      /** The settings promised that no acknowledged message is lost, and this election cannot keep that promise. */
+      readonly mayLoseMessages?: boolean | undefined;
     }
   /** The elected broker has synced its log and starts serving. */
   | { readonly kind: 'masterConfirmed'; readonly brokerName: string }
@@ -51,12 +48,8 @@ export function applyEvent(set: BrokerSet | undefined, event: Event): BrokerSet 
   switch (event.kind) {
     case 'memberAdded':
       return withMember(set ?? emptySet(event.clusterName, event.brokerName), event.member);
-    case 'memberUpdated': {
-      const member = set?.members.get(event.brokerId);
-      if (set === undefined || member === undefined) return set;
-      const { address, internalAddress, confirmsMastership } = event;
-      return withMember(set, { ...member, address, internalAddress, confirmsMastership });
-    }
+    case 'memberUpdated':
+      return set?.members.has(event.member.brokerId) === true ? withMember(set, event.member) : set;
     case 'syncStateSetAltered':
       return (
         set &&
@@ -64,12 +57,12 @@ export function applyEvent(set: BrokerSet | undefined, event: Event): BrokerSet 
       );
     case 'masterElected': {
       if (set === undefined) return undefined;
-      const { masterBrokerId, masterEpoch, unconfirmed } = event;
+      const { masterBrokerId, masterEpoch, unconfirmed, awaitsReports } = event;
       if (masterBrokerId === undefined) return { ...vacant(set), masterEpoch };
-      const electorate = unconfirmed === true ? candidatesOf(set) : undefined;
-      return withSyncStateSet({ ...set, masterBrokerId, masterEpoch, electorate, formerElectorate: undefined }, [
+      const elected = withSyncStateSet({ ...set, masterBrokerId, masterEpoch, formerElectorate: undefined }, [
         masterBrokerId,
       ]);
+      return unconfirmed === true ? { ...elected, electorate: candidatesOf(set), awaitsReports } : final(elected);
     }
     case 'masterConfirmed':
       return set && { ...confirmed(set), formerElectorate: set.electorate };
@@ -115,12 +108,23 @@ function withSyncStateSet(set: BrokerSet, ids: readonly number[]): BrokerSet {
 
 /** A serving master makes the earlier candidates obsolete. */
 function confirmed(set: BrokerSet): BrokerSet {
-  return { ...set, electorate: undefined, doubtful: undefined };
+  return { ...final(set), doubtful: undefined };
+}
+
+function final(set: BrokerSet): BrokerSet {
+  const { brokerId, ackReplicas } = set.members.get(set.masterBrokerId as number) as Member;
+  return { ...set, electorate: undefined, awaitsReports: undefined, lastMaster: { brokerId, ackReplicas } };
 }
 
 /** Clears the master and restores the SyncStateSet from before an unconfirmed election. */
 function vacant(set: BrokerSet): BrokerSet {
-  const next = { ...set, masterBrokerId: undefined, electorate: undefined, formerElectorate: undefined };
+  const next = {
+    ...set,
+    masterBrokerId: undefined,
+    electorate: undefined,
+    awaitsReports: undefined,
+    formerElectorate: undefined,
+  };
   return set.electorate === undefined ? next : withSyncStateSet(next, set.electorate);
 }
 

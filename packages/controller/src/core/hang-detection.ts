@@ -1,4 +1,5 @@
 import type { BrokerSet } from './broker-set';
+import { quorumOf } from './log-reports';
 
 /** A member with a heartbeat within this time is healthy enough to become master. */
 const FRESH_MS = 700;
@@ -10,7 +11,7 @@ export interface HeartbeatAges {
 }
 
 /**
- * Whether the master's watchdog has timed out while another SyncStateSet member is healthy. If all are silent, the
+ * Whether the master's watchdog has timed out while enough members for an election are healthy. If all are silent, the
  * network is the likely cause. Applies only to sets of BatonMQ brokers, which switch roles quickly and without loss.
  */
 export function isHung(set: BrokerSet, { silenceOf, limitMs }: HeartbeatAges): boolean {
@@ -18,5 +19,6 @@ export function isHung(set: BrokerSet, { silenceOf, limitMs }: HeartbeatAges): b
   if (masterBrokerId === undefined || electorate !== undefined) return false;
   if ((silenceOf(masterBrokerId) ?? 0) < limitMs) return false;
   if (!syncStateSet.every((id) => members.get(id)?.confirmsMastership === true)) return false;
-  return syncStateSet.some((id) => id !== masterBrokerId && (silenceOf(id) ?? Infinity) < FRESH_MS);
+  const healthy = syncStateSet.filter((id) => id !== masterBrokerId && (silenceOf(id) ?? Infinity) < FRESH_MS);
+  return healthy.length >= quorumOf(set);
 }

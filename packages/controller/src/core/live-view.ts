@@ -8,6 +8,8 @@ export interface LiveBroker {
   readonly epoch: number;
   /** End of its commit log; -1 if not reported. Up to one heartbeat period old. */
   readonly maxOffset: number;
+  /** The highest master epoch that it knew of; it acknowledges nothing for earlier masters. BatonMQ brokers only. */
+  readonly assignedEpoch?: number | undefined;
   /** Smaller is preferred. */
   readonly electionPriority: number;
 }
@@ -29,6 +31,11 @@ export interface LiveView {
 /** The live record of a member; undefined unless it has a live heartbeat under the set's own cluster name. */
 export function liveBroker(view: LiveView, set: BrokerSet, brokerId: number): LiveBroker | undefined {
   return view.alive.find((broker) => broker.brokerId === brokerId && broker.clusterName === set.clusterName);
+}
+
+/** As {@link liveBroker}, but undefined for a learner. */
+export function electable(view: LiveView, set: BrokerSet, brokerId: number): LiveBroker | undefined {
+  return set.members.get(brokerId)?.learner === true ? undefined : liveBroker(view, set, brokerId);
 }
 
 /** True if the broker is alive, or not yet seen during a new leader's grace period. */

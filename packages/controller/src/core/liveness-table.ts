@@ -17,6 +17,8 @@ export interface Heartbeat extends BrokerKey {
   readonly acknowledgedOffset?: number | undefined;
   /** Time since its start, as long as it has neither led nor followed a master. BatonMQ brokers only. */
   readonly unverifiedForMs?: number | undefined;
+  /** See `LiveBroker`. */
+  readonly assignedEpoch?: number | undefined;
   /** Time until it expires. */
   readonly timeoutMs: number;
   readonly electionPriority: number;
@@ -147,8 +149,9 @@ export class LivenessTable {
     const alive: LiveBroker[] = [];
     const lost: { clusterName: string; brokerId: number }[] = [];
     for (const entry of this.byName.get(brokerName) ?? []) {
-      const { clusterName, brokerId, epoch, maxOffset, electionPriority } = entry.heartbeat;
-      if (isAlive(entry, nowMs)) alive.push({ clusterName, brokerId, epoch, maxOffset, electionPriority });
+      const { clusterName, brokerId, epoch, maxOffset, electionPriority, assignedEpoch } = entry.heartbeat;
+      if (isAlive(entry, nowMs))
+        alive.push({ clusterName, brokerId, epoch, maxOffset, electionPriority, assignedEpoch });
       else lost.push({ clusterName, brokerId });
     }
     return { alive, lost, listening: nowMs < this.graceUntilMs };

@@ -1,17 +1,18 @@
 import type { BrokerSet } from './broker-set';
-import { liveBroker, type LiveView } from './live-view';
+import { electable, liveBroker, type LiveView } from './live-view';
 
 /**
  * The member with the lowest brokerElectionPriority, if it should replace the live master. undefined while any member
- * is dead or out of sync, or an election is unconfirmed. RocketMQ uses priorities only to break ties.
+ * except a learner is dead or out of sync, or an election is unconfirmed. RocketMQ uses priorities only to break ties.
  */
 export function preferredOver(set: BrokerSet, live: LiveView): number | undefined {
   const { masterBrokerId, members, syncStateSet, electorate } = set;
   if (masterBrokerId === undefined || electorate !== undefined || live.listening) return undefined;
-  if (syncStateSet.length < members.size) return undefined;
+  if ([...members.values()].some(({ brokerId, learner }) => learner !== true && !syncStateSet.includes(brokerId)))
+    return undefined;
   const alive = syncStateSet.map((id) => liveBroker(live, set, id));
   if (alive.some((broker) => broker === undefined)) return undefined;
-  const priorityOf = (id: number): number => liveBroker(live, set, id)?.electionPriority ?? Infinity;
+  const priorityOf = (id: number): number => electable(live, set, id)?.electionPriority ?? Infinity;
   const best = syncStateSet.reduce((a, b) => (priorityOf(b) < priorityOf(a) ? b : a), masterBrokerId);
   return best === masterBrokerId ? undefined : best;
 }

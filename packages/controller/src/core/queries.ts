@@ -52,11 +52,12 @@ function replicasOf(
   isAlive: (set: BrokerSet, brokerId: number) => boolean,
   withInternalAddresses: boolean,
 ) {
-  const replicas = [...set.members.values()].map(({ brokerId, address, internalAddress }) => ({
+  const replicas = [...set.members.values()].map(({ brokerId, address, internalAddress, learner }) => ({
     alive: isAlive(set, brokerId),
     brokerAddress: address,
     brokerId,
     brokerName: set.brokerName,
+    ...(learner === true && { learner }),
     ...(withInternalAddresses && { internalAddress }),
   }));
   const inSync = ({ brokerId }: { brokerId: number }) => set.syncStateSet.includes(brokerId);

@@ -47,7 +47,7 @@ describe('known-losses: moved-address', () => {
   test('a new address is one event, the same again none', () => {
     const { events, after } = register(brokerSet(), 2, liveView([1]), '10.9.9.9:10911');
     const now = { address: '10.9.9.9:10911', confirmsMastership: false };
-    expect(events).toEqual([{ kind: 'memberUpdated', brokerName: NAME, brokerId: 2, ...now }]);
+    expect(events).toEqual([{ kind: 'memberUpdated', brokerName: NAME, member: after?.members.get(2) }]);
     expect(after?.members.get(2)).toEqual({ ...brokerSet().members.get(2), ...now });
     expect(register(after, 2, liveView([1]), '10.9.9.9:10911').events).toEqual([]);
   });

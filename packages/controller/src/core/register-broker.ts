@@ -1,12 +1,12 @@
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
-import { candidatesOf, masterAddressOf, type BrokerSet } from './broker-set';
+import { candidatesOf, masterAddressOf, type BrokerSet, type Member } from './broker-set';
 import type { RegisterBrokerCommand } from './command';
 import { accept, reject, syncStateSetBody, type Decision } from './decision';
 import { electionOf, noMasterEvent } from './elect-master';
 import { electMaster } from './election-policy';
 import { applyEvent, type Event } from './event';
-import { liveBroker, mayBeAlive } from './live-view';
+import { electable, mayBeAlive } from './live-view';
 
 /**
  * Records a starting broker's address and returns the current master (controller.md 3.4).
@@ -30,18 +30,11 @@ export function registerBroker(set: BrokerSet | undefined, command: RegisterBrok
     return reject(ResponseCode.CONTROLLER_BROKER_NEED_TO_BE_REGISTERED, remark, header);
   }
   const events: Event[] = [];
-  const { internalAddress, confirmsMastership = false, unsyncedTailLost = false } = command;
-  const hasMoved = member.address !== brokerAddress || member.internalAddress !== internalAddress;
-  if (hasMoved || (member.confirmsMastership ?? false) !== confirmsMastership) {
-    events.push({
-      kind: 'memberUpdated',
-      brokerName,
-      brokerId,
-      address: brokerAddress,
-      internalAddress,
-      confirmsMastership,
-    });
-  }
+  const { internalAddress, confirmsMastership = false, ackReplicas, unsyncedTailLost = false } = command;
+  const reported = { address: brokerAddress, internalAddress, ackReplicas, learner: command.learner || undefined };
+  const differs = Object.entries(reported).some(([name, value]) => member[name as keyof Member] !== value);
+  if (differs || (member.confirmsMastership ?? false) !== confirmsMastership)
+    events.push({ kind: 'memberUpdated', brokerName, member: { ...member, ...reported, confirmsMastership } });
   if (set.masterBrokerId === brokerId) events.push(successorEvent(set, command));
   const isElectable = candidatesOf(set).includes(brokerId) || set.formerElectorate?.includes(brokerId) === true;
   if (unsyncedTailLost && isElectable) events.push({ kind: 'tailLost', brokerName, brokerId });
@@ -69,7 +62,7 @@ function successorEvent(set: BrokerSet, { brokerId, live }: RegisterBrokerComman
     others: [],
     presentMaster: undefined,
     designated: undefined,
-    live: (id) => liveBroker(live, set, id),
+    live: (id) => electable(live, set, id),
   });
   return elected === undefined ? noMasterEvent(set, because) : electionOf(set, elected, live, because);
 }

@@ -30,6 +30,8 @@ export function encodeSnapshot({ sets, elections, cleaned }: SnapshotContent): B
     syncStateSet: set.syncStateSet,
     syncStateSetEpoch: set.syncStateSetEpoch,
     electorate: set.electorate,
+    awaitsReports: set.awaitsReports,
+    lastMaster: set.lastMaster,
     formerElectorate: set.formerElectorate,
     doubtful: set.doubtful,
     adopted: set.adopted,

@@ -1,4 +1,4 @@
-import type { Cancel, Host } from '@batonmq/host';
+import type { Cancel, Host, Scope } from '@batonmq/host';
 import type { Peer } from '@batonmq/remoting';
 import { DEFAULT_HEARTBEAT_TIMEOUT_MS, LivenessTable, type BrokerKey, type Heartbeat } from '../core/liveness-table';
 import type { LiveView } from '../core/live-view';
@@ -32,6 +32,8 @@ export class BrokerLiveness {
   private readonly conflicts = new ConflictingHeartbeats();
   /** Last heartbeats of lost brokers, for election previews. */
   private readonly lastHeartbeats = new Map<string, Heartbeat>();
+  /** Called after each heartbeat, by broker name. */
+  private readonly waiters = new Map<string, Set<() => void>>();
   private cancelCheck: Cancel = () => {};
   private checkDueMs = Number.POSITIVE_INFINITY;
   /** After a stall, liveness is evaluated as of this time until pending heartbeats are read. */
@@ -63,6 +65,20 @@ export class BrokerLiveness {
     const appeared = this.table.heartbeat(heartbeat, peer.id, this.now());
     if (this.frozenMs === undefined && this.table.nextDeadlineMs < this.checkDueMs) this.armCheck();
     if (appeared) this.listener.appeared(heartbeat);
+    for (const check of this.waiters.get(heartbeat.brokerName) ?? []) check();
+  }
+
+  /** Resolves when `condition` holds after a heartbeat of that set, or after `limitMs`. */
+  async until(brokerName: string, condition: () => boolean, limitMs: number, scope: Scope): Promise<void> {
+    if (condition()) return;
+    const waiting = scope.child(`waiting for heartbeats of ${brokerName}`);
+    const waiters = this.waiters.get(brokerName) ?? new Set();
+    const check = (): void => void (condition() && waiting.end());
+    this.waiters.set(brokerName, waiters.add(check));
+    waiting.timers.after(limitMs, () => waiting.end());
+    await new Promise<void>((resolve) => waiting.onEnd(resolve));
+    waiters.delete(check);
+    if (waiters.size === 0) this.waiters.delete(brokerName);
   }
 
   peerClosed(peer: Peer): void {

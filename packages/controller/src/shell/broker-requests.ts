@@ -1,4 +1,4 @@
-import type { Logger } from '@batonmq/host';
+import type { Logger, Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type Peer, type RemotingClient, type RequestHeader } from '@batonmq/remoting';
 import { withExplicitIds } from '../core/clean-broker-data';
@@ -6,7 +6,8 @@ import { withoutIneligible } from '../core/alter-sync-state-set';
 import { masterAddressOf, type BrokerSet } from '../core/broker-set';
 import type { Outcome } from '../core/decision';
 import { DEFAULT_HEARTBEAT_TIMEOUT_MS, LOWEST_PRIORITY, type BrokerKey } from '../core/liveness-table';
-import { ANY_BROKER } from '../core/elect-master';
+import { ANY_BROKER, isConfirmation } from '../core/elect-master';
+import { lacksReports, needsQuorum } from '../core/log-reports';
 import { mayBeAlive } from '../core/live-view';
 import { nextBrokerId, replicaInfo } from '../core/queries';
 import type { ControllerStateMachine } from '../core/state-machine';
@@ -29,9 +30,16 @@ export interface BrokerRequestDeps {
   /** Whether this advertised address has only been reached through the broker's internal address. */
   readonly isBehindNat: (address: string) => boolean;
   readonly unclean: () => boolean;
+  /** The scope of this controller's term as leader; undefined on a follower. */
+  readonly leadership: () => Scope | undefined;
   readonly counters: ControllerCounters;
   readonly log: Logger;
 }
+
+/** How long a confirmation waits for log reports that it needs; the broker then repeats it. */
+const QUORUM_WAIT_MS = 1000;
+/** The same with inSyncReplicas=1, where the reports only reduce the loss. */
+const BRIEF_WAIT_MS = 100;
 
 /** Handles requests from brokers (controller.md 3.1 to 3.5, 3.8, 3.9). */
 export class BrokerRequests {
@@ -111,6 +119,7 @@ export class BrokerRequests {
   ): Promise<Outcome> {
     const { clusterName, brokerName, brokerId, designateElect, unclean, declinedEpoch } = fields;
     if (this.executor.isLeader && !designateElect) this.markRequesterAlive(clusterName, brokerName, brokerId, peer);
+    await this.waitForReports(fields);
     if (designateElect) await this.deps.adoption.choose(brokerName, brokerId);
     if (designateElect && (await this.isUnreachable(brokerName, brokerId))) {
       const remark = `cannot elect broker ${brokerId}: it is unreachable at its registered address`;
@@ -143,6 +152,15 @@ export class BrokerRequests {
     if (first === undefined || outcome.code !== ResponseCode.CONTROLLER_ELECT_MASTER_FAILED) return outcome;
     const reason = `replica ${first.brokerId} lacks acknowledged messages that replica ${first.aheadId} has`;
     return { ...outcome, remark: `${outcome.remark}; ${reason}: run mqadmin doctor` };
+  }
+
+  private async waitForReports(request: RequestHeader<typeof Requests.ControllerElectMaster>): Promise<void> {
+    const { brokerName } = request;
+    const elected = this.machine.sets.get(brokerName);
+    const scope = this.deps.leadership();
+    if (scope === undefined || elected?.awaitsReports !== true || !isConfirmation(elected, request)) return;
+    const isDone = (): boolean => !lacksReports(elected, this.liveness.electionView(elected));
+    await this.liveness.until(brokerName, isDone, needsQuorum(elected) ? QUORUM_WAIT_MS : BRIEF_WAIT_MS, scope);
   }
 
   /**

@@ -74,7 +74,10 @@ export class Failover {
         { clusterName, brokerName, brokerId, wasMaster },
         'Controller Manager received broker inactive event',
       );
-      if (wasMaster) this.examine(brokerName);
+      if (!wasMaster) continue;
+      this.examine(brokerName);
+      const { events, outcome } = this.machine.decide(this.election(set));
+      if (events.length === 0) this.host.log.warn({ brokerName, reason: outcome.remark }, 'cannot replace the master');
     }
   }
 

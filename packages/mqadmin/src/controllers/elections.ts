@@ -22,7 +22,8 @@ export const electionHistory = subcommand({
       '#Master': ({ masterBrokerId, formerMasterBrokerId }) =>
         `${idOf(formerMasterBrokerId)} -> ${idOf(masterBrokerId)}`,
       '#Cause': ({ cause }) => cause,
-      '#Because': ({ because }) => because,
+      '#Because': ({ because, mayLoseMessages }) =>
+        mayLoseMessages === true ? `${because}, may have lost messages` : because,
       '#Candidates': ({ candidates }) =>
         candidates
           .map(

@@ -27,6 +27,10 @@ export const doctor = subcommand({
           `  why it matters: ${why}`,
           `  what to do:     ${remedy}`,
         ]),
+        ...report.learners.map(
+          ({ brokerName, brokerId, brokerAddress, lagBytes }) =>
+            `Learner ${brokerId} of ${brokerName} at ${brokerAddress}: ${lagBytes === undefined ? 'lag unknown' : `${lagBytes} B behind its master`}.`,
+        ),
         ...summaryOf(report),
       ],
       failed: findings.length > 0,

@@ -11,6 +11,8 @@ const replica = object({
   brokerAddress: or(string, ''),
   alive: or(boolean, false),
   internalAddress: maybe(string),
+  /** BatonMQ only: an asyncLearner, which never joins the SyncStateSet. */
+  learner: maybe(boolean),
 });
 
 /** @source BrokerReplicasInfo.ReplicasInfo */
@@ -81,6 +83,8 @@ export const election = object({
   formerMasterBrokerId: maybe(integer),
   cause: string,
   because: maybe(string),
+  /** An unclean election or an operator's choice that may have lost acknowledged messages. */
+  mayLoseMessages: maybe(boolean),
   /**
    * From detecting the loss of the master, or else from the election, until the new master served. Only the leader that
    * held the election knows it, until it restarts.

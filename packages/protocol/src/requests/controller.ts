@@ -24,6 +24,8 @@ export const BrokerHeartbeat = defineRequest({
     acknowledgedOffset: optional(int64()),
     /** BatonMQ extension: time since the broker's start, as long as it has neither led nor followed a master. */
     unverifiedForMs: optional(int64()),
+    /** BatonMQ extension: the highest master epoch that the broker knows of. It no longer acknowledges earlier masters. */
+    assignedEpoch: optional(int32()),
   },
   servedBy: 'controller',
   retry: 'idempotent',
@@ -100,6 +102,10 @@ export const ControllerRegisterBroker = defineRequest({
     confirmsMastership: optional(flag(false)),
     /** BatonMQ extension: the machine lost power, so the most recently acknowledged messages may be lost. */
     unsyncedTailLost: optional(flag(false)),
+    /** BatonMQ extension: the broker's inSyncReplicas; absent with allAckInSyncStateSet. */
+    ackReplicas: optional(int32()),
+    /** BatonMQ extension: the broker's asyncLearner. */
+    learner: optional(flag(false)),
   },
   response: {
     header: {

@@ -1,5 +1,5 @@
 import type { Check, Finding } from '../finding';
-import type { BrokerSnapshot } from '../snapshot';
+import type { BrokerSnapshot, Snapshot } from '../snapshot';
 
 /** Lag above this cannot be explained by data in flight. */
 const BEHIND_BYTES = 64 * 1024 * 1024;
@@ -31,19 +31,40 @@ export const masters: Check = ({ replicaGroups, brokers, nameServerList, control
     ];
   });
 
+/** A running asyncLearner. `lagBytes` is undefined if it or its master did not report a log end. */
+export interface LearnerStatus {
+  readonly brokerName: string;
+  readonly brokerId: number;
+  readonly brokerAddress: string;
+  readonly lagBytes: number | undefined;
+}
+
+export function learnersOf({ replicaGroups, brokers }: Snapshot): LearnerStatus[] {
+  const endOf = (address: string | undefined): number => offsetOf(brokers, address, 'commitLogMaxOffset');
+  return [...(replicaGroups ?? [])].flatMap(([brokerName, { notInSync, masterAddress }]) =>
+    notInSync
+      .filter(({ learner, alive }) => learner === true && alive)
+      .map(({ brokerId, brokerAddress }) => {
+        const lagBytes = Math.max(0, endOf(masterAddress) - endOf(brokerAddress));
+        return { brokerName, brokerId, brokerAddress, lagBytes: Number.isNaN(lagBytes) ? undefined : lagBytes };
+      }),
+  );
+}
+
+const offsetOf = (brokers: readonly BrokerSnapshot[], address: string | undefined, key: string): number =>
+  Number(brokers.find((broker) => broker.address === address)?.status?.get(key));
+
 /** Whether the replica's log ends before the master's begins. An empty replica can start anywhere. */
 function hasExpiredLog(brokers: readonly BrokerSnapshot[], replica: string, master: string | undefined): boolean {
-  const offsetOf = (address: string | undefined, key: string): number =>
-    Number(brokers.find((broker) => broker.address === address)?.status?.get(key));
-  const end = offsetOf(replica, 'commitLogMaxOffset');
-  return end > 0 && end < offsetOf(master, 'commitLogMinOffset');
+  const end = offsetOf(brokers, replica, 'commitLogMaxOffset');
+  return end > 0 && end < offsetOf(brokers, master, 'commitLogMinOffset');
 }
 
 /** Reports replicas that are down or out of sync. */
 export const inSync: Check = ({ replicaGroups, brokers, controllerList }) =>
   [...(replicaGroups ?? [])].flatMap(([name, group]) => {
     const cluster = brokers.find(({ brokerName }) => brokerName === name)?.cluster ?? '';
-    return [...group.inSync, ...group.notInSync].flatMap(({ brokerId, brokerAddress, alive }): Finding[] => {
+    return [...group.inSync, ...group.notInSync].flatMap(({ brokerId, brokerAddress, alive, learner }): Finding[] => {
       const isInSync = group.inSync.some((one) => one.brokerId === brokerId);
       if (alive && isInSync) return [];
       const left = group.inSync.length - (isInSync ? 1 : 0);
@@ -58,6 +79,8 @@ export const inSync: Check = ({ replicaGroups, brokers, controllerList }) =>
             remedy: 'stop it, delete everything in its store directory except brokerIdentity, and start it',
           },
         ];
+      // `learnersOf` shows its lag, and `replicationLag` reports a large one.
+      if (alive && learner === true) return [];
       if (alive)
         return [
           {

@@ -11,6 +11,7 @@ const CAUSES: Partial<Record<string, readonly [Tone, Text]>> = {
   'master-restarted': ['warning', 'Master restarted'],
   'master-unconfirmed': ['warning', 'Elected broker did not confirm'],
   'broker-request': ['neutral', 'Requested by a broker'],
+  'longer-log': ['neutral', 'Another replica had more messages'],
   operator: ['accent', 'Planned switch'],
   preferred: ['accent', 'Preferred master returned'],
   adopted: ['neutral', 'Restored state'],

@@ -1,10 +1,10 @@
 import { Requests } from '@batonmq/protocol';
 import { type RaftStatus } from '@batonmq/raft';
-import { RemotingClient, RequestCode, type RemotingCommand } from '@batonmq/remoting';
+import { RemotingClient, RemotingServer, RequestCode, type RemotingCommand } from '@batonmq/remoting';
 import { Controller } from '../src';
 import type { ControllerSettings } from '../src';
 import { FakeBroker } from './fake-broker';
-import { IDS, TestCluster } from './test-cluster';
+import { IDS, PORT, TestCluster } from './test-cluster';
 
 const statusOf = (controller: Controller | undefined): RaftStatus =>
   cluster.rafts.get(controller?.status().selfId ?? '')?.status() as RaftStatus;
@@ -233,6 +233,16 @@ describe('online membership changes', () => {
     await cluster.startControllers(['n3']);
     const response = await tell(RequestCode.CONTROLLER_ADD_PEER, { id, address: addressOf() });
     expect(response).toMatchObject({ code: 2005, remark: expect.stringMatching(why) });
+    expect((await metadata()).peers).toBe(IDS.map((one) => `${one}:${cluster.addressOf(one)};`).join(''));
+  });
+
+  test("a controller that reports no id, as RocketMQ's does, is rejected", async () => {
+    const machine = cluster.world.machine('n3');
+    const server = new RemotingServer(machine.boot(), { host: machine.address, port: PORT });
+    server.handle(RequestCode.CONTROLLER_GET_METADATA_INFO, () => ({ code: 0, header: { group: 'group1' } }));
+    await cluster.settle(server.start());
+    const response = await tell(RequestCode.CONTROLLER_ADD_PEER, { id: 'n3', address: cluster.addressOf('n3') });
+    expect(response).toMatchObject({ code: 2005, remark: expect.stringMatching(/RocketMQ's, which cannot join/) });
     expect((await metadata()).peers).toBe(IDS.map((one) => `${one}:${cluster.addressOf(one)};`).join(''));
   });
 

@@ -17,10 +17,12 @@ export function encodeProperties(
  */
 export function decodeProperties(text: string): Map<string, string> {
   const properties = new Map<string, string>();
-  for (let start = 0; start < text.length;) {
+  for (let start = 0, middle = -1; start < text.length;) {
     let end = text.indexOf('\u0002', start);
     if (end < 0) end = text.length;
-    const middle = text.indexOf('\u0001', start);
+    // Searching again for each pair without a value would take quadratic time.
+    if (middle < start) middle = text.indexOf('\u0001', start);
+    if (middle < 0) break;
     if (middle > start && middle + 1 < end) properties.set(text.slice(start, middle), text.slice(middle + 1, end));
     start = end + 1;
   }

@@ -49,12 +49,14 @@ export function isPropertyValue(text: string): boolean {
 
 /** Removes every occurrence of a property. */
 export function withoutProperty(properties: string, name: string): string {
-  let text = properties;
-  for (let at = startOf(text, name); at >= 0; at = startOf(text, name)) {
-    const end = text.indexOf(PAIR_END, at);
-    text = text.slice(0, at - name.length - 1) + (end < 0 ? '' : text.slice(end + 1));
+  if (startOf(properties, name) < 0) return properties;
+  const key = name + NAME_END;
+  let kept = '';
+  for (let start = 0, end: number; start < properties.length; start = end) {
+    end = properties.indexOf(PAIR_END, start) + 1 || properties.length;
+    if (!properties.startsWith(key, start)) kept += properties.slice(start, end);
   }
-  return text;
+  return kept;
 }
 
 /** Where the value of `name` begins, -1 when it is absent. */

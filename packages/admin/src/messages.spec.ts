@@ -1,3 +1,4 @@
+import { nodeHost, silentLog } from '@batonmq/host';
 import { RecordEncoder, encodeProperties, hostBytes } from '@batonmq/message';
 import type { AdminRpc } from './admin-rpc';
 import { MessageAdmin } from './messages';
@@ -19,7 +20,10 @@ it.each([
   ['orders', undefined],
   ['payments', undefined],
 ])('atLogOffset returns only a message that is stored in the topic: %s', async (topic, queueOffset) => {
-  const rpc = { invoke: async () => ({ body: deadLetter() }), session: { host: {} } } as unknown as AdminRpc;
+  const rpc = {
+    invoke: async () => ({ body: deadLetter() }),
+    session: { host: nodeHost(silentLog) },
+  } as unknown as AdminRpc;
   const message = await new MessageAdmin(rpc).atLogOffset({ address: 'a:1', brokerName: 'a' }, 0, topic);
   expect(message?.queueOffset).toBe(queueOffset);
 });

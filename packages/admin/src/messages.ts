@@ -1,6 +1,6 @@
-import { readDeliveries, type Delivery, type MessageQueue } from '@batonmq/client/internal';
+import { readDeliveriesInSteps, type Delivery, type MessageQueue } from '@batonmq/client/internal';
 import { ClientError, readableQueues, responseCodeOf } from '@batonmq/cluster-client';
-import { TRACE_TOPIC, decodeMessages } from '@batonmq/message';
+import { DecompressionQueue, TRACE_TOPIC, decodeMessages } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
 import { textOf } from '@batonmq/host';
@@ -33,7 +33,11 @@ const OFFSET_ID = /^(?:[0-9a-f]{32}|[0-9a-f]{56})$/i;
 
 /** Queries messages by id, key and offset. */
 export class MessageAdmin {
-  constructor(private readonly rpc: AdminRpc) {}
+  private readonly decompression: DecompressionQueue;
+
+  constructor(private readonly rpc: AdminRpc) {
+    this.decompression = new DecompressionQueue(rpc.session.host);
+  }
 
   /**
    * Finds a message by `SendReceipt.offsetMessageId`. If the broker named in the id fails and `topic` is given, the
@@ -44,11 +48,10 @@ export class MessageAdmin {
     const location = locationOfId(id);
     if (location === undefined) throw new ClientError('BAD_OPTION', `${id} is not an offset id of 32 or 56 hex digits`);
     const others = topic === undefined ? [] : (await this.brokersOf(topic)).map(({ address }) => address);
-    const { compression } = this.rpc.session.host;
     let problem: unknown;
     for (const address of new Set([location.address, ...others])) {
       try {
-        const message = readDeliveries(await this.recordAt(address, location.offset, topic), '', compression)[0];
+        const [message] = await this.decode(await this.recordAt(address, location.offset, topic), topic ?? '', '');
         if (message !== undefined) return message;
       } catch (error) {
         problem = error;
@@ -70,7 +73,7 @@ export class MessageAdmin {
     const record = await this.recordAt(address, offset, topic);
     // Not `Delivery.topic`, which for a retry is the original topic.
     if (record === undefined || decodeMessages(record)[0]?.topic !== topic) return undefined;
-    return readDeliveries(record, brokerName, this.rpc.session.host.compression)[0];
+    return (await this.decode(record, topic, brokerName))[0];
   }
 
   /**
@@ -167,12 +170,7 @@ export class MessageAdmin {
         const text = `reading ${queue.topic} failed with code ${response.code}: ${response.remark ?? ''}`;
         throw new ClientError('REQUEST_FAILED', text, { responseCode: response.code });
       }
-      for (const message of readDeliveries(
-        response.body,
-        queue.brokerName,
-        session.host.compression,
-        LIST_BUDGET_BYTES,
-      ))
+      for (const message of await this.decode(response.body, queue.topic, queue.brokerName))
         if (message.queueOffset < end) yield message;
       const { nextBeginOffset } = Requests.PullMessage.response.header.of(response);
       if (nextBeginOffset <= next) return;
@@ -199,6 +197,11 @@ export class MessageAdmin {
     };
     const address = await this.addressOf(queue);
     return this.rpc.json(address, 'the consume queue', Requests.QueryConsumeQueue, header);
+  }
+
+  private decode(body: Buffer | undefined, topic: string, brokerName: string): Promise<Delivery[]> {
+    const steps = readDeliveriesInSteps(body, brokerName, this.rpc.session.host.compression, LIST_BUDGET_BYTES);
+    return this.decompression.run(topic, body?.length ?? 0, steps);
   }
 
   private async recordAt(address: string, offset: number, topic: string | undefined): Promise<Buffer | undefined> {
@@ -229,7 +232,7 @@ export class MessageAdmin {
             timeoutMs: 10_000,
           };
           const { body } = await this.rpc.invoke(address, `messages with key ${key}`, request);
-          return readDeliveries(body, brokerName, this.rpc.session.host.compression, LIST_BUDGET_BYTES);
+          return await this.decode(body, topic, brokerName);
         } catch (error) {
           if (responseCodeOf(error) === ResponseCode.QUERY_NOT_FOUND) return [];
           throw error;

@@ -226,6 +226,11 @@ describe('a broker without a controller', () => {
     expect([sent.code, sent.extFields['queueOffset'], sent.extFields['batchUniqId']]).toEqual([0, '0', 'BATCH-1']);
     expect((await broker.send('Batches', 'single')).extFields['queueOffset']).toBe('3');
     expect((await broker.send('Batches', body.subarray(1), fields)).code).toBe(ResponseCode.MESSAGE_ILLEGAL);
+    const negativeLength = Buffer.from(body).fill(0xff, 21, 23);
+    const asSingle = (count: string) => ({ sysFlag: 0xc0, properties: pair('INNER_NUM', count) });
+    expect((await broker.send('Batches', negativeLength, fields)).code).toBe(ResponseCode.MESSAGE_ILLEGAL);
+    expect((await broker.send('Batches', negativeLength, asSingle('3'))).code).toBe(ResponseCode.MESSAGE_ILLEGAL);
+    expect((await broker.send('Batches', body, asSingle('2'))).code).toBe(ResponseCode.MESSAGE_ILLEGAL);
     const pulled = await broker.pull('Batches', 1);
     expect(pulled.extFields).toMatchObject({ nextBeginOffset: '4', minOffset: '0', maxOffset: '4' });
     const [batch, single] = messagesOf(pulled);

@@ -3,7 +3,7 @@ export { allocateAveragely } from './consumer/allocation';
 export type { MessageQueue } from './consumer/message-queue';
 export { BrokerOffsetStore } from './consumer/offset-store';
 export { inBatches } from './in-batches';
-export { readDeliveries, type Delivery } from './message/received';
+export { readDeliveriesInSteps, readDeliveries, type Delivery } from './message/received';
 export { copyOf, sendRequest } from './message/send-request';
 export { nextQueue, onBroker, queueOfKey } from './producer/queue-selector';
 export { Sender } from './producer/sender';

@@ -37,6 +37,15 @@ export class ClientBatchReader {
   }
 }
 
+/** Counts the messages in a batch body; undefined if it is empty or malformed. */
+export function countBatch(bytes: Buffer): number | undefined {
+  const reader = new ClientBatchReader(bytes);
+  for (let count = 0; ; count += 1) {
+    const step = reader.next();
+    if (step !== 'message') return step === 'end' && count > 0 ? count : undefined;
+  }
+}
+
 /**
  * Encodes the body of SEND_BATCH_MESSAGE (remoting.md 13.3).
  * @throws RangeError if the properties of a message exceed 32,767 bytes

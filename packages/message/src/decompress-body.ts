@@ -1,4 +1,4 @@
-import type { Compression } from '@batonmq/host';
+import { runToCompletion, type Compression, type Steps } from '@batonmq/host';
 import { decompressLz4 } from './codecs/lz4';
 import { decompressZstd } from './codecs/zstd';
 
@@ -16,17 +16,21 @@ export const MAX_DECOMPRESSED_BYTES = 64 * 1024 * 1024;
  * size of the body and `maxBytes`, whatever sizes the body announces.
  * @returns `body` itself if it is not compressed; undefined if it is corrupt or expands beyond `maxBytes`
  */
-export function decompressBody(
+export const decompressBody = (...args: Parameters<typeof decompressInSteps>): Buffer | undefined =>
+  runToCompletion(decompressInSteps(...args));
+
+/** {@link decompressBody} for a `DecompressionQueue`. A step is one block of LZ4 or ZSTD, or a whole zlib stream. */
+export function* decompressInSteps(
   { sysFlag, body }: { readonly sysFlag: number; readonly body: Buffer },
   compression: Pick<Compression, 'inflate'>,
   maxBytes = MAX_DECOMPRESSED_BYTES,
-): Buffer | undefined {
+): Steps<Buffer | undefined> {
   if ((sysFlag & COMPRESSED) === 0) return body;
   if (maxBytes <= 0) return undefined;
   const kind = sysFlag & KIND;
   try {
-    if (kind === LZ4) return decompressLz4(body, maxBytes);
-    if (kind === ZSTD) return decompressZstd(body, maxBytes);
+    if (kind === LZ4) return yield* decompressLz4(body, maxBytes);
+    if (kind === ZSTD) return yield* decompressZstd(body, maxBytes);
     return compression.inflate(body, maxBytes);
   } catch {
     return undefined;

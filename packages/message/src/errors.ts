@@ -5,7 +5,9 @@ export type MessageErrorCode =
   /** The bytes do not contain a complete message record. */
   | 'NOT_A_RECORD'
   /** The string is not a valid offset message id. */
-  | 'BAD_MESSAGE_ID';
+  | 'BAD_MESSAGE_ID'
+  /** Too many messages of the topic are waiting to be decompressed. */
+  | 'TOO_MANY_REQUESTS';
 
 /** A record or message id could not be decoded. */
 export class MessageError extends BatonError<MessageErrorCode> {}

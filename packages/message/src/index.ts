@@ -26,8 +26,9 @@ export { messageIdPrefix, offsetMessageId, parseOffsetMessageId } from './record
 export { parseIp } from './record/ip';
 export { readInt32, readInt64, writeInt64 } from './record/int64';
 
-export { MAX_DECOMPRESSED_BYTES, decompressBody, withoutCompression } from './decompress-body';
-export { ClientBatchReader, encodeBatch } from './batch';
+export { MAX_DECOMPRESSED_BYTES, decompressBody, decompressInSteps, withoutCompression } from './decompress-body';
+export { DecompressionQueue } from './decompression-queue';
+export { ClientBatchReader, countBatch, encodeBatch } from './batch';
 export {
   appendProperties,
   isPropertyValue,

@@ -17,6 +17,7 @@ import { Routes } from './cluster/routes';
 import { AckBatcher } from './consume/ack-batcher';
 import { AckMessage } from './consume/ack-message';
 import { ChangeInvisibleDuration } from './consume/change-invisible-duration';
+import { ClientBodies } from './consume/client-bodies';
 import { Deliveries } from './consume/deliveries';
 import { ReceiptLookup } from './consume/receipt-lookup';
 import { ForwardToDeadLetters } from './consume/forward-to-dead-letters';
@@ -96,7 +97,8 @@ export class Messaging implements Lifecycle {
     sessions.onLeave(({ clientId }) => void renewals.release(clientId));
     const here = (requested: Endpoints | null | undefined): object =>
       endpointsFor(requested, config, { host: host.machine.address, port: port() });
-    const consuming = { deliveries, renewals, receiptLookup };
+    const clientBodies = new ClientBodies(host);
+    const consuming = { deliveries, renewals, receiptLookup, clientBodies };
     const shared = { host, config, client: this.client, brokers, routes, metadataCache, sessions, ...consuming };
     const transactions = (this.transactions = new TransactionProducers(shared));
     const liteConsumers = (this.liteConsumers = new LiteConsumers(shared));
@@ -107,7 +109,7 @@ export class Messaging implements Lifecycle {
     this.client.handle(Requests.CheckTransactionState, (check) => void orphans.take(check));
     const offsets = new Offsets(brokers);
     const clientCommands = new ClientCommands(host);
-    const operators = new OperatorRequests({ host, brokers, sessions, clientCommands, access });
+    const operators = new OperatorRequests({ host, brokers, sessions, clientCommands, clientBodies, access });
     this.remoting = { fallback, catalog, brokers, nameServers, sessions, operators, interceptor: access?.interceptor };
     const poppers = { topic: topicPopper(host, brokers), lite: litePopper(deps) };
     this.receiving = new ReceiveMessage({

@@ -30,3 +30,9 @@ it('beyond the budget, only bodies of the usual size are decompressed', () => {
   const records = [large, large, small].map((body) => record(COMPRESSED, body));
   expect(decompressed(records, 6 * MIB)).toEqual([true, false, true]);
 });
+
+it.each([-22, -1, 1])('an inner batch with a properties length of %i is delivered as it is', (length) => {
+  const body = encodeBatch([{ body: Buffer.alloc(0), properties: '' }]);
+  body.writeInt16BE(length, 20);
+  expect(readDeliveries(record(INNER_BATCH, body), 'broker-a', nodeCompression)).toMatchObject([{ body }]);
+});

@@ -1,11 +1,14 @@
-import type { Compression } from '@batonmq/host';
+import { runToCompletion, type Compression, type Steps } from '@batonmq/host';
 import {
+  ClientBatchReader,
   DLQ_PREFIX,
   RETRY_PREFIX,
   MAX_DECOMPRESSED_BYTES,
+  countBatch,
   decodeMessages,
   decodeProperties,
   decompressBody,
+  decompressInSteps,
   type ReceivedMessage,
   withoutCompression,
 } from '@batonmq/message';
@@ -34,26 +37,35 @@ const USUAL_MAX_BYTES = 4 * 1024 * 1024;
 /**
  * Decodes the messages of a response: splits inner batches, decompresses bodies and restores the original topic of
  * retries. A corrupt compressed body is returned unchanged, with its compression flag set, so that it does not block
- * later messages. So is a body that would expand its record beyond 64 MiB.
+ * later messages. So is a body that would expand its record beyond 64 MiB. A malformed inner batch is not split.
  * @param budgetBytes once the bodies have expanded to this total, the limit per record drops to 4 MiB
  */
-export function readDeliveries(
+export const readDeliveries = (
+  body: Buffer | undefined,
+  brokerName: string,
+  compression: Compression,
+  budgetBytes?: number,
+): Delivery[] => runToCompletion(readDeliveriesInSteps(body, brokerName, compression, budgetBytes));
+
+/** {@link readDeliveries} for a `DecompressionQueue`. */
+export function* readDeliveriesInSteps(
   body: Buffer | undefined,
   brokerName: string,
   compression: Compression,
   budgetBytes = Infinity,
-): Delivery[] {
+): Steps<Delivery[]> {
   if (body === undefined) return [];
   const deliveries: Delivery[] = [];
   for (const record of decodeMessages(body)) {
     let leftBytes = Math.min(MAX_DECOMPRESSED_BYTES, Math.max(USUAL_MAX_BYTES, budgetBytes));
     for (const message of (record.sysFlag & INNER_BATCH) === INNER_BATCH ? unwrap(record) : [record]) {
-      const plain = decompressBody(message, compression, leftBytes);
+      const plain = yield* decompressInSteps(message, compression, leftBytes);
       // A failure may have done all the work that it was allowed.
       const spentBytes = plain === message.body ? 0 : (plain?.length ?? leftBytes);
       leftBytes -= spentBytes;
       budgetBytes -= spentBytes;
       deliveries.push(withBody(message, brokerName, plain));
+      yield;
     }
   }
   return deliveries;
@@ -95,23 +107,18 @@ const originalTopicOf = ({ topic, properties }: ReceivedMessage): string =>
   topic.startsWith(RETRY_PREFIX) || topic.startsWith(DLQ_PREFIX) ? (properties.get('RETRY_TOPIC') ?? topic) : topic;
 
 /** Message i of an inner batch has the queue offset of the batch plus i; flag, properties and body are its own. */
-function unwrap(batch: ReceivedMessage): ReceivedMessage[] {
+function* unwrap(batch: ReceivedMessage): Generator<ReceivedMessage, void> {
   const { body } = batch;
-  const messages: ReceivedMessage[] = [];
-  for (let at = 0; body.length - at >= 22;) {
-    const bodyEnd = at + 20 + body.readInt32BE(at + 16);
-    if (bodyEnd < at + 20 || bodyEnd + 2 > body.length) break;
-    const end = bodyEnd + 2 + body.readInt16BE(bodyEnd);
-    if (end > body.length) break;
-    messages.push({
+  if (countBatch(body) === undefined) return yield batch;
+  const reader = new ClientBatchReader(body);
+  for (let { queueOffset } = batch; reader.next() === 'message'; queueOffset += 1) {
+    yield {
       ...batch,
-      queueOffset: batch.queueOffset + messages.length,
+      queueOffset,
       sysFlag: batch.sysFlag & ~INNER_BATCH,
-      flag: body.readInt32BE(at + 12),
-      body: body.subarray(at + 20, bodyEnd),
-      properties: decodeProperties(body.toString('utf8', bodyEnd + 2, end)),
-    });
-    at = end;
+      flag: reader.flag,
+      body: body.subarray(reader.bodyStart, reader.bodyEnd),
+      properties: decodeProperties(body.toString('utf8', reader.propertiesStart, reader.propertiesEnd)),
+    };
   }
-  return messages;
 }

@@ -1,15 +1,17 @@
-import { codeOf } from '@batonmq/host';
+import { codeOf, runToCompletion } from '@batonmq/host';
 import { decompressLz4 } from './lz4';
 import { decompressZstd } from './zstd';
 
 const MAX_BYTES = 1024 * 1024;
 const hex = (text: string): Buffer => Buffer.from(text.replaceAll(' ', ''), 'hex');
 const [LZ4, ZSTD] = ['04224d18 604000', '28b52ffd 00'];
+/** A ZSTD block with 32,512 matches of 3 bytes. */
+const SHORT_MATCHES = '4c0000 00 ff0000 54 000000 01';
 
 /** The decompressed text, or the error's code. */
 function outcome(decompress: typeof decompressLz4, bytes: Buffer): string | undefined {
   try {
-    return decompress(bytes, MAX_BYTES).toString();
+    return runToCompletion(decompress(bytes, MAX_BYTES)).toString();
   } catch (error) {
     return codeOf(error);
   }
@@ -53,6 +55,12 @@ describe('ZSTD', () => {
     ['repeated bytes beyond the limit', `${ZSTD} 00 ${'020010 61'.repeat(9)} 010000`, 'TOO_LARGE'],
     // One block with 32,512 matches of 64 KiB.
     ['matches beyond the limit', `${ZSTD} 00 420000 61 4d0000 00 ff0000 54 000034 01`, 'TOO_LARGE'],
+    [
+      'many matches that take no bits',
+      `${ZSTD} 00 400000 ${'61'.repeat(8)} ${SHORT_MATCHES.repeat(3)} 010000`,
+      'CORRUPT',
+    ],
+    ['a few of them', `${ZSTD} 00 400000 ${'61'.repeat(8)} ${SHORT_MATCHES} 010000`, 'a'.repeat(8 + 3 * 32_512)],
     ['a dictionary', '28b52ffd 01 00 07 010000', 'CORRUPT'],
   ])('handles %s', (_name, frames, expected) => expect(outcome(decompressZstd, hex(frames))).toBe(expected));
 
@@ -63,4 +71,11 @@ describe('ZSTD', () => {
       expect(outcome(decompressZstd, changed) ?? 'ERR_').not.toMatch(/^ERR_/);
     }
   });
+});
+
+it.each([
+  ['LZ4', decompressLz4, `${LZ4} ${'01000080 61'.repeat(10)} 00000000`],
+  ['ZSTD', decompressZstd, `${ZSTD} 00 ${'080000 61'.repeat(10)} 010000`],
+])('%s takes a step per block', (_name, decompress, frames) => {
+  expect([...decompress(hex(frames), MAX_BYTES)].length).toBeGreaterThanOrEqual(10);
 });

@@ -1,4 +1,4 @@
-import { BatonError } from '@batonmq/host';
+import { BatonError, type Steps } from '@batonmq/host';
 
 /** @throws BatonError CORRUPT unless `isValid` */
 export function ensure(isValid: boolean, expected: string): asserts isValid {
@@ -43,13 +43,14 @@ export class Input {
     return this.at - count;
   }
 
-  /** Calls `readFrame` after each frame's magic number. LZ4 and ZSTD have the same skippable frames. */
-  eachFrame(magic: number, readFrame: () => void): void {
+  /** Runs `readFrame` after each frame's magic number. LZ4 and ZSTD have the same skippable frames. */
+  *eachFrame(magic: number, readFrame: () => Steps<void>): Steps<void> {
     do {
       const found = this.uint(4);
       ensure(found === magic || found >>> 4 === SKIPPABLE_MAGIC, 'a frame');
-      if (found === magic) readFrame();
+      if (found === magic) yield* readFrame();
       else this.skip(this.uint(4));
+      yield;
     } while (!this.isAtEnd);
   }
 }

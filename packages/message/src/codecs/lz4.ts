@@ -1,3 +1,4 @@
+import type { Steps } from '@batonmq/host';
 import { Input, ensure } from './input';
 import { Output } from './output';
 
@@ -8,17 +9,18 @@ const UNCOMPRESSED = 2 ** 31;
 const MIN_MATCH = 4;
 
 /**
- * Decompresses LZ4 frames, in time proportional to the input and output. Checksums are not verified: a record has its own.
+ * Decompresses LZ4 frames, one block per step, in time proportional to the input and output.
+ * Checksums are not verified: a record has its own.
  * @throws BatonError CORRUPT, TOO_LARGE
  * @source LZ4 Frame Format Description 1.6, LZ4 Block Format Description
  */
-export function decompressLz4(bytes: Buffer, maxBytes: number): Buffer {
+export function* decompressLz4(bytes: Buffer, maxBytes: number): Steps<Buffer> {
   const [input, output] = [new Input(bytes), new Output(maxBytes)];
-  input.eachFrame(MAGIC, () => readFrame(input, output));
+  yield* input.eachFrame(MAGIC, () => readFrame(input, output));
   return output.bytes;
 }
 
-function readFrame(input: Input, output: Output): void {
+function* readFrame(input: Input, output: Output): Steps<void> {
   const flags = input.byte();
   ensure(flags >> 6 === 1 && (flags & DICTIONARY) === 0, 'version 1 without a dictionary');
   // The maximum block size, the content size and the header checksum.
@@ -27,6 +29,7 @@ function readFrame(input: Input, output: Output): void {
     if (size >= UNCOMPRESSED) output.append(input.take(size - UNCOMPRESSED));
     else readBlock(input.take(size), output);
     if (flags & BLOCK_CHECKSUM) input.skip(4);
+    yield;
   }
   if (flags & CONTENT_CHECKSUM) input.skip(4);
 }

@@ -1,3 +1,4 @@
+import type { Steps } from '@batonmq/host';
 import { Input, ensure } from './input';
 import { Output } from './output';
 import { BackwardBits, FseTable, HuffmanTable, readFseTable } from './zstd-entropy';
@@ -16,6 +17,9 @@ const MAX_BLOCK_BYTES = 128 * 1024;
  */
 const FREE_BLOCKS = 256;
 const MIN_BYTES_PER_BLOCK = 1024;
+/** A sequence is the slowest step and can be encoded in no bits at all, which a compressor does only for a few. */
+const FREE_SEQUENCES = 65_536;
+const MAX_SEQUENCES_PER_BYTE = 64;
 
 const numbers = (text: string): number[] => text.split(' ').map(Number);
 const times = (count: number, value: number): number[] => new Array<number>(count).fill(value);
@@ -72,14 +76,16 @@ const MATCH_LENGTH = new Field(
 const OFFSET = new Field(8, [...times(6, 1), 2, 2, 2, ...times(15, 1), ...times(5, -1)], [...times(32, 0).keys()], 1);
 
 /**
- * Decompresses ZSTD frames, in time proportional to the input and output. Checksums are not verified: a record has its own.
+ * Decompresses ZSTD frames, one block per step, in time proportional to the input and output.
+ * Checksums are not verified: a record has its own.
  * @throws BatonError CORRUPT, TOO_LARGE
- * @source RFC 8878. The JavaScript libraries do the work that the input announces before they report any output.
+ * @source RFC 8878. The JavaScript and WebAssembly libraries either do the work that the input announces, or report no errors.
  */
-export function decompressZstd(bytes: Buffer, maxBytes: number): Buffer {
+export function* decompressZstd(bytes: Buffer, maxBytes: number): Steps<Buffer> {
   const [input, output] = [new Input(bytes), new Output(maxBytes)];
   let compressedBlocks = 0;
-  input.eachFrame(MAGIC, () => {
+  let sequences = 0;
+  yield* input.eachFrame(MAGIC, function* () {
     const flags = input.byte();
     ensure((flags & (RESERVED | DICTIONARY)) === 0, 'a frame without a dictionary');
     // The window and content sizes are not needed: the output is the window.
@@ -95,8 +101,10 @@ export function decompressZstd(bytes: Buffer, maxBytes: number): Buffer {
       else if (type === RLE) output.fill(input.byte(), size);
       else {
         ensure(++compressedBlocks <= FREE_BLOCKS + output.length / MIN_BYTES_PER_BLOCK, 'larger blocks');
-        decoder.decode(new Input(input.take(size)));
+        sequences += decoder.decode(new Input(input.take(size)));
+        ensure(sequences <= FREE_SEQUENCES + bytes.length * MAX_SEQUENCES_PER_BYTE, 'fewer sequences');
       }
+      yield;
     }
     if (flags & CHECKSUM) input.skip(4);
   });
@@ -111,12 +119,14 @@ class BlockDecoder {
 
   constructor(private readonly output: Output) {}
 
-  decode(input: Input): void {
+  /** @returns the number of sequences in the block */
+  decode(input: Input): number {
     const literals = this.readLiterals(input);
     const first = input.byte();
     const count = first < 128 ? first : first < 255 ? ((first - 128) << 8) + input.byte() : input.uint(2) + 0x7f00;
     const usedLiterals = count === 0 ? 0 : this.runSequences(input, count, literals);
     this.output.append(literals, usedLiterals);
+    return count;
   }
 
   /** Section 3.1.1.3.1. */

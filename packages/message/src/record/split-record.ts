@@ -1,4 +1,4 @@
-import { ClientBatchReader } from '../batch';
+import { ClientBatchReader, countBatch } from '../batch';
 import { LMQ_PREFIX } from '../names';
 import { PROPERTY } from '../properties/names';
 import { propertyOf } from '../properties/text';
@@ -38,7 +38,7 @@ export function* splitRecord(
   const header = new RecordHeader();
   const isBatch = header.read(record, 0, record.length) > 0 && (header.sysFlag & SYS_FLAG.innerBatch) !== 0;
   const batch = record.subarray(header.bodyStart, header.bodyEnd);
-  if (!isBatch || !isWellFormed(batch)) return yield record;
+  if (!isBatch || countBatch(batch) === undefined) return yield record;
   const reader = new ClientBatchReader(batch);
   for (let offset = header.queueOffset; reader.next() === 'message'; offset++) {
     if (offset < from) continue;
@@ -54,11 +54,4 @@ export function* splitRecord(
     single.writeInt32BE(body.length, header.bodyStart - 4);
     yield single;
   }
-}
-
-function isWellFormed(batch: Buffer): boolean {
-  const reader = new ClientBatchReader(batch);
-  let step = reader.next();
-  while (step === 'message') step = reader.next();
-  return step === 'end' && batch.length > 0;
 }

@@ -11,7 +11,8 @@ import type { ProxySettings } from '../settings';
 import { millisOf, numberOf } from '../time';
 import { matcherOf, readFilter } from './filter';
 import { queueNamed } from './offsets';
-import { receivedMessage, clientBodies } from './received-message';
+import type { ClientBodies } from './client-bodies';
+import { receivedMessage } from './received-message';
 
 const MAX_BATCH_SIZE = 32;
 const RESERVE_MS = 500;
@@ -25,7 +26,8 @@ const EMPTY = new Set<number>([
 ]);
 
 interface PullDeps {
-  readonly host: Pick<Host, 'clock' | 'checksums' | 'compression'>;
+  readonly host: Pick<Host, 'clock' | 'checksums'>;
+  readonly clientBodies: ClientBodies;
   readonly config: ProxySettings;
   readonly brokers: Pick<Brokers, 'invoke'>;
 }
@@ -76,14 +78,15 @@ export class PullMessage {
     const found = isEmpty ? [] : decodeMessages(response.body ?? Buffer.alloc(0));
     const messages = found.filter(({ properties }) => matches(properties.get('TAGS')));
     const nothing = new StatusError('MESSAGE_NOT_FOUND', `nothing in queue ${queueId} of ${topic} yet`);
+    const bodies = await this.deps.clientBodies.of(messages, call);
     write({ status: messages.length === 0 ? statusOf(nothing) : OK });
-    const bodies = clientBodies(messages, host.compression);
     for (const [index, message] of messages.entries()) {
-      if (index === bodies.length) {
+      const body = bodies[index];
+      if (body === undefined) {
         const offset = lmqOffsetOf(encodeProperties(message.properties), topic) ?? message.queueOffset;
         return write({ nextOffset: offset + offsetDelta });
       }
-      write({ message: receivedMessage(host, message, request.messageQueue?.topic, undefined, 1, bodies[index]) });
+      write({ message: receivedMessage(host, message, request.messageQueue?.topic, undefined, 1, body) });
     }
     write({ nextOffset: nextBeginOffset });
   }

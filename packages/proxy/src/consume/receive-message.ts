@@ -12,11 +12,12 @@ import { groupName, topicName } from '../names';
 import type { ReceiveMessageRequest } from '../proto/messaging.gen';
 import type { ProxySettings } from '../settings';
 import { millisOf, timeOf } from '../time';
+import type { ClientBodies, ClientBody } from './client-bodies';
 import type { Deliveries, Delivery } from './deliveries';
 import { matcherOf, readFilter, type Filter } from './filter';
 import type { Popped } from './popped';
 import type { Popper } from './poppers';
-import { receivedMessage, clientBodies } from './received-message';
+import { receivedMessage } from './received-message';
 import { writeHandle } from './receipt-handle';
 import type { Renewals } from './renewals';
 import { checkInvisibleTime } from './invisible-time';
@@ -29,7 +30,8 @@ const MAX_BATCH_SIZE = 32;
 const NO_MESSAGE_CODES = new Set<number>([ResponseCode.POLLING_TIMEOUT, ResponseCode.PULL_NOT_FOUND]);
 
 export interface ReceiveDeps {
-  readonly host: Pick<Host, 'clock' | 'log' | 'random' | 'checksums' | 'compression'>;
+  readonly host: Pick<Host, 'clock' | 'log' | 'random' | 'checksums'>;
+  readonly clientBodies: ClientBodies;
   readonly config: ProxySettings;
   readonly sessions: Pick<Sessions, 'of'>;
   readonly popperFor: (clientId: string, group: string, settings: GroupSettings) => Popper;
@@ -92,20 +94,26 @@ export class ReceiveMessage {
     if (response.code !== ResponseCode.SUCCESS) throw popError(response, params);
     const popped = await this.forThisClient(popper.decode(response, brokerName), params, context);
     const { clientId } = call;
-    if (call.cancelled) return this.release(popped, params, context);
+    // Decompression can outlast the deadline of `context`.
+    const release = (unsent: readonly Popped[], afterMs?: number): Promise<void> =>
+      this.release(unsent, params, withDeadline(call, this.deps.host.clock.monotonicMs() + CALL_MS), afterMs);
+    const messages = popped.map(({ message }) => message);
+    const bodies = await this.deps.clientBodies.of(messages, call).catch((error: unknown) => {
+      void release(popped);
+      throw error;
+    });
+    if (call.cancelled) return release(popped);
     if (popped.length === 0) throw noMessageError(params);
-    const bodies = clientBodies(
-      popped.map(({ message }) => message),
-      this.deps.host.compression,
-    );
-    void this.release(popped.splice(bodies.length), params, context, 0);
+    void release(popped.splice(bodies.length), 0);
     write({ status: OK });
     for (const [index, one] of popped.entries()) {
       const given = writeHandle(one.handle);
       const attempt = one.reconsumeTimes + 1;
       if (params.isRenewed) this.deps.renewals.add(clientId, given, deliveryOf(one, params), attempt);
       const topic = request.messageQueue?.topic;
-      write({ message: receivedMessage(this.deps.host, one.message, topic, given, attempt, bodies[index]) });
+      write({
+        message: receivedMessage(this.deps.host, one.message, topic, given, attempt, bodies[index] as ClientBody),
+      });
     }
   }
 

@@ -5,6 +5,7 @@ import { RequestCode, ResponseCode, writeJson, type RemotingCommand, type Respon
 import type { ProxyAccess } from '../access/proxy-access';
 import type { Session, Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
+import type { ClientBodies } from '../consume/client-bodies';
 import { receivedMessage } from '../consume/received-message';
 import { StatusError, brokerError } from '../errors';
 import { ClientType, Code, FilterType, type TelemetryCommand } from '../proto/messaging.gen';
@@ -14,7 +15,8 @@ import type { ClientCommands } from './client-commands';
 const CALL_MS = 3000;
 
 interface OperatorDeps {
-  readonly host: Pick<Host, 'clock' | 'checksums' | 'compression'>;
+  readonly host: Pick<Host, 'clock' | 'checksums'>;
+  readonly clientBodies: ClientBodies;
   readonly brokers: Pick<Brokers, 'invoke' | 'names'>;
   readonly sessions: Pick<Sessions, 'of' | 'consumersOf'>;
   readonly clientCommands: Pick<ClientCommands, 'invoke'>;
@@ -74,8 +76,9 @@ export class OperatorRequests {
   private async consume(session: Session, request: RemotingCommand): Promise<Response> {
     const { host, clientCommands } = this.deps;
     const message = await this.find(request);
+    const body = await this.deps.clientBodies.ofOne(message);
     const startMs = host.clock.monotonicMs();
-    const shown = receivedMessage(host, message, { name: message.topic }, undefined, 1);
+    const shown = receivedMessage(host, message, { name: message.topic }, undefined, 1, body);
     const response = await clientCommands.invoke(session, (nonce) => ({
       verifyMessageCommand: { nonce, message: shown },
     }));

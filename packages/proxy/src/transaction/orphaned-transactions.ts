@@ -5,11 +5,13 @@ import { decodeMessages } from '@batonmq/message';
 import type { ProxyAccess } from '../access/proxy-access';
 import type { Session, Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
+import type { ClientBodies } from '../consume/client-bodies';
 import { receivedMessage } from '../consume/received-message';
 import { writeTransactionId } from './transaction-id';
 
 interface OrphanDeps {
-  readonly host: Pick<Host, 'log' | 'checksums' | 'compression'>;
+  readonly host: Pick<Host, 'log' | 'checksums'>;
+  readonly clientBodies: ClientBodies;
   readonly client: Pick<RemotingClient, 'addressOf'>;
   readonly brokers: Pick<Brokers, 'nameOf'>;
   readonly sessions: Pick<Sessions, 'producersOf'>;
@@ -22,8 +24,8 @@ export class OrphanedTransactions {
 
   constructor(private readonly deps: OrphanDeps) {}
 
-  /** Does nothing if no producer is available; the broker checks again later. */
-  take({ header: check, body, peer }: Incoming<typeof Requests.CheckTransactionState>): void {
+  /** Does nothing if no producer is available or decompression is overloaded; the broker checks again later. */
+  async take({ header: check, body, peer }: Incoming<typeof Requests.CheckTransactionState>): Promise<void> {
     const { host, brokers, sessions, access } = this.deps;
     const broker = this.deps.client.addressOf(peer);
     const [message] = decodeMessages(body);
@@ -32,11 +34,13 @@ export class OrphanedTransactions {
       host.log.warn({ broker }, 'ignoring malformed transaction check');
       return;
     }
+    const clientBody = await this.deps.clientBodies.ofOne(message).catch(() => undefined);
+    if (clientBody === undefined) return;
     const id = check.transactionId ?? message.properties.get('UNIQ_KEY') ?? '';
     const half = { brokerName, id, queueOffset: check.tranStateTableOffset, commitLogOffset: check.commitLogOffset };
     const command = {
       recoverOrphanedTransactionCommand: {
-        message: receivedMessage(host, message, { name: message.topic }, undefined, 1),
+        message: receivedMessage(host, message, { name: message.topic }, undefined, 1, clientBody),
         transactionId: writeTransactionId(half),
       },
     };

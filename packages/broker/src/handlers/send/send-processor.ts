@@ -10,7 +10,9 @@ import {
   type Response,
 } from '@batonmq/remoting';
 import {
+  countBatch,
   DLQ_PREFIX,
+  numberOf,
   propertyOf,
   RETRY_PREFIX,
   topicNameProblem,
@@ -62,6 +64,7 @@ interface Rejection {
 }
 const reject = (code: number, remark: string): Rejection => ({ code, remark });
 
+const COMPRESSED_FLAG = 0x1;
 const MULTI_TAG_FLAG = 0x2;
 /** Marks an inner batch, which the consumer unpacks. */
 const INNER_BATCH_FLAGS = 0x80 | 0x40;
@@ -159,6 +162,10 @@ export class SendProcessor {
       body: request.body ?? Buffer.alloc(0),
       properties: this.deps.brokerProperties.add(withSendId(target.properties, request)),
     };
+    if (isMalformedBatch(message))
+      return this.rejected(
+        reject(ResponseCode.MESSAGE_ILLEGAL, 'the body is not an inner batch of INNER_NUM messages'),
+      );
     const { putHooks, store } = this.deps;
     const placed = putHooks.rejectionOf(message) ?? putHooks.place(message);
     if ('code' in placed) return this.rejected(placed);
@@ -214,7 +221,7 @@ export class SendProcessor {
     const rejection = putHooks.rejectionOf({ ...requested, sysFlag }, !isInner);
     if (rejection !== undefined) return this.rejected(rejection);
     if (!isInner) return this.respond(request, peer, store.putBatch(batch), target, send.properties);
-    const count = messagesIn(batch.body);
+    const count = countBatch(batch.body);
     if (count === undefined)
       return this.rejected(reject(ResponseCode.MESSAGE_ILLEGAL, 'the body of the batch is malformed'));
     const result = store.put({
@@ -283,13 +290,9 @@ export class SendProcessor {
   }
 }
 
-/** Counts the messages in a batch body; undefined if it is empty or malformed. */
-function messagesIn(body: Buffer): number | undefined {
-  let count = 0;
-  for (let at = 0; at < body.length; count++) {
-    const size = at + 4 <= body.length ? body.readInt32BE(at) : 0;
-    if (size < 22 || at + size > body.length) return undefined;
-    at += size;
-  }
-  return count === 0 ? undefined : count;
+/** Whether consumers would unpack a single message, and not find the messages that it announces. */
+function isMalformedBatch({ sysFlag, body, properties }: MessageInput): boolean {
+  if ((sysFlag & (INNER_BATCH_FLAGS | COMPRESSED_FLAG)) !== INNER_BATCH_FLAGS) return false;
+  const count = countBatch(body);
+  return count === undefined || count !== numberOf(properties, 'INNER_NUM');
 }

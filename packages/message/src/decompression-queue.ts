@@ -1,0 +1,74 @@
+import type { Clock, Steps, Timers } from '@batonmq/host';
+import { MessageError } from './errors';
+
+/** No further step starts in a tick after this long. */
+const SLICE_MS = 5;
+/** Compressed bytes that may wait per topic. */
+const MAX_WAITING_BYTES = 128 * 1024 * 1024;
+
+interface Task {
+  readonly bytes: number;
+  /** @returns true when the task is finished */
+  runStep(): boolean;
+}
+
+interface Backlog {
+  readonly tasks: Task[];
+  bytes: number;
+}
+
+/**
+ * Runs the decompression of a server, whose cost producers choose. It gets a few milliseconds per event-loop tick, and
+ * topics take turns, task by task. Only one task is in progress, which bounds the memory for unfinished output.
+ */
+export class DecompressionQueue {
+  /** By topic, in the order of their turns. Work is scheduled unless it is empty. */
+  private readonly backlogs = new Map<string, Backlog>();
+
+  constructor(
+    private readonly host: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly timers: Pick<Timers, 'endOfTick'> },
+  ) {}
+
+  /**
+   * @param bytes the memory that `steps` holds while it waits
+   * @throws MessageError TOO_MANY_REQUESTS if 128 MiB of the topic are waiting; whatever `steps` throws
+   */
+  run<T>(topic: string, bytes: number, steps: Steps<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const backlog = this.backlogs.get(topic) ?? { tasks: [], bytes: 0 };
+      if (backlog.bytes >= MAX_WAITING_BYTES)
+        throw new MessageError('TOO_MANY_REQUESTS', `${backlog.bytes} B of ${topic} are waiting to be decompressed`, {
+          hint: 'retry later',
+        });
+      const runStep = (): boolean => {
+        try {
+          const step = steps.next();
+          if (step.done === true) resolve(step.value);
+          return step.done === true;
+        } catch (error) {
+          reject(error as Error);
+          return true;
+        }
+      };
+      backlog.tasks.push({ bytes, runStep });
+      backlog.bytes += bytes;
+      if (this.backlogs.size === 0) this.host.timers.endOfTick(() => this.runSlice());
+      this.backlogs.set(topic, backlog);
+    });
+  }
+
+  private runSlice(): void {
+    const { clock, timers } = this.host;
+    const untilMs = clock.monotonicMs() + SLICE_MS;
+    // The iteration also visits the topics that it moves to the end.
+    for (const [topic, backlog] of this.backlogs) {
+      const task = backlog.tasks[0] as Task;
+      do if (clock.monotonicMs() >= untilMs) return timers.endOfTick(() => this.runSlice());
+      while (!task.runStep());
+      backlog.tasks.shift();
+      backlog.bytes -= task.bytes;
+      this.backlogs.delete(topic);
+      if (backlog.tasks.length > 0) this.backlogs.set(topic, backlog);
+    }
+  }
+}

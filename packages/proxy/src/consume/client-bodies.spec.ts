@@ -1,0 +1,28 @@
+import { nodeCompression, type Host } from '@batonmq/host';
+import { ClientBodies } from './client-bodies';
+
+const plain = { topic: 'orders', sysFlag: 0, body: Buffer.from('order') };
+const zlib = { topic: 'orders', sysFlag: 1, body: nodeCompression.deflate(plain.body) };
+
+it('decompresses one slow body per tick, none for a cancelled call, and does not delay uncompressed ones', async () => {
+  const due: (() => void)[] = [];
+  const inflate = jest.fn(nodeCompression.inflate);
+  const bodies = new ClientBodies({
+    clock: { monotonicMs: () => 100 * inflate.mock.calls.length },
+    timers: { endOfTick: (task: () => void) => due.push(task) },
+    compression: { inflate },
+  } as unknown as Host);
+  const results = Promise.all([false, true, false].map((cancelled) => bodies.of([zlib, zlib], { cancelled })));
+  expect((await bodies.ofOne(plain)).body).toBe(plain.body);
+  const afterEachTick = [];
+  for (const tick of due) {
+    tick();
+    afterEachTick.push(inflate.mock.calls.length);
+  }
+  expect(afterEachTick).toEqual([1, 2, 3, 4, 4]);
+  expect((await results).map((found) => found.map(({ body }) => body).join())).toEqual([
+    'order,order',
+    '',
+    'order,order',
+  ]);
+});

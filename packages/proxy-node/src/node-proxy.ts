@@ -52,8 +52,6 @@ export class NodeProxy implements Lifecycle {
     const transport: ProxyOptions['transport'] = (methods) => new GrpcServer(host, nodeAcceptor(host), config, methods);
     this.proxy = new Proxy(host, config, { ...this.options, transport, latencies });
     await this.proxy.start();
-    if (process.versions.node.startsWith('20.'))
-      host.log.warn({}, 'invalid HTTP/2 input can crash Node.js 20: on an untrusted network, use Node.js 22 or later');
   }
 
   /** Stops the proxy. Does nothing if it was never started. */

@@ -37,10 +37,14 @@ it.each([
 ])('%s after GOAWAY ends only its own connection', async (_name, frames) => {
   const { grpc } = await standaloneProxy(nodeHost(silentLog));
   const socket = connect({ host: '127.0.0.1', port: grpc, noDelay: true }).on('error', () => {});
-  const closed = new Promise((resolve) => socket.once('close', resolve));
+  // After a protocol error, a connection with an open call is closed only by the keepalive.
+  const ended = new Promise((resolve) =>
+    socket.once('close', resolve).on('data', (bytes) => bytes.includes(Buffer.of(GOAWAY, 0, 0, 0, 0, 0)) && resolve(0)),
+  );
   socket.write(Buffer.concat([Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'), frame(SETTINGS, 0, 0)]));
   await once(socket, 'data');
   socket.resume().end(Buffer.concat([frame(SETTINGS, ACK, 0), ...frames]));
-  await closed;
+  await ended;
+  socket.destroy();
   expect(await new RawGrpcClient('http', grpc).isServed()).toBe(true);
 });

@@ -291,6 +291,13 @@ describe('malformed input', () => {
     expect((await opened).cancelled).toBe(true);
   });
 
+  // Node.js would reset this call from within its parser, which corrupts the heap only occasionally.
+  it('a call that arrives together with GOAWAY from the client is run', async () => {
+    const { server, echoed } = await setUp();
+    await sendFrames(server.port, [http2Frame(GOAWAY, 0, 0, Buffer.alloc(8)), ...request(1)]);
+    expect(echoed).toHaveLength(1);
+  });
+
   it('a request that was reset instead of completed is not run', async () => {
     const { server, echoed } = await setUp();
     await sendFrames(server.port, [...request(1, '/echo', 0), reset(1, 0), ...request(3)]);

@@ -1,4 +1,5 @@
 import {
+  constants,
   performServerHandshake,
   type IncomingHttpHeaders,
   type ServerHttp2Session,
@@ -49,6 +50,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
   bytes = 0;
   private readonly session: ServerHttp2Session;
   private openCalls = 0;
+  private isDraining = false;
   private awaitsPingResponse = false;
   private idleSinceMs: number;
   private cancelIdleTimer: Cancel = ignore;
@@ -68,7 +70,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
       stopPings();
       this.cancelIdleTimer();
     });
-    this.session = withDeferredDestroy(performServerHandshake(socket, SESSION_OPTIONS))
+    this.session = guard(performServerHandshake(socket, SESSION_OPTIONS), () => this.drain())
       .on('error', (error) => this.log.debug({ remote: this.remote, error: textOf(error) }, 'HTTP/2 session failed'))
       .on('stream', (stream, headers, _flags, raw: string[] = []) => this.accept(stream, headers, bytesOf(raw)))
       .once('connect', () => this.session.destroyed || this.session.setLocalWindowSize(CONNECTION_WINDOW_BYTES));
@@ -77,7 +79,10 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
 
   /** Sends GOAWAY. The connection closes when its calls have ended. */
   drain(): void {
-    this.session.close();
+    if (this.isDraining || this.session.destroyed) return;
+    this.isDraining = true;
+    this.session.goaway();
+    if (this.openCalls === 0) this.session.destroy();
   }
 
   /** Closes the connection immediately, cancelling its calls. */
@@ -91,13 +96,17 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
   }
 
   callClosed(): void {
-    if (--this.openCalls === 0) this.idleSinceMs = this.deps.host.clock.monotonicMs();
+    if (--this.openCalls > 0) return;
+    this.idleSinceMs = this.deps.host.clock.monotonicMs();
+    if (this.isDraining) this.session.destroy();
   }
 
   private accept(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, headerBytes: number): void {
     // A reset by the client is reported as an error, and then as `close`.
     stream.on('error', ignore);
     if (stream.closed) return;
+    // GOAWAY tells the client that this call has not run.
+    if (this.isDraining) return void setImmediate(() => stream.close(constants.NGHTTP2_REFUSED_STREAM));
     if (headers['content-type']?.startsWith(CONTENT_TYPE) !== true)
       return stream.respond({ ':status': UNSUPPORTED_MEDIA_TYPE }, { endStream: true });
     let call: ServerCall;
@@ -142,20 +151,29 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     const { host, idleMs } = this.deps;
     const idleForMs = this.openCalls > 0 ? 0 : host.clock.monotonicMs() - this.idleSinceMs;
     const isIdle = idleForMs >= idleMs;
-    if (isIdle && this.session.closed) return this.close();
+    if (isIdle && this.isDraining) return this.close();
     if (isIdle) this.drain();
     this.cancelIdleTimer = host.timers.after(isIdle ? idleMs : idleMs - idleForMs, () => this.checkIdle());
   }
 }
 
 /**
- * Node.js calls `destroy` while nghttp2 is still parsing the input, for example on GOAWAY. Several releases of 20, 22 and
- * 24 then abort the process at a later frame of that input (CVE-2026-27135, nodejs/node#64850). Deferring it lets the
- * parser return first.
+ * Replaces two methods that Node.js calls while nghttp2 is still parsing the input, for example on GOAWAY.
+ *
+ * - After `destroy`, several releases of 20, 22 and 24 abort the process at a later frame of that input (CVE-2026-27135,
+ *   nodejs/node#64850). Deferring it lets the parser return first.
+ * - After `close`, Node.js resets new streams from within the parser. In Node.js 20 that can free the stream being parsed,
+ *   which corrupts the heap. So the session is never closed while it can receive, and `drain` takes the place of `close`.
  */
-function withDeferredDestroy(session: ServerHttp2Session): ServerHttp2Session {
-  const destroy = session.destroy.bind(session);
-  session.destroy = (...reason) => void setImmediate(destroy, ...reason);
+function guard(session: ServerHttp2Session, drain: () => void): ServerHttp2Session {
+  const [close, destroy] = [session.close.bind(session), session.destroy.bind(session)];
+  session.close = () => void setImmediate(drain);
+  session.destroy = (error?: Error, code?: number) =>
+    void setImmediate(() => {
+      // A closed session leaves it to the client to close the socket, so that no reset discards the last responses.
+      if (error === undefined) close();
+      destroy(error, code);
+    });
   return session;
 }
 

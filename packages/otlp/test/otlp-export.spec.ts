@@ -2,6 +2,7 @@ import { monitoringConfig, readConfig } from '@batonmq/config';
 import { nodeHost, silentLog, type Fields, type Host } from '@batonmq/host';
 import { MetricRegistry, HistogramRecorder } from '@batonmq/metrics';
 import { OtlpExport } from '../src';
+import { Batches } from '../src/batches';
 import { Collector, type Received } from './collector';
 
 /** Metrics for 600 topics, of which only the first has traffic. */
@@ -33,19 +34,29 @@ const keysOf = (keys: Readonly<Record<string, string>>) =>
 
 /** Lets the test trigger each export. */
 class Rounds {
-  begin: () => unknown = () => {};
+  private tick = (): void => {};
   readonly lines: { fields: Fields; text: string }[] = [];
   readonly host: Host;
 
   constructor() {
     const real = nodeHost(silentLog);
     const note = (fields: Fields, text: string): void => void this.lines.push({ fields, text });
-    const every = (_: number, task: () => unknown) => ((this.begin = task), () => {});
+    const every = (_: number, task: () => void) => ((this.tick = task), () => {});
     this.host = {
       ...real,
       log: { ...silentLog, info: note, warn: note },
       timers: Object.create(real.timers, { every: { value: every } }),
     };
+  }
+
+  /** Fires the timer and waits for the export that it starts: a timer's task returns nothing to await. */
+  async run(): Promise<void> {
+    const deliver = jest.spyOn(Batches.prototype, 'deliver');
+    this.tick();
+    const deliveries = deliver.mock.results.map(({ value }) => value);
+    deliver.mockRestore();
+    expect(deliveries).toHaveLength(1);
+    await Promise.allSettled(deliveries);
   }
 }
 
@@ -61,7 +72,7 @@ describe('metricsExporterType=OTLP_GRPC', () => {
 
   async function round(): Promise<readonly Received[]> {
     collector.series.length = 0;
-    await rounds.begin();
+    await rounds.run();
     return [...collector.series];
   }
   const find = (series: readonly Received[], name: string) => series.find((one) => one.name === name);
@@ -131,7 +142,7 @@ it("metricsExporterType=LOG writes OTLP's JSON to the log", async () => {
   const rounds = new Rounds();
   const part = new OtlpExport(rounds.host, shop().program, keysOf({ metricsExporterType: 'LOG' }));
   await part.start();
-  await rounds.begin();
+  await rounds.run();
   const [{ fields, text }] = rounds.lines as [(typeof rounds.lines)[0]];
   expect(text).toBe('metrics 1');
   const point = {

@@ -24,7 +24,10 @@ import { Mastership, type Acceptance } from './role/mastership';
 import { RoleChanger } from './role/role-changer';
 import { isBehindNat } from './replication/nat';
 
-type HaHost = Pick<Host, 'clock' | 'timers' | 'random' | 'files' | 'network' | 'checksums' | 'log' | 'watchdog'>;
+type HaHost = Pick<
+  Host,
+  'clock' | 'timers' | 'random' | 'files' | 'network' | 'checksums' | 'log' | 'halt' | 'watchdog'
+>;
 type HaRemoting = ControllerRemoting & Pick<RemotingClient, 'closeIfIdle'>;
 
 const FIND_HA_ADDRESS_MS = 1000;

@@ -88,7 +88,10 @@ export class ReplicaLog {
     return end;
   }
 
-  /** Sets the visibility limit in controller mode. Dispatch runs at the end of this tick. */
+  /**
+   * Sets the visibility limit in controller mode. Dispatch runs at the end of this tick.
+   * @param offset at most the log end; a higher value halts the process (`Host.halt`)
+   */
   setConfirmOffset(offset: number): void {
     this.hooks.setConfirmOffset(offset);
   }

@@ -13,6 +13,12 @@ export interface Host {
   readonly cipher: Cipher;
   readonly machine: Machine;
   readonly log: Logger;
+  /**
+   * Ends the process at once, as a crash would, because its state contradicts an invariant and must not reach the disk or
+   * a peer. Only for bugs: input, a peer or a disk must never lead here.
+   * @param violation what was expected and what was found
+   */
+  readonly halt: (violation: string) => never;
   /** Keeps the process from exiting until cancelled, which timers do not. undefined if it never exits by itself. */
   readonly keepAlive?: (() => Cancel) | undefined;
   /** Starts a watchdog that sends heartbeats independently of the event loop. undefined if unsupported. */

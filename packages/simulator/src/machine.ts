@@ -111,6 +111,11 @@ export class SimMachine implements NetworkNode {
         residentBytes: () => 128 * 2 ** 20,
       },
       log,
+      halt: (violation) => {
+        log.error({ violation }, 'invariant violated; stopping this process');
+        if (process.alive) this.kill();
+        throw new Error(`invariant violated: ${violation}`);
+      },
       watchdog: simWatchdog(process, timers, beginThread),
     };
   }

@@ -60,7 +60,7 @@ export class Mastership implements SlaveListener {
   private wasCutOff = false;
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'log'>,
+    private readonly host: Pick<Host, 'clock' | 'log' | 'halt'>,
     readonly scope: Scope,
     private readonly options: HaOptions,
     private readonly log: ReplicaLog,
@@ -258,11 +258,14 @@ export class Mastership implements SlaveListener {
 
   private settle(): void {
     if (this.scope.hasEnded) return;
+    const { ackedOffset, confirmOffset: safe, written } = this.set;
+    if (ackedOffset > safe || safe > written)
+      this.host.halt(`expected acknowledged <= confirmed <= written, found ${ackedOffset}, ${safe}, ${written}`);
     if (this.barriers.limit !== Infinity) {
       this.barriers.truncate(this.log.maxOffset());
       this.barriers.release(this.set.replicatedToAll());
     }
-    const confirmOffset = Math.min(this.set.confirmOffset, this.barriers.limit, this.fenceOffset());
+    const confirmOffset = Math.min(safe, this.barriers.limit, this.fenceOffset());
     if (confirmOffset > this.log.confirmOffset()) {
       this.log.setConfirmOffset(confirmOffset);
       this.ports.notifySlaves();

@@ -57,7 +57,7 @@ export class RoleChanger {
   private readonly logLimiter: OncePerMinute;
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'log'>,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'log' | 'halt'>,
     private readonly deps: RoleChangerDeps,
   ) {
     this.watch = new TakeoverWatch(host, () => deps.log.dispatchedOffset?.() ?? 0);
@@ -261,6 +261,8 @@ export class RoleChanger {
   }
 
   private beginMastership(): Mastership {
+    if (this.current !== undefined || this.deps.client.transferring)
+      this.host.halt('a master role began before the previous role had ended');
     const scope = new Scope(this.host, 'master');
     scope.onEnd(() => (this.current = undefined));
     return (this.current = this.deps.createMastership(scope));
@@ -340,6 +342,9 @@ export class RoleChanger {
   }
 
   private setRole(role: OwnRole): void {
+    if (role.epoch < this.role.epoch) this.host.halt(`the master epoch fell from ${this.role.epoch} to ${role.epoch}`);
+    if ((role.role === 'master') !== (this.current !== undefined))
+      this.host.halt(`the role is ${role.role}, but the master role has ${this.current ? 'not ' : ''}ended`);
     this.role = role;
     const { masterId, masterAddress, epoch } = role;
     this.host.log.info({ role: role.role, epoch, masterId, masterAddress, id: this.selfId }, 'role changed');

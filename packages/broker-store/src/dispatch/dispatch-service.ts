@@ -26,6 +26,8 @@ export class DispatchService {
   }
 
   setConfirm(offset: number): void {
+    const { commitLog, host } = this.deps;
+    if (offset > commitLog.end) host.halt(`the confirm offset ${offset} is beyond the log end ${commitLog.end}`);
     this.confirm = offset;
     if (offset > this.deps.dispatcher.position) this.tickScheduler.schedule();
   }
@@ -40,6 +42,8 @@ export class DispatchService {
     const { state } = this;
     const { dispatcher, host, options } = this.deps;
     if (state.truncating) return;
+    // A failed truncation can leave the position above the confirm offset, but it must not advance there.
+    const limit = Math.max(this.confirmOffset(), dispatcher.position, this.deps.commitLog.min);
     try {
       const more = dispatcher.run(this.confirmOffset(), DISPATCH_PER_TICK);
       state.queueFailure = undefined;
@@ -49,6 +53,8 @@ export class DispatchService {
       if (state.queueFailure === undefined) host.log.error({ error: textOf(error) }, 'dispatch failed; retrying');
       state.queueFailure = `queues cannot be written: ${textOf(error)}`;
     }
+    if (dispatcher.position > limit)
+      host.halt(`dispatch reached ${dispatcher.position}, beyond the confirmed ${limit}`);
     this.waiters.reach(dispatcher.position);
     if (options.enableControllerMode) this.writeConfirmOffset();
   }

@@ -1,6 +1,7 @@
 import type { Host, Logger } from '../host';
 import { nodeClock, nodeKeepAlive, nodeRandom, nodeTimers } from './clock';
 import { NodeFiles } from './files';
+import { nodeHalt } from './halt';
 import { consoleLog } from './log';
 import { nodeCipher } from './cipher';
 import { nodeChecksums, nodeCompression, nodeMachine } from './machine';
@@ -26,6 +27,7 @@ export function nodeHost(log: Logger = consoleLog()): Host {
     cipher: nodeCipher,
     machine: nodeMachine(),
     log,
+    halt: nodeHalt(log),
     keepAlive: nodeKeepAlive,
     watchdog: nodeWatchdog(log),
   };

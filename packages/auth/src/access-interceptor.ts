@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
+import { Action, Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import {
   RequestCode,
   RequestSigner,
@@ -100,8 +100,7 @@ export class AccessInterceptor implements Publishers {
 
   /** Whether `checkAs` would admit the request. Writes no audit log entry. */
   allows(account: Account, request: RemotingCommand, peer: Sender): boolean {
-    const { username, userType } = account.user;
-    if (userType === 'Super' || this.trusted?.trusts(username, peer.remote)) return true;
+    if (this.isExempt(account, request.code) || this.trusted?.trusts(account.user.username, peer.remote)) return true;
     return this.missing(request, account, peer, this.requiresAuthorization(request.code)) === undefined;
   }
 
@@ -122,7 +121,7 @@ export class AccessInterceptor implements Publishers {
     if (free.some((code) => authenticationWhitelist.has(code)) || this.trusted?.trusts(username, remote)) return true;
     const account = username === undefined ? undefined : this.accounts.account(username);
     if (account === undefined || account.user.userStatus === 'disable') return false;
-    if (free.length > 0 || account.user.userType === 'Super') return true;
+    if (free.length > 0 || this.isExempt(account, RequestCode.SEND_MESSAGE)) return true;
     const request = commandOf({ code: RequestCode.SEND_MESSAGE });
     const context = { request, acl: account.acl, source: () => addressOf(remote), clusterName };
     return topic !== '' && findDeniedPublish(context, [topic]) === undefined;
@@ -139,6 +138,16 @@ export class AccessInterceptor implements Publishers {
     return constantTimeEquals(expected, signatureOf(request) ?? '') ? account : 'wrong signature';
   }
 
+  /** Whether the account needs no policy for this request code. */
+  private isExempt({ user, isLimitedAdmin }: Account, code: number): boolean {
+    if (user.userType !== 'Super') return false;
+    if (!isLimitedAdmin) return true;
+    const permissions = (this.options.catalog ?? standardRequests).get(code)?.permissions ?? 'super';
+    if (typeof permissions === 'string') return true;
+    const usesMessages = permissions.some(({ oneOf }) => oneOf & (Action.Pub | Action.Sub) && !(oneOf & Action.Get));
+    return !usesMessages && code !== RequestCode.QUERY_MESSAGE && code !== RequestCode.GET_CONSUMER_LIST_BY_GROUP;
+  }
+
   private requiresAuthorization(code: number): boolean {
     return this.options.authorizationEnabled && !this.options.authorizationWhitelist.has(code);
   }
@@ -150,7 +159,7 @@ export class AccessInterceptor implements Publishers {
     requiresAuthorization: boolean,
   ): Response | undefined {
     const { username, userType } = account.user;
-    const denied = userType === 'Super' ? undefined : this.missing(request, account, peer, requiresAuthorization);
+    const denied = this.isExempt(account, request.code) ? undefined : this.missing(request, account, peer, requiresAuthorization);
     if (denied !== undefined) return this.rejectUnauthorized(request, account, peer, denied);
     if (this.audit.writesGrants) {
       this.audit.granted({ user: username, request: request.code, from: peer.remote, reason: userType });

@@ -12,6 +12,8 @@ export interface Account {
   readonly secret: Buffer;
   readonly policies: Policies;
   readonly acl: AclIndex;
+  /** A Super user whose policies still decide what it may send and consume: an ACL 1.0 admin with named rules. */
+  readonly isLimitedAdmin?: boolean;
 }
 
 /** Looks up accounts by user name (access key). */

@@ -72,6 +72,8 @@ describe('PlainAcl', () => {
     ['accounts:\n  - accessKey: short\n    secretKey: 12345678', 'short'],
     ['accounts:\n  - accessKey: rocketmq\n    secretKey: 12345678\n    topicPerms: [a=PUBLISH]', 'PUBLISH'],
     ['accounts:\n  - accessKey: rocketmq\n    secretKey: 12345678\n    topicPerms: [a]', 'invalid permission "a"'],
+    ['accounts:\n  - accessKey: rocketmq\n    secretKey: 12345678\n    topicPerms: [a=PUB | SUB]', 'PUB | SUB'],
+    ['accounts:\n  - accessKey: rocketmq\n    secretKey: 12345678\n    topicPerms: [=PUB]', '"=PUB"'],
     ['globalWhiteRemoteAddresses: [10.0.0]', '10.0.0'],
   ])('rejects %j', (text, expected) => {
     const read = (): unknown => PlainAcl.read([text]);

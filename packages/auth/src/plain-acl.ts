@@ -1,6 +1,6 @@
 import { Action } from '@batonmq/protocol';
 import { parse } from 'yaml';
-import { TRACE_TOPIC } from '@batonmq/message';
+import { RETRY_PREFIX, TRACE_TOPIC } from '@batonmq/message';
 import type { Policies, PolicyEntry } from './acl';
 import { EVERY_ACTION } from './action';
 import { addressOf, isInside, readWhitelist, type AddressRange } from './addresses';
@@ -13,8 +13,15 @@ type Json = Readonly<Record<string, unknown>>;
 
 const bad = (what: string): AuthError => new AuthError('BAD_ACL_FILE', what);
 const MIN_LENGTH = 7;
-/** Every account may publish message traces without an explicit rule. */
-const TRACES: Resource = { type: 'Topic', pattern: 'literal', name: TRACE_TOPIC };
+/** Get allows reading messages by key, so only SUB includes it. */
+const SUB = Action.Sub | Action.Get;
+const RIGHTS = new Map([
+  ['DENY', 0],
+  ['PUB', Action.Pub],
+  ['SUB', SUB],
+  ['PUB|SUB', Action.Pub | SUB],
+  ['SUB|PUB', Action.Pub | SUB],
+]);
 
 /**
  * Parsed ACL 1.0 configuration: accounts with publish and subscribe permissions, and address whitelists. Accounts are
@@ -73,7 +80,8 @@ export class PlainAcl implements Accounts, TrustedAddresses {
     if (this.accounts.has(username)) return;
     const isAdmin = textOf(json, 'admin').toLowerCase() === 'true';
     const user = { username, password, userType: isAdmin ? 'Super' : 'Normal', userStatus: 'enable' } as const;
-    this.accounts.set(username, accountOf(user, policiesOf(json)));
+    const hasRules = ['topicPerms', 'groupPerms'].some((key) => listOf(json[key], key).length > 0);
+    this.accounts.set(username, { ...accountOf(user, policiesOf(json)), isLimitedAdmin: isAdmin && hasRules });
     const white = textOf(json, 'whiteRemoteAddress');
     if (white !== '') this.addresses.set(username, whiteAddresses(white));
   }
@@ -109,29 +117,57 @@ function whiteAddresses(text: string): AddressRange[] {
   return ranges;
 }
 
+/**
+ * A named rule replaces the default in ACL 1.0, while policies fall back to the default for each action. What a rule
+ * withholds is therefore denied by name, in a `Default` entry, because a policy has one entry per resource.
+ */
 function policiesOf(json: Json): Policies {
-  const named = (['Topic', 'Group'] as const).flatMap((type) =>
-    listOf(json[`${type.toLowerCase()}Perms`], `${type.toLowerCase()}Perms`).map((perm) => {
-      const [name = '', right, ...more] = String(perm).split('=');
-      if (right === undefined || more.length > 0)
-        throw bad(`invalid permission "${String(perm)}", expected a value such as name=PUB|SUB`);
-      return entry({ type, pattern: 'literal', name: name.trim() }, right);
-    }),
-  );
-  const byDefault = (['Topic', 'Group'] as const).map((type) =>
-    entry({ type, pattern: 'any' }, textOf(json, `default${type}Perm`) || 'DENY'),
-  );
-  return { Custom: [...named, { ...entry(TRACES, 'PUB') }], Default: byDefault };
+  const Custom: PolicyEntry[] = [];
+  const Default: PolicyEntry[] = [];
+  const rules = rulesOf(json);
+  for (const type of ['Topic', 'Group'] as const) {
+    const byDefault = actionsOf(textOf(json, `default${type}Perm`) || 'DENY');
+    const named = rules[type];
+    // Every account may publish message traces, whatever its rules say.
+    if (type === 'Topic') named.set(TRACE_TOPIC, (named.get(TRACE_TOPIC) ?? byDefault) | Action.Pub);
+    for (const [name, actions] of named) {
+      // ACL 1.0 has no wildcards, so such a rule matches nothing. In a stored policy it would become a pattern.
+      if (name.includes('*')) continue;
+      const resource = { type, pattern: 'literal', name } as const;
+      const withheld = byDefault & ~actions;
+      Custom.push(granting(resource, actions));
+      if (actions !== 0 && withheld !== 0) Default.push(entry(resource, withheld, false));
+    }
+    Default.push(granting({ type, pattern: 'any' }, byDefault));
+  }
+  return { Custom, Default };
 }
 
-function entry(resource: Resource, right: string): PolicyEntry {
-  const words = right.split('|').map((word) => word.trim());
-  const bits = words.map((word) => (word === 'PUB' ? Action.Pub : word === 'SUB' ? Action.Sub : 0));
-  if (bits.includes(0) && right.trim() !== 'DENY') {
-    throw bad(`invalid permission "${right.trim()}", expected PUB, SUB, PUB|SUB or DENY`);
+/** `Action` bits by name. The last rule for a name wins, and the topic `%RETRY%g` is the group `g`. */
+function rulesOf(json: Json): Record<'Topic' | 'Group', Map<string, number>> {
+  const rules = { Topic: new Map<string, number>(), Group: new Map<string, number>() };
+  for (const key of ['groupPerms', 'topicPerms']) {
+    for (const perm of listOf(json[key], key).map(String)) {
+      const [name, right, ...more] = perm.split('=').map((part) => part.trim());
+      const topic = key === 'groupPerms' ? RETRY_PREFIX + name : name;
+      if (!name || !topic || topic === RETRY_PREFIX || right === undefined || more.length > 0)
+        throw bad(`invalid permission "${perm}", expected a value such as name=PUB|SUB`);
+      if (topic.startsWith(RETRY_PREFIX)) rules.Group.set(topic.slice(RETRY_PREFIX.length), actionsOf(right));
+      else rules.Topic.set(topic, actionsOf(right));
+    }
   }
-  const allow = right.trim() !== 'DENY';
-  // ACL 1.0 let every account inspect all topics and groups. Here Get covers only those that it may use.
-  const actions = allow ? bits.reduce<number>((all, one) => all | one, Action.Get) : EVERY_ACTION;
+  return rules;
+}
+
+function actionsOf(right: string): number {
+  const actions = RIGHTS.get(right);
+  if (actions === undefined) throw bad(`invalid permission "${right}", expected PUB, SUB, PUB|SUB or DENY`);
+  return actions;
+}
+
+const granting = (resource: Resource, actions: number): PolicyEntry =>
+  actions === 0 ? entry(resource, EVERY_ACTION, false) : entry(resource, actions, true);
+
+function entry(resource: Resource, actions: number, allow: boolean): PolicyEntry {
   return { resource, actions, sourceIps: [], from: [], allow };
 }

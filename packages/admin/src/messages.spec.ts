@@ -27,3 +27,32 @@ it.each([
   const message = await new MessageAdmin(rpc).atLogOffset({ address: 'a:1', brokerName: 'a' }, 0, topic);
   expect(message?.queueOffset).toBe(queueOffset);
 });
+
+describe('byOffsetId', () => {
+  const addresses = new Map(['10.0.0.1:10911', '10.0.0.2:10911', '[fd00::3]:10911'].entries());
+  const route = async () => ({ brokers: new Map([['a', { brokerName: 'a', addresses }]]) });
+  const cluster = {
+    brokerAddrTable: { a: { brokerAddrs: Object.fromEntries(addresses) } },
+    clusterAddrTable: { c: ['a'] },
+  };
+
+  it.each([
+    ['0A000002', undefined, ['10.0.0.2:10911']],
+    ['0A000002', 'orders', ['10.0.0.2:10911']],
+    ['FD000000000000000000000000000003', undefined, ['[fd00::3]:10911']],
+    ['C0000201', 'orders', ['10.0.0.1:10911']],
+    ['C0000201', undefined, []],
+  ])('asks only registered brokers: host %s, topic %s', async (host, topic, expected) => {
+    const asked: string[] = [];
+    const rpc = {
+      invoke: async (address: string) => (asked.push(address), { body: deadLetter() }),
+      nameServerJson: async () => cluster,
+      session: { host: {}, routes: { of: route, refresh: route } },
+    } as unknown as AdminRpc;
+    const outcome = await new MessageAdmin(rpc).byOffsetId(`${host}00002A9F${'0'.repeat(16)}`, topic).then(
+      () => 'found',
+      ({ code }: { code: string }) => code,
+    );
+    expect([asked, outcome]).toEqual([expected, expected.length > 0 ? 'found' : 'NOT_FOUND']);
+  });
+});

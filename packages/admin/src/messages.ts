@@ -5,6 +5,7 @@ import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
 import { textOf } from '@batonmq/host';
 import type { AdminRpc } from './admin-rpc';
+import { clusterInfo, locationsOf } from './cluster';
 import { tracesOf, type Trace } from './traces';
 
 /** Limits of a message query. `beginMs` and `endMs` bound the store time, in epoch ms; default: unbounded. */
@@ -41,15 +42,17 @@ export class MessageAdmin {
 
   /**
    * Finds a message by `SendReceipt.offsetMessageId`. If the broker named in the id fails and `topic` is given, the
-   * current masters are tried: the offset is the same on every replica.
+   * current masters are tried: the offset is the same on every replica. Anyone can make up an id, so its address is used
+   * only if it is in the topic's route or, without `topic`, registered with the name server.
    * @throws ClientError NOT_FOUND, BAD_OPTION
    */
   async byOffsetId(id: string, topic?: string): Promise<Delivery> {
     const location = locationOfId(id);
     if (location === undefined) throw new ClientError('BAD_OPTION', `${id} is not an offset id of 32 or 56 hex digits`);
     const others = topic === undefined ? [] : (await this.brokersOf(topic)).map(({ address }) => address);
-    let problem: unknown;
-    for (const address of new Set([location.address, ...others])) {
+    const named = (await this.registeredAddresses(topic)).filter((address) => isSameAddress(address, location.address));
+    let problem: unknown = `${location.address} is not a registered broker; with a topic, its masters are searched`;
+    for (const address of new Set([...named, ...others])) {
       try {
         const [message] = await this.decode(await this.recordAt(address, location.offset, topic), topic ?? '', '');
         if (message !== undefined) return message;
@@ -253,6 +256,13 @@ export class MessageAdmin {
     return Requests.SearchOffsetByTimestamp.response.header.of(response).offset;
   }
 
+  /** All replicas of a topic, or of all clusters. */
+  private async registeredAddresses(topic: string | undefined): Promise<string[]> {
+    if (topic === undefined) return locationsOf(await clusterInfo(this.rpc)).map(({ address }) => address);
+    const route = await this.rpc.session.routes.of(topic);
+    return [...route.brokers.values()].flatMap(({ addresses }) => [...addresses.values()]);
+  }
+
   /** One address per broker name: the master, or a slave if there is no master. */
   private async brokersOf(topic: string): Promise<{ address: string; brokerName: string }[]> {
     const route = await this.rpc.session.routes.refresh(topic);
@@ -282,3 +292,12 @@ export function locationOfId(id: string): { address: string; offset: number } | 
 
 const ipv6Of = (bytes: Buffer): string =>
   Array.from({ length: 8 }, (_, index) => bytes.readUInt16BE(index * 2).toString(16)).join(':');
+
+/** Compares `host:port` addresses. An IPv6 host has several spellings, which URL parsing reduces to one. */
+function isSameAddress(one: string, other: string): boolean {
+  const canonical = (address: string): string => {
+    const url = `tcp://${address.replace(/^([^[].*:.*|::.*):(\d+)$/, '[$1]:$2')}`;
+    return URL.canParse(url) ? new URL(url).host : address;
+  };
+  return canonical(one) === canonical(other);
+}

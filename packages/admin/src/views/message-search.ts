@@ -35,7 +35,7 @@ export class MessageSearch {
     return this.indexed(topic, (search) => this.messages.byTags(topic, tag, { ...search, max }));
   }
 
-  /** By either kind of id. Unlike `messages.byId`, this never connects to the address in an id, which may be forged. */
+  /** By either kind of id. Never connects to the address in an id, which may be forged. */
   async byId(topic: string, id: string): Found {
     const unique = await this.indexed(topic, (search) => this.messages.byMessageId(topic, id, search));
     const location = locationOfId(id);

@@ -12,7 +12,12 @@ import {
 } from '@batonmq/host';
 import { ConfigError } from './config-error';
 import { type NetworkConfig } from './schemas';
-import { clientAuthWarnings, rejectIncompleteKeyPair, rejectIneffectiveVerification } from './tls-checks';
+import {
+  clientAuthWarnings,
+  rejectIncompleteKeyPair,
+  rejectIneffectiveNameCheck,
+  rejectIneffectiveVerification,
+} from './tls-checks';
 import { tlsPolicyOf } from './tls-policy';
 
 /** Minimum interval between reloads, which are triggered by new connections. RocketMQ polls every 500 ms. */
@@ -44,6 +49,7 @@ export class ConfiguredTls implements HostTls {
     private readonly config: NetworkConfig,
   ) {
     this.policy = tlsPolicyOf(config);
+    rejectIneffectiveNameCheck(config);
     const paths = Object.entries(config).filter(([key, value]) => /^tls\..*Path$/.test(key) && value !== undefined);
     this.isTest = config['tls.test.mode.enable'] ?? paths.length === 0;
     const hasCertificate = config['tls.server.certPath'] !== undefined && config['tls.server.keyPath'] !== undefined;
@@ -90,7 +96,7 @@ export class ConfiguredTls implements HostTls {
   private clientFrom(files: CertificateContent | undefined): TlsClientOptions | undefined {
     if (!this.config['tls.enable']) return undefined;
     const rejectUnauthorized = this.config['tls.client.authServer'];
-    return { ...files, ...this.policy, rejectUnauthorized, checkHostName: false };
+    return { ...files, ...this.policy, rejectUnauthorized, checkHostName: this.config['tls.client.checkHostName'] };
   }
 }
 

@@ -20,6 +20,19 @@ export function rejectIneffectiveVerification(config: NetworkConfig): void {
   if (isExplicitTestMode && config['tls.client.authServer']) reject('tls.client.authServer');
 }
 
+/**
+ * Rejects a check of the server's name without a check of its certificate, in which anyone could write that name.
+ * @throws ConfigError CONFIG_INVALID
+ */
+export function rejectIneffectiveNameCheck(config: NetworkConfig): void {
+  const key = 'tls.client.checkHostName';
+  if (!config[key] || config['tls.client.authServer']) return;
+  throw new ConfigError('CONFIG_INVALID', `${key} would have no effect alone`, {
+    key,
+    hint: 'also set tls.client.authServer=true',
+  });
+}
+
 /** Warns about incomplete mutual TLS settings. They are not errors, because each is a step of a rolling migration. */
 export function* clientAuthWarnings(config: NetworkConfig): Iterable<string> {
   const { 'tls.server.need.client.auth': need, 'tls.server.authClient': checks, 'tls.server.mode': mode } = config;

@@ -61,6 +61,11 @@ describe('TLS from configuration keys', () => {
     expect(tls.client()).toBeDefined();
   });
 
+  it("checks the server's name on request", () => {
+    const { tls } = setUp('tls.enable=true\ntls.client.authServer=true\ntls.client.checkHostName=true');
+    expect(tls.client()).toMatchObject({ rejectUnauthorized: true, checkHostName: true });
+  });
+
   it('verifies servers against the system CAs by default', () => {
     const { tls } = setUp('tls.enable=true\ntls.client.authServer=true');
     expect(tls.client()).toMatchObject({ rejectUnauthorized: true });
@@ -78,6 +83,7 @@ describe('TLS from configuration keys', () => {
     ['tls.server.need.client.auth', 'tls.server.need.client.auth=require\ntls.server.trustCertPath=/ca'],
     ['tls.server.authClient', 'tls.server.need.client.auth=optional\ntls.server.authClient=true'],
     ['tls.server.need.client.auth', `${PAIR}tls.test.mode.enable=true\ntls.server.need.client.auth=require`],
+    ['tls.client.checkHostName', 'tls.enable=true\ntls.client.checkHostName=true'],
     ['tls.client.authServer', 'tls.test.mode.enable=true\ntls.client.authServer=true'],
   ])('does not start where %s would do nothing: %j', (key, given) => {
     const all = { ...files, '/tls': 'tls.server.mode=enforcing\ntls.enable=true' };

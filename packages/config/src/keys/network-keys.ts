@@ -57,6 +57,10 @@ export const networkKeys = {
     securitySensitive: true,
     doc: 'servers have to be signed by tls.client.trustCertPath',
   }),
+  'tls.client.checkHostName': flag(false, {
+    securitySensitive: true,
+    doc: "a server's certificate has to name the host or IP address that is connected to; needs tls.client.authServer",
+  }),
   'tls.client.trustCertPath': optionalText({
     securitySensitive: true,
     doc: 'CA certificates for verifying servers; defaults to the system CAs',

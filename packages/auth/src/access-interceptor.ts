@@ -50,6 +50,17 @@ export interface Publishers {
   mayPublish(username: string | undefined, remote: string, topic: string): boolean;
 }
 
+/** The sender of an admitted request, for state that outlives the request. */
+export interface Principal {
+  /** The authenticated user; undefined if there is none. */
+  readonly username: string | undefined;
+  /**
+   * Whether the sender's credentials are still valid, and it would now be admitted with this request.
+   * @param request called only if the account has changed. Default: no policy is needed
+   */
+  isStillAllowed(request?: () => RemotingCommand): boolean;
+}
+
 const SENDS = [RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2];
 
 /**
@@ -115,6 +126,27 @@ export class AccessInterceptor implements Publishers {
     return this.trusted?.trusts(username, remote) || typeof this.signerOf(request) !== 'string' ? username : undefined;
   }
 
+  /** @param admitted a request that passed `check`. It is not retained */
+  principalOf(admitted: RemotingCommand, remote: string): Principal {
+    const { code } = admitted;
+    const claimed = accessKeyOf(admitted);
+    const signer = this.signerOf(admitted);
+    const isTrusted = this.trusted?.trusts(claimed, remote) ?? false;
+    const username = isTrusted || typeof signer !== 'string' ? claimed : undefined;
+    const isOpen = !this.requiresAuthorization(code) && this.options.authenticationWhitelist.has(code);
+    return {
+      username,
+      isStillAllowed: (request) => {
+        if (isOpen || this.trusted?.trusts(claimed, remote)) return true;
+        if (typeof signer === 'string') return false;
+        const account = this.accounts.account(signer.user.username);
+        if (account === signer && !isTrusted) return true;
+        if (account?.user.password !== signer.user.password || account.user.userStatus === 'disable') return false;
+        return request === undefined || this.allows(account, request(), { remote });
+      },
+    };
+  }
+
   mayPublish(username: string | undefined, remote: string, topic: string): boolean {
     const { authorizationEnabled, authorizationWhitelist, authenticationWhitelist, clusterName } = this.options;
     const free = SENDS.filter((code) => !authorizationEnabled || authorizationWhitelist.has(code));
@@ -159,7 +191,9 @@ export class AccessInterceptor implements Publishers {
     requiresAuthorization: boolean,
   ): Response | undefined {
     const { username, userType } = account.user;
-    const denied = this.isExempt(account, request.code) ? undefined : this.missing(request, account, peer, requiresAuthorization);
+    const denied = this.isExempt(account, request.code)
+      ? undefined
+      : this.missing(request, account, peer, requiresAuthorization);
     if (denied !== undefined) return this.rejectUnauthorized(request, account, peer, denied);
     if (this.audit.writesGrants) {
       this.audit.granted({ user: username, request: request.code, from: peer.remote, reason: userType });

@@ -2,6 +2,7 @@ export {
   AccessInterceptor,
   constantTimeEquals,
   type AccessInterceptorOptions,
+  type Principal,
   type Publishers,
   type TrustedAddresses,
 } from './access-interceptor';

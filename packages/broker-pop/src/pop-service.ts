@@ -35,6 +35,7 @@ export interface PopDeps extends Pick<PopRequestDeps, 'compile' | 'traffic' | 'w
   readonly topics: RequestValidatorDeps['topics'] & RetryTopicDeps['topics'];
   readonly groups: RequestValidatorDeps['groups'] & RetryTopicDeps['groups'];
   readonly offsets: RedeliveryDeps['offsets'] & RetryTopicDeps['offsets'];
+  readonly tenants: PopRequestDeps['tenants'];
   readonly priorityFactor: PriorityFactor;
   readonly recordStart: QueuePopperDeps['recordStart'];
   /** Creates a topic if it does not exist. */
@@ -99,7 +100,7 @@ export class PopService {
     private readonly deps: PopDeps,
     private readonly settings: () => PopSettings,
   ) {
-    const { host, store, topics, groups, role, offsets, compile, traffic, whenSafe, whenConfirmed } = deps;
+    const { host, store, topics, groups, role, offsets, compile, traffic, tenants, whenSafe, whenConfirmed } = deps;
     const queues = new MessageReader(deps.queues, host.checksums);
     const put: PutRecord = (message) => {
       this.future?.observe(message.bornTimestamp);
@@ -150,6 +151,7 @@ export class PopService {
     const reviveQueues = (): number => settings().reviveQueueNum;
     this.pops = new PopRequests({
       clock,
+      tenants,
       validator,
       topicPopper,
       suspended,
@@ -161,6 +163,7 @@ export class PopService {
     });
     this.notifications = new NotificationRequests({
       clock,
+      tenants,
       validator,
       topicPopper,
       queuePopper,

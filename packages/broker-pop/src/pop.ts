@@ -135,9 +135,9 @@ export const pop = capability(declaration, (core, settings) => {
 });
 
 function partsOf(core: BrokerCore): PopDeps {
-  const { host, store, queues, role, topics, groups, offsets, acks, putHooks, filters, traffic } = core;
+  const { host, store, queues, role, topics, groups, offsets, acks, putHooks, filters, traffic, tenants } = core;
   return {
-    ...{ host, store, queues, role, topics, groups, offsets, traffic },
+    ...{ host, store, queues, role, topics, groups, offsets, traffic, tenants },
     compile: (expressionType, expression) => filters.compile(expressionType, expression),
     priorityFactor: (topic, group) =>
       topics.get(topic)?.attributes['message.type'] === 'PRIORITY'

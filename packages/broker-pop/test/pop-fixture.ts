@@ -1,3 +1,4 @@
+import { Tenants } from '@batonmq/broker';
 import { MessageStore, type MessageInput } from '@batonmq/broker-store';
 import { Scope, type Host } from '@batonmq/host';
 import { Requests, markedTopic, parsePopHandle, withHandles, type PoppedMessage } from '@batonmq/protocol';
@@ -105,6 +106,7 @@ export class PopFixture {
           query: (topic, group, queueId) => offsets.get(key(topic, group, queueId)),
           commit: (topic, group, queueId, offset) => offsets.set(key(topic, group, queueId), offset),
         },
+        tenants: new Tenants(),
         recordStart: () => {},
         makeTopic: (name, queues) => this.makeTopic(name, queues),
         put: (message) => this.put(message),

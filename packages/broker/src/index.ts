@@ -38,3 +38,4 @@ export { priorities } from './capabilities/priority/priorities';
 export { traceTopic } from './capabilities/trace-topic/trace-topic';
 export { timers } from './capabilities/timer/timers';
 export { transactions } from './capabilities/transaction/transactions';
+export { Tenants } from './core/tenants';

@@ -90,7 +90,7 @@ export class Messaging implements Lifecycle {
     this.identity = access?.identity;
     const routes = new Routes(host, nameServers, CACHE);
     const metadataCache = new MetadataCache(host, brokers, routes, CACHE);
-    const sessions = (this.sessions = new Sessions(host, config.channelExpiredTimeout));
+    const sessions = (this.sessions = new Sessions(host, config.channelExpiredTimeout, access?.isStillAllowed));
     const deliveries = new Deliveries(brokers);
     const receiptLookup = new ReceiptLookup(brokers);
     const renewals = (this.renewals = new Renewals(host, deliveries, receiptLookup, config));

@@ -64,11 +64,12 @@ export class SecuredProxy {
     };
     const outcome = (serve: Parameters<typeof calling>[0]) => this.done(calling(serve).catch(codeOf));
     const told: { verifyMessageCommand?: object; recoverOrphanedTransactionCommand?: object }[] = [];
-    const line = { send: (command: object) => told.push(command) > 0, end() {} };
+    const line = { send: (command: object) => told.push(command) > 0, end: jest.fn() };
     const invoke = (method: string, request: object = {}) =>
       outcome((call) => messaging.unaryHandlers[method]?.(roundTrip(method, request), call));
     return {
       told,
+      line,
       invoke,
       tell: (settings: object) =>
         outcome((call) => messaging.telemetry.take(roundTrip('Telemetry', { settings }) as Command, call, line)),
@@ -79,7 +80,8 @@ export class SecuredProxy {
     };
   }
 
-  private async operate(code: number, header: Record<string, string>, body: object = {}): Promise<void> {
+  /** Sends a request to the master as a Super user, and expects success. */
+  async operate(code: number, header: Record<string, string>, body: object = {}): Promise<void> {
     expect(await this.invoke('cluster', { code, header, body: writeJson(body) }, this.cluster.master?.address)).toBe(0);
   }
 

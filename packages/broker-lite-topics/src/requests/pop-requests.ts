@@ -118,7 +118,7 @@ export class PopRequests {
     if (poll.attempt(call)) return undefined;
     if (waitMs <= EARLY_MS) return poll.empty;
     if (this.suspended >= settings.maxPopPollingSize) return poll.full;
-    this.suspend(poll, call, waitMs - EARLY_MS);
+    this.suspend(poll, call, core.tenants.waitMs(waitMs - EARLY_MS));
     return undefined;
   }
 

@@ -1,3 +1,4 @@
+import type { Tenants } from '@batonmq/broker';
 import type { Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import {
@@ -18,6 +19,7 @@ import type { QueueReader } from '../read/message-reader';
 
 export interface NotificationDeps {
   readonly clock: Clock;
+  readonly tenants: Tenants;
   readonly validator: RequestValidator;
   readonly topicPopper: TopicPopper;
   readonly queuePopper: QueuePopper;
@@ -49,7 +51,7 @@ export class NotificationRequests {
     validator.validateConsumer(header);
     const now = clock.wallMs();
     const waitMs = header.pollTime > 0 ? Math.min(header.bornTime || now, now) + header.pollTime - now - EARLY_MS : 0;
-    return this.handle(request, peer, header, clock.monotonicMs() + waitMs);
+    return this.handle(request, peer, header, clock.monotonicMs() + this.deps.tenants.waitMs(waitMs));
   };
 
   private handle(request: RemotingCommand, peer: Peer, header: Header, deadlineMs: number): Response | undefined {

@@ -1,4 +1,4 @@
-import { readThrough, resume, type BrokerCore } from '@batonmq/broker';
+import { readThrough, resume, type BrokerCore, type Tenants } from '@batonmq/broker';
 import type { MessageFilter } from '@batonmq/broker-store';
 import type { Clock } from '@batonmq/host';
 import { ORDERED, Requests } from '@batonmq/protocol';
@@ -30,6 +30,7 @@ export type CompileFilter = (
 
 export interface PopRequestDeps {
   readonly clock: Clock;
+  readonly tenants: Tenants;
   readonly validator: RequestValidator;
   readonly topicPopper: TopicPopper;
   readonly suspended: SuspendedPops;
@@ -78,7 +79,7 @@ export class PopRequests {
     validator.validateConsumer(header);
     if (!header.order) validator.validateRevivable(header.topic, header.consumerGroup, header.invisibleTime);
     const filter = compile(header.expType, header.exp);
-    const deadlineMs = clock.monotonicMs() + (header.pollTime > 0 ? waitMs - EARLY_MS : 0);
+    const deadlineMs = clock.monotonicMs() + (header.pollTime > 0 ? this.deps.tenants.waitMs(waitMs - EARLY_MS) : 0);
     return this.handle(request, peer, header, filter, deadlineMs);
   }
 

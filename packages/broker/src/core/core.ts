@@ -41,6 +41,7 @@ import { PutHooks } from './put-hooks';
 import { Checkpointer } from './checkpointer';
 import { Queues } from './queues';
 import { replicaGroupOf } from './replica-group';
+import { Tenants } from './tenants';
 import { BrokerRole } from './role';
 import { RuntimeInfo } from './runtime-info';
 import { BrokerProperties } from './broker-properties';
@@ -96,6 +97,8 @@ export class BrokerCore implements Lifecycle {
   readonly requests = new RequestRouter();
   /** Checks publish permission; undefined if authorization is disabled. */
   publishers: Publishers | undefined;
+  /** Attributes long polls and registrations to their senders. */
+  readonly tenants = new Tenants();
   /** The commit log offset below which all timer messages are durably delivered; Infinity without a timer. */
   oldestPendingTimer: () => number = () => Infinity;
   /** Hooks that validate or redirect a message before it is stored. */
@@ -237,7 +240,10 @@ export class BrokerCore implements Lifecycle {
     this.store.fence(true);
     await this.store.start();
     this.cancelStoreHost = await trackStoreHost(this.host, this.store, this.config.brokerIP1);
-    this.cancelExpiry = this.host.timers.every(EXPIRE_CLIENTS_MS, () => this.clients.expire());
+    this.cancelExpiry = this.host.timers.every(EXPIRE_CLIENTS_MS, () => {
+      this.clients.expire();
+      this.clients.removeRevoked();
+    });
     this.isLoaded = true;
     this.checkpointer.start();
     this.rates.start();

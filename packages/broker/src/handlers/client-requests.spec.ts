@@ -1,6 +1,7 @@
 import { RequestCode, RequestRouter, writeJson, type Peer, type RemotingCommand } from '@batonmq/remoting';
 import type { SubscriptionGroups } from '../core/groups/subscription-groups';
 import { MessageFilters } from '../core/filters/message-filters';
+import { Tenants } from '../core/tenants';
 import { BrokerRole } from '../core/role';
 import type { TopicConfig } from '../core/topics/topic-config';
 import type { TopicTable } from '../core/topics/topic-table';
@@ -24,7 +25,7 @@ describe('a heartbeat of a consumer', () => {
     routeClientRequests(
       router,
       {
-        publishers: undefined,
+        tenants: new Tenants(),
         clients,
         role,
         groups: { find: () => (known ? { retryQueueNums: 1 } : undefined) } as unknown as SubscriptionGroups,

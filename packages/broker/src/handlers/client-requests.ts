@@ -6,7 +6,7 @@ import { ensureTopic } from '../core/topics/create-topic';
 import type { ClientConnection } from '../core/clients/client-registry';
 import type { ReplicatedLocks } from '../core/locks/replicated-locks';
 
-export type ClientRequestDeps = Pick<BrokerCore, 'clients' | 'groups' | 'topics' | 'role' | 'filters' | 'publishers'>;
+export type ClientRequestDeps = Pick<BrokerCore, 'clients' | 'groups' | 'topics' | 'role' | 'filters' | 'tenants'>;
 
 /**
  * Registers the handlers for heartbeats, connection lists and queue locks (broker.md 8, 9).
@@ -17,8 +17,8 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
 
   router.handle(Requests.Heartbeat, ({ body, peer, request, reply }) => {
     const accepts = (consumer: ConsumerData): boolean => acceptConsumer(deps, consumer);
-    const username = deps.publishers?.userOf(request, peer.remote);
-    clients.heartbeat(body, peer, request.language, request.version, accepts, username);
+    const principal = deps.tenants.principalOf(request, peer);
+    clients.heartbeat(body, peer, request.language, request.version, accepts, principal);
     // Always report a change. Otherwise clients omit subscriptions from later heartbeats, which would clear them here.
     return reply({ supportsV2: true, subscriptionsChanged: true });
   });

@@ -33,7 +33,8 @@ const onBoth = (type: RequestType<{ topic: string; consumerGroup: string }>) => 
   command(type, both(request)),
 ];
 
-function ofSettings({ settings }: TelemetryCommand): RemotingCommand[] {
+/** The requests that a client with these settings must be allowed. */
+export function ofSettings({ settings }: Pick<TelemetryCommand, 'settings'>): RemotingCommand[] {
   if (settings?.publishing) return settings.publishing.topics.map((topic) => sendTo(topicName(topic)));
   if (!settings?.subscription) return [];
   const { group, subscriptions } = settings.subscription;

@@ -7,7 +7,7 @@ import type { Session } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import { StatusError } from '../errors';
 import type { ProxySettings } from '../settings';
-import { sendTo } from './call-permissions';
+import { ofSettings, sendTo } from './call-permissions';
 import { ClientAuthenticator } from './client-authenticator';
 import { authKeysOf } from './own-credentials';
 
@@ -75,9 +75,17 @@ export class ProxyAccess implements Lifecycle {
 
   /** Checks the current policies, which may have changed since the stream was opened. */
   mayPublish(session: Session, topic: string): boolean {
-    const account = this.accountOf(session.user);
+    const account = this.holderOf(session.credentials);
     return account !== undefined && this.node.authorizer.allows(account, sendTo(topic), session);
   }
+
+  /** Whether the session's credentials are still valid, and its settings would be accepted now. */
+  readonly isStillAllowed = (session: Session): boolean => {
+    const account = this.holderOf(session.credentials);
+    return (
+      account !== undefined && ofSettings(session).every((one) => this.node.authorizer.allows(account, one, session))
+    );
+  };
 
   /** Credentials for broker requests made for an admitted request; undefined if it is already fully authorized. */
   signerFor(request: RemotingCommand): Credentials | undefined {
@@ -87,9 +95,15 @@ export class ProxyAccess implements Lifecycle {
   }
 
   private callerOf({ credentials }: Call): Account {
-    const account = this.accountOf(credentials?.accessKey);
+    const account = this.holderOf(credentials);
     if (account === undefined) throw new StatusError('UNAUTHORIZED', 'the call is not signed by a known user');
     return account;
+  }
+
+  /** Compares the password too: a stream authenticates only when it opens. */
+  private holderOf(credentials: Credentials | undefined): Account | undefined {
+    const account = this.accountOf(credentials?.accessKey);
+    return account?.user.password === credentials?.secretKey ? account : undefined;
   }
 
   private accountOf(username: string | undefined): Account | undefined {

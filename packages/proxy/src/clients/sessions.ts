@@ -1,4 +1,5 @@
 import type { Cancel, Host } from '@batonmq/host';
+import type { Credentials } from '@batonmq/remoting';
 import type { Call } from '../call';
 import { StatusError } from '../errors';
 import type { Settings } from '../proto/messaging.gen';
@@ -17,8 +18,8 @@ export interface Session {
   readonly settings: Settings;
   /** `ip:port` of its telemetry stream. */
   readonly remote: string;
-  /** The authenticated user; undefined without access control. */
-  readonly user: string | undefined;
+  /** What its telemetry stream authenticated with; undefined without access control. */
+  readonly credentials: Credentials | undefined;
   /** Set for consumers only. */
   readonly group: string | undefined;
   /** Topics that the client publishes or subscribes to. */
@@ -44,6 +45,8 @@ export class Sessions {
   constructor(
     private readonly host: Pick<Host, 'clock' | 'timers'>,
     private readonly idleTimeoutMs: number,
+    /** Whether a session would still be authorized. One that is not is ended within ten seconds. */
+    private readonly isAllowed: (session: Session) => boolean = () => true,
   ) {}
 
   start(): void {
@@ -65,17 +68,16 @@ export class Sessions {
    */
   checkOwner({ clientId, credentials }: Call): void {
     const session = this.known.get(clientId);
-    if (session === undefined || session.user === credentials?.accessKey) return;
+    if (session === undefined || session.credentials?.accessKey === credentials?.accessKey) return;
     throw new StatusError('FORBIDDEN', `the client id ${clientId} is in use by another user`, {
       hint: 'start a new client for a new user',
     });
   }
 
   /** @throws StatusError FORBIDDEN; TOO_MANY_REQUESTS at the session limit */
-  register(call: Call, session: Omit<Session, 'clientId' | 'remote' | 'user' | 'seenMs'>): void {
+  register(call: Call, session: Omit<Session, 'clientId' | 'remote' | 'credentials' | 'seenMs'>): void {
     this.checkOwner(call);
-    const { clientId, remote } = call;
-    const user = call.credentials?.accessKey;
+    const { clientId, remote, credentials } = call;
     if (!this.known.has(clientId) && this.known.size >= MAX_SESSIONS) {
       throw new StatusError('TOO_MANY_REQUESTS', `${MAX_SESSIONS} clients are connected already`, {
         hint: 'add another proxy',
@@ -83,7 +85,7 @@ export class Sessions {
     }
     const before = this.known.get(clientId);
     if (before !== undefined) this.forgetProducer(before);
-    const entered = { ...session, clientId, remote, user, seenMs: this.host.clock.monotonicMs() };
+    const entered = { ...session, clientId, remote, credentials, seenMs: this.host.clock.monotonicMs() };
     this.known.set(clientId, entered);
     if (session.group === undefined) for (const topic of session.topics) this.produces(entered, topic);
   }
@@ -145,6 +147,12 @@ export class Sessions {
 
   private sweep(): void {
     const oldestMs = this.host.clock.monotonicMs() - this.idleTimeoutMs;
-    for (const { clientId, seenMs } of [...this.known.values()]) if (seenMs < oldestMs) this.unregister(clientId, true);
+    for (const session of [...this.known.values()]) {
+      if (session.seenMs < oldestMs) this.unregister(session.clientId, true);
+      else if (!this.isAllowed(session)) {
+        this.unregister(session.clientId);
+        session.channel?.end();
+      }
+    }
   }
 }

@@ -41,7 +41,8 @@ export const replies = capability(declaration, (core, settings) => {
 
   requests.intercept((request, peer) => {
     const clientId = requesterOf(variantOf(sendRequests, request.code)?.header.field(request, 'properties'));
-    if (clientId !== '' && ForwardingHeader.field(request, 'hop') === undefined) requesters.sent(clientId, peer);
+    if (clientId !== '' && ForwardingHeader.field(request, 'hop') === undefined)
+      requesters.sent(clientId, peer, () => core.tenants.principalOf(request, peer));
     return undefined;
   });
 

@@ -1,3 +1,4 @@
+import type { Principal } from '@batonmq/auth';
 import type { Peer } from '@batonmq/remoting';
 import type { ClientRegistry } from '../../core/clients/client-registry';
 
@@ -7,15 +8,15 @@ const MAX_CLIENT_ID_LENGTH = 512;
 /** Finds the local connection of a client that waits for a reply. */
 export class Requesters {
   /** By client id, oldest first. */
-  private readonly senders = new Map<string, Peer>();
+  private readonly senders = new Map<string, { readonly peer: Peer; readonly principal: Principal }>();
 
   constructor(private readonly clients: Pick<ClientRegistry, 'producerGroups'>) {}
 
   /** Remembers where a request came from: a client sends to a new master up to 30 s before its first heartbeat. */
-  sent(clientId: string, peer: Peer): void {
+  sent(clientId: string, peer: Peer, identify: () => Principal): void {
     const { senders } = this;
-    if (clientId.length > MAX_CLIENT_ID_LENGTH || senders.get(clientId)?.closed === false) return;
-    senders.set(clientId, peer);
+    if (clientId.length > MAX_CLIENT_ID_LENGTH || this.sender(clientId) !== undefined) return;
+    senders.set(clientId, { peer, principal: identify() });
     if (senders.size > MAX_REMEMBERED) senders.delete(senders.keys().next().value as string);
   }
 
@@ -29,7 +30,7 @@ export class Requesters {
 
   /** The connection of its requests. Less reliable: a consumer may send another client's request on. */
   sender(clientId: string): Peer | undefined {
-    const peer = this.senders.get(clientId);
-    return peer?.closed === false ? peer : undefined;
+    const sender = this.senders.get(clientId);
+    return sender?.peer.closed === false && sender.principal.isStillAllowed() ? sender.peer : undefined;
   }
 }

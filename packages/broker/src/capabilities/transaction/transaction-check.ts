@@ -142,7 +142,8 @@ export class TransactionCheck {
   private producerOf({ producerGroup, realTopic }: OpenHalf): Peer | undefined {
     const { clients, publishers } = this.deps;
     const fit = [...(clients.producerGroup(producerGroup)?.values() ?? [])].filter(
-      ({ peer, username }) => !peer.closed && (publishers?.mayPublish(username, peer.remote, realTopic) ?? true),
+      ({ peer, principal }) =>
+        !peer.closed && (publishers?.mayPublish(principal.username, peer.remote, realTopic) ?? true),
     );
     return fit[this.nextProducer++ % Math.max(1, fit.length)]?.peer;
   }

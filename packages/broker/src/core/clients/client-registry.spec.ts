@@ -4,6 +4,8 @@ import { ClientRegistry } from './client-registry';
 
 const readHeartbeat = (body: Buffer): HeartbeatData => Requests.Heartbeat.body.of({ body });
 
+const anyone = { username: undefined, isStillAllowed: () => true };
+
 describe('ClientRegistry', () => {
   let now = 0;
   let changes: string[] = [];
@@ -17,7 +19,7 @@ describe('ClientRegistry', () => {
       consumerDataSet: [{ groupName: 'readers', subscriptionDataSet }],
       producerDataSet: [{ groupName: 'producers' }],
     };
-    registry.heartbeat(readHeartbeat(Buffer.from(JSON.stringify(data))), from, 'JAVA', 1, () => true);
+    registry.heartbeat(readHeartbeat(Buffer.from(JSON.stringify(data))), from, 'JAVA', 1, () => true, anyone);
   };
 
   beforeEach(() => {
@@ -55,7 +57,7 @@ describe('ClientRegistry', () => {
   it('leaves out consumers that are not accepted', () => {
     const registry = make();
     const data = readHeartbeat(Buffer.from('{"clientID":"c","consumerDataSet":[{"groupName":"readers"}]}'));
-    registry.heartbeat(data, peer(1), 'CPP', 1, () => false);
+    registry.heartbeat(data, peer(1), 'CPP', 1, () => false, anyone);
     expect([registry.consumerGroup('readers'), changes]).toEqual([undefined, []]);
   });
 

@@ -1,12 +1,15 @@
+import type { Principal } from '@batonmq/auth';
 import type { Clock } from '@batonmq/host';
-import type { ConsumerData, HeartbeatData, SubscriptionData } from '@batonmq/protocol';
-import type { Peer } from '@batonmq/remoting';
+import { Requests, type ConsumerData, type HeartbeatData, type SubscriptionData } from '@batonmq/protocol';
+import { commandOf, type Peer, type RemotingCommand } from '@batonmq/remoting';
 
 export interface ClientConnection {
   readonly clientId: string;
   readonly peer: Peer;
-  /** The user that signed the heartbeat, if authorization is enabled. */
-  readonly username: string | undefined;
+  /** The sender of the heartbeat. */
+  readonly principal: Principal;
+  /** What this member subscribes to; empty for a producer. */
+  readonly topics: readonly string[];
   readonly language: string;
   readonly version: number;
   lastSeenMs: number;
@@ -45,12 +48,13 @@ export class ClientRegistry {
     language: string,
     version: number,
     accepts: (consumer: ConsumerData) => boolean,
-    username?: string,
+    principal: Principal,
   ): void {
-    const seen = (): ClientConnection => ({
+    const seen = (topics: readonly string[] = []): ClientConnection => ({
       clientId: data.clientID,
       peer,
-      username,
+      principal,
+      topics,
       language,
       version,
       lastSeenMs: this.clock.monotonicMs(),
@@ -61,7 +65,8 @@ export class ClientRegistry {
       members.set(peer.id, seen());
       this.joinedBy(peer.id).producers.add(group);
     }
-    for (const consumer of data.consumerDataSet) if (accepts(consumer)) this.register(consumer, seen());
+    for (const consumer of data.consumerDataSet)
+      if (accepts(consumer)) this.register(consumer, seen(consumer.subscriptionDataSet.map(({ topic }) => topic)));
   }
 
   /** Whether no producer or consumer is registered. */
@@ -106,6 +111,16 @@ export class ClientRegistry {
     }
   }
 
+  /** Removes the members whose heartbeat would now be denied. Their connections stay open: they may be shared. */
+  removeRevoked(): void {
+    for (const [group, members] of this.producers)
+      for (const { peer, principal } of members.values())
+        if (!principal.isStillAllowed()) this.removeProducer(group, peer.id);
+    for (const { group, connections } of this.consumers.values())
+      for (const { peer, principal, topics } of connections.values())
+        if (!principal.isStillAllowed(() => heartbeatOf(group, topics))) this.removeConsumer(group, peer.id);
+  }
+
   private register(data: ConsumerData, connection: ClientConnection): void {
     let state = this.consumers.get(data.groupName);
     if (state === undefined) {
@@ -139,6 +154,11 @@ export class ClientRegistry {
     if (state.connections.size === 0) this.consumers.delete(group);
     this.onGroupChanged(state);
   }
+}
+
+function heartbeatOf(groupName: string, topics: readonly string[]): RemotingCommand {
+  const consumerDataSet = [{ groupName, subscriptionDataSet: topics.map((topic) => ({ topic })) }];
+  return commandOf(Requests.Heartbeat.request({}, { consumerDataSet }));
 }
 
 /** @returns whether topics were added or removed; a changed expression does not count */

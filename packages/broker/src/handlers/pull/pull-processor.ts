@@ -38,6 +38,7 @@ export type PullDeps = Pick<
   | 'clients'
   | 'filters'
   | 'traffic'
+  | 'tenants'
   | 'metadataLog'
 >;
 
@@ -122,7 +123,7 @@ export class PullProcessor {
       (pull.sysFlag & SUSPEND_FLAG) !== 0
     ) {
       const wait = this.deps.config.longPollingEnable
-        ? pull.suspendTimeoutMillis
+        ? this.deps.tenants.waitMs(pull.suspendTimeoutMillis)
         : this.deps.config.shortPollingTimeMills;
       const deadlineMs = host.clock.monotonicMs() + (isOutsideSlaveLog ? Math.min(wait, SLAVE_BACKOFF_MS) : wait);
       if (

@@ -47,7 +47,7 @@ describe('byOffsetId', () => {
     const rpc = {
       invoke: async (address: string) => (asked.push(address), { body: deadLetter() }),
       nameServerJson: async () => cluster,
-      session: { host: {}, routes: { of: route, refresh: route } },
+      session: { host: nodeHost(silentLog), routes: { of: route, refresh: route } },
     } as unknown as AdminRpc;
     const outcome = await new MessageAdmin(rpc).byOffsetId(`${host}00002A9F${'0'.repeat(16)}`, topic).then(
       () => 'found',

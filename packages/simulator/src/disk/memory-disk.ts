@@ -5,6 +5,7 @@ import {
   type Files,
   HostError,
   nodeHost,
+  nodeScheduler,
   silentLog,
   type OpenFile,
   type OpenMode,
@@ -164,7 +165,7 @@ export class MemoryDisk {
         },
         datasync: () =>
           new Promise((resolve, reject) => {
-            setImmediate(() => {
+            nodeScheduler.nextIteration(() => {
               try {
                 sync();
                 resolve();

@@ -12,12 +12,14 @@ import { readU64, writeU64 } from './u64';
  *     "s"                  the snapshot's record
  *     "t" | index u64 | n u32    a piece of the snapshot's data
  *     "v"                  version of this format
+ *     "w"                  the last batch: its number, and the log's last index after it
  */
 export const Key = {
   base: Buffer.from('b'),
   hardState: Buffer.from('h'),
   snapshot: Buffer.from('s'),
   version: Buffer.from('v'),
+  lastBatch: Buffer.from('w'),
   run: (first: number): Buffer => indexKey(0x72, first, 9),
   firstOf: (key: Buffer): number => readU64(key, 1),
   chunk(index: number, n: number): Buffer {
@@ -44,6 +46,12 @@ export interface SnapshotRecord extends LogPoint {
   readonly crc: number;
   /** Absent in a restored snapshot, to which the initial configuration applies. */
   readonly configuration?: Configuration;
+}
+
+export interface LastBatch {
+  /** From 1. */
+  readonly batch: number;
+  readonly lastIndex: number;
 }
 
 /** Encodes metadata records as a CRC-32 followed by JSON. */
@@ -87,6 +95,15 @@ export class LevelFormat {
   decodeBase(value: Buffer): LogPoint {
     const { index, term } = this.decodeRecord(value, 'the beginning of the log');
     return { index: Number(index), term: Number(term) };
+  }
+
+  encodeLastBatch(record: LastBatch): Buffer {
+    return this.encodeRecord(record);
+  }
+
+  decodeLastBatch(value: Buffer): LastBatch {
+    const { batch, lastIndex } = this.decodeRecord(value, 'the record of the last batch');
+    return { batch: Number(batch), lastIndex: Number(lastIndex) };
   }
 
   encodeSnapshot(record: SnapshotRecord): Buffer {

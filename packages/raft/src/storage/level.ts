@@ -1,9 +1,10 @@
-import { codeOf, nodeChecksums, textOf, type Checksums } from '@batonmq/host';
+import { codeOf, nodeChecksums, nodeHost, silentLog, textOf, type Checksums } from '@batonmq/host';
 import { Level } from 'level';
 import type { Entry, HardState, LogPoint, Recovered, Snapshot, WriteBatch } from '../core/types';
 import { RaftError } from '../errors';
 import { check } from '../validation';
 import { corrupt } from './corrupt';
+import { DurableMark } from './durable-mark';
 import { RunFormat } from './entry-run';
 import { FORMAT_VERSION, Key, LevelFormat, SNAPSHOT_PIECE_BYTES, type SnapshotRecord } from './level-format';
 import type { RaftStorage } from './storage';
@@ -16,11 +17,14 @@ const READ_AT_ONCE_BYTES = 1 << 20;
 
 /**
  * Raft storage in a dedicated LevelDB directory. Each write is one atomic, synced batch. LevelDB discards a torn last
- * batch; any other damage makes `open` fail with CORRUPT, because acknowledged entries may be missing.
+ * batch. Any other damage, and the loss of a batch up to the {@link DurableMark}, makes `open` fail with CORRUPT, because acknowledged entries may be missing.
  */
 export class LevelStorage implements RaftStorage {
   private readonly format: LevelFormat;
   private readonly runs: RunFormat;
+  private readonly mark: DurableMark;
+  private batches = 0;
+  private hardState: HardState = { term: 0, votedFor: undefined };
   private db: Level<Buffer, Buffer> | undefined;
   private base: LogPoint = { index: 0, term: 0 };
   private lastIndex = 0;
@@ -37,6 +41,7 @@ export class LevelStorage implements RaftStorage {
     const checksums = options.checksums ?? nodeChecksums;
     this.format = new LevelFormat(checksums);
     this.runs = new RunFormat(checksums);
+    this.mark = new DurableMark(nodeHost(silentLog).files, checksums, `${directory}/DURABLE`);
   }
 
   async open(): Promise<Recovered> {
@@ -89,7 +94,19 @@ export class LevelStorage implements RaftStorage {
     }
     const lastTerm = entries[entries.length - 1]?.term ?? this.base.term;
     if (hardState.term < lastTerm) throw corrupt(`term ${hardState.term}, but the log ends in term ${lastTerm}`);
+    await this.checkLastBatch(db);
+    this.hardState = hardState;
     return { hardState, base: this.base, entries, snapshot };
+  }
+
+  /** LevelDB drops the rest of a damaged block of its log, and continues with the next block. */
+  private async checkLastBatch(db: Level<Buffer, Buffer>): Promise<void> {
+    const value = await db.get(Key.lastBatch);
+    const { batch, lastIndex } = value === undefined ? { batch: 0, lastIndex: 0 } : this.format.decodeLastBatch(value);
+    const synced = this.mark.read();
+    if (batch < synced) throw corrupt(`${synced} writes were synced, but only ${batch} can be read`);
+    if (lastIndex !== this.lastIndex) throw corrupt(`the log ended at ${lastIndex}, but now ends at ${this.lastIndex}`);
+    this.batches = batch;
   }
 
   private async readHardState(db: Level<Buffer, Buffer>): Promise<HardState> {
@@ -151,17 +168,24 @@ export class LevelStorage implements RaftStorage {
     const { db } = this;
     if (db === undefined) throw new RaftError('STORAGE', `${this.directory} is not open`);
     const chain = db.batch();
-    if (batch.hardState !== undefined) chain.put(Key.hardState, this.format.encodeHardState(batch.hardState));
+    // In every batch, so that a vote cannot vanish with a dropped batch that later ones follow.
+    const { hardState = this.hardState } = batch;
+    chain.put(Key.hardState, this.format.encodeHardState(hardState));
     const lastIndex = await this.putEntries(db, chain, batch);
     const snapshot = batch.snapshot === undefined ? this.snapshot : this.putSnapshot(chain, batch.snapshot);
     const base = this.dropPrefix(chain, batch, lastIndex);
+    const last = { batch: this.batches + 1, lastIndex: Math.max(lastIndex, base.index) };
+    chain.put(Key.lastBatch, this.format.encodeLastBatch(last));
     try {
       await chain.write({ sync: true });
+      if (this.db === db) this.mark.write(last.batch);
     } catch (error) {
       throw new RaftError('STORAGE', `cannot write to ${this.directory}: ${textOf(error)}`, { cause: error });
     }
     this.base = base;
-    this.lastIndex = Math.max(lastIndex, base.index);
+    this.lastIndex = last.lastIndex;
+    this.batches = last.batch;
+    this.hardState = hardState;
     this.snapshot = snapshot;
   }
 
@@ -230,6 +254,7 @@ export class LevelStorage implements RaftStorage {
   async close(): Promise<void> {
     const { db } = this;
     this.db = undefined;
+    this.mark.close();
     await db?.close();
   }
 }

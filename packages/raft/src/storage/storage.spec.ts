@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Level } from 'level';
@@ -88,6 +88,37 @@ describe('LevelStorage', () => {
     const storage = await damaged(async () => {});
     expect((await storage.open()).entries).toHaveLength(18);
     await storage.close();
+  });
+
+  describe("with a flipped bit in LevelDB's write-ahead log", () => {
+    async function flipped(fraction: number): Promise<string> {
+      const directory = freshDirectory();
+      const storage = new LevelStorage(directory);
+      await storage.open();
+      await storage.write({ hardState: { term: 1, votedFor: 'a' }, entries: [] });
+      for (let index = 1; index <= 10; index++) await storage.write({ entries: [entry(index)] });
+      await storage.close();
+      const path = join(directory, readdirSync(directory).find((name) => name.endsWith('.log')) as string);
+      const bytes = readFileSync(path);
+      const at = Math.floor(bytes.length * fraction);
+      bytes[at] = (bytes[at] as number) ^ 1;
+      writeFileSync(path, bytes);
+      return directory;
+    }
+
+    it.each([0, 0.5, 0.99])('does not open, nor at the second attempt (at %d of the file)', async (fraction) => {
+      const directory = await flipped(fraction);
+      for (let attempt = 0; attempt < 2; attempt++)
+        await expect(new LevelStorage(directory).open()).rejects.toMatchObject({ code: 'CORRUPT' });
+    });
+
+    it('takes a last batch that was never marked as synced for a torn write', async () => {
+      const directory = await flipped(0.99);
+      writeFileSync(join(directory, 'DURABLE'), '');
+      const storage = new LevelStorage(directory);
+      expect((await storage.open()).entries).toHaveLength(9);
+      await storage.close();
+    });
   });
 
   it('locks its directory', async () => {

@@ -146,6 +146,14 @@ export class ReplicationService implements ReplicaGroup {
   }
 
   /**
+   * Call before anything in the store is changed.
+   * @throws HaError HA_IDENTITY_MISMATCH if the store belongs to another replica group
+   */
+  checkIdentity(): void {
+    this.session.registration.checkIdentity();
+  }
+
+  /**
    * Listens on the HA port and obtains a role in the background.
    * @throws HostError ADDRESS_IN_USE; HaError HA_NO_LISTENER
    */

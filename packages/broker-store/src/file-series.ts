@@ -2,6 +2,7 @@ import { parentDirectory, type FileStat, type Files, type Logger, type OpenFile 
 import { StoreError } from './errors';
 import { fileName, startOffsetOf } from './format/file-name';
 import type { OpenFiles } from './open-files';
+import { moveFile } from './move-file';
 
 const CLEAR_BYTES = 16 << 10;
 
@@ -259,10 +260,11 @@ export class FileSeries {
   /** Moves the newest file out of the series, durably. @throws HostError */
   moveLastTo(path: string): void {
     this.removals++;
-    const start = this.starts.pop();
+    const start = this.starts.at(-1);
     if (start === undefined) return;
     this.open.forget(this.path(start));
-    this.files.rename(this.path(start), path);
+    moveFile(this.files, this.path(start), path);
+    this.starts.pop();
     this.files.syncDir(parentDirectory(path));
     this.syncDirectories();
   }

@@ -15,6 +15,7 @@ import type { LmqCatalog } from './lmq/lmq-catalog';
 import { recoverLmqs } from './lmq/recover-lmqs';
 import { QueueList } from './queue/queue-list';
 import { backUpTail } from './recovery/tail-backup';
+import { rejectMissingLog } from './recovery/missing-log';
 import { recover } from './recovery/recover';
 import { ReplicaLog } from './replica-log';
 import { Scrubber, type DamageListener, type DamagedRange } from './store/scrubber';
@@ -166,6 +167,7 @@ export class MessageStore implements Lifecycle {
     try {
       const { commitLog, table, checkpoint, index } = this.deps;
       rejectUnsupportedStores(host.files, this.options.storePathRootDir, host.log);
+      rejectMissingLog(host.files, this.options);
       const clean = directoryLock.wasCleanShutdown;
       directoryLock.markRunning();
       if (this.failureRecovery.unsyncedFrom() !== undefined) directoryLock.setWrittenMark(-1);
@@ -207,6 +209,7 @@ export class MessageStore implements Lifecycle {
     const limited = this.options.enableControllerMode;
     const recovered = await recover(pieces, clean, limited, this.directoryLock.writtenTo);
     const { end, confirmOffset, lastTimestamp } = recovered;
+    for (const range of recovered.damaged) this.scrubber.report(range);
     await recoverLmqs({ ...common, isLiteTopic: this.options.isLiteTopic }, recovered.lmqFilesCompleteTo);
     index?.truncateAbove(end);
     this.dispatchService.beginAt(confirmOffset);

@@ -80,10 +80,25 @@ describe('corruption found during recovery', () => {
   };
   const limited = { enableControllerMode: true };
 
-  it.each([
-    ['in the middle', 0],
-    ['in the last record', 2],
-  ])('%s sets the lost-tail flag until it is cleared', async (_name, record) => {
+  it('before a dispatched record is kept and reported for repair, at every start', async () => {
+    const root = tempRoot();
+    const first = await Fixture.open(root, limited, hostOfBoot('a'));
+    const ends = [];
+    for (const body of ['a', 'b', 'c']) ends.push(await first.put(message('T', 0, body)));
+    first.store.log.setConfirmOffset(first.store.log.maxOffset());
+    await first.store.whenDispatched(first.store.log.maxOffset());
+    await first.store.stop();
+    damage(root, 88);
+    for (let start = 0; start < 2; start++) {
+      const { store } = await Fixture.open(root, limited, hostOfBoot('a'));
+      const ranges: unknown[] = [];
+      store.onDamage((range) => ranges.push(range));
+      expect([store.log.maxOffset(), ranges]).toEqual([ends[2], [{ from: 0, to: ends[0] }]]);
+      await store.stop();
+    }
+  });
+
+  it.each([['in the last record', 2]])('%s sets the lost-tail flag until it is cleared', async (_name, record) => {
     const root = tempRoot();
     const first = await Fixture.open(root, limited, hostOfBoot('a'));
     const ends = [0];

@@ -44,7 +44,7 @@ const REQUEST_TIMEOUT_MS = 1000;
 /** The broker's session with the controllers: id, registration, heartbeats, role polling and SyncStateSet proposals. */
 export class ControllerSession {
   private readonly controller: ControllerClient;
-  private readonly registration: Registration;
+  readonly registration: Registration;
   private readonly watchdogHeartbeat: WatchdogHeartbeat;
   private readonly pause: InterruptibleSleep;
   private readonly logLimiter: OncePerMinute;

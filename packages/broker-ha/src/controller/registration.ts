@@ -20,6 +20,12 @@ export class Registration {
     this.file = new IdentityFile(host, options.storePathBrokerIdentity);
   }
 
+  /** @throws HaError HA_IDENTITY_MISMATCH if the store belongs to another group */
+  checkIdentity(): void {
+    const known = this.file.read() ?? this.file.readTemporary();
+    if (known !== undefined) this.check(known);
+  }
+
   /**
    * Reads the id from the identity file, or applies for one. If the response is lost, the temporary file is kept so
    * that the retry uses the same check code (RocketMQ deletes it and wastes the id).
@@ -70,7 +76,9 @@ export class Registration {
     const { brokerClusterName, brokerName, storePathBrokerIdentity } = this.options;
     if (found.clusterName === brokerClusterName && found.brokerName === brokerName) return;
     const text = `${storePathBrokerIdentity} belongs to ${found.clusterName}/${found.brokerName}, not to ${brokerClusterName}/${brokerName}`;
-    throw new HaError('HA_IDENTITY_MISMATCH', text, { hint: 'a store directory belongs to one broker' });
+    throw new HaError('HA_IDENTITY_MISMATCH', text, {
+      hint: 'correct brokerClusterName and brokerName, or use another storePathRootDir',
+    });
   }
 }
 

@@ -50,17 +50,18 @@ describe('the format', () => {
 });
 
 describe('EpochFile', () => {
-  it('takes .bak for a damaged or empty main file, and never throws', () => {
-    const m = machine();
-    const host = m.boot();
+  it('restores either copy from the other, and never throws', () => {
+    const host = machine().boot();
     const file = open(host);
     file.append(1, 0);
     file.append(2, 100);
     for (const damage of ['', 'x', '2\n1\n1-0\n2-100\n']) {
-      host.files.replace(PATH, damage);
-      expect(shown(open(host))).toBe('1-0');
+      for (const path of [PATH, `${PATH}.bak`]) {
+        host.files.replace(path, damage);
+        expect(shown(open(host))).toBe('1-0 2-100');
+      }
     }
-    host.files.replace(`${PATH}.bak`, '');
+    for (const path of [PATH, `${PATH}.bak`]) host.files.replace(path, '');
     expect(shown(open(host))).toBe('');
   });
 

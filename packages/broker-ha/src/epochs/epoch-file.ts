@@ -5,7 +5,8 @@ import { decodeEpochs, encodeEpochs } from './epoch-file-format';
 
 /**
  * Stores the start offset of each master epoch in RocketMQ's file format. Every change is atomic and synced on return
- * (RocketMQ writes in place, unsynced), and keeps the previous content as `.bak`. Entries ascend in epoch and offset.
+ * (RocketMQ writes in place, unsynced), and `.bak` is a second copy. RocketMQ keeps the previous content there, which
+ * would hide the last epoch after damage. Entries ascend in epoch and offset.
  *
  * @source EpochFileCache, CheckpointFile
  */
@@ -17,9 +18,16 @@ export class EpochFile {
     private readonly path: string,
   ) {}
 
-  /** Reads the file. If it is missing or corrupt, falls back to `.bak`, then to an empty list. */
+  /** Reads the file, or else `.bak`, and restores the other copy. If both are missing or damaged, the list is empty. */
   load(): void {
-    this.list = this.readFrom(this.path) ?? this.readFrom(`${this.path}.bak`) ?? [];
+    const copies = [this.readFrom(this.path), this.readFrom(`${this.path}.bak`)];
+    this.list = copies[0] ?? copies[1] ?? [];
+    if (JSON.stringify(copies[0]) === JSON.stringify(copies[1])) return;
+    try {
+      this.write(this.list);
+    } catch (error) {
+      this.host.log?.warn({ path: this.path, error: textOf(error) }, 'failed to restore a copy of the epoch file');
+    }
   }
 
   /** The entries, oldest epoch first. Empty before `load`. */
@@ -69,10 +77,10 @@ export class EpochFile {
 
   private write(list: readonly EpochEntry[]): void {
     const { files, checksums } = this.host;
-    const before = files.readAll(this.path);
-    // Rename, because a copy would need another sync during failover. `load` falls back to `.bak`.
-    if (before !== undefined && before.length > 0) files.rename(this.path, `${this.path}.bak`);
-    files.replace(this.path, encodeEpochs(list, checksums));
+    const text = encodeEpochs(list, checksums);
+    // In this order, so that the fallback is never older than the file.
+    files.replace(`${this.path}.bak`, text);
+    files.replace(this.path, text);
     this.list = list;
   }
 

@@ -6,6 +6,7 @@ import type { Dispatcher } from '../dispatch/dispatcher';
 import type { CommitLog } from '../log/commit-log';
 import type { QueueList } from '../queue/queue-list';
 import type { QueueTable } from '../queue/queue-table';
+import type { DamagedRange } from '../store/scrubber';
 import { backUpTail } from './tail-backup';
 import { ProgressLogger } from './progress-logger';
 import { rebuildQueues } from './rebuild-queues';
@@ -49,6 +50,8 @@ export interface Recovered {
   readonly queuesSyncedTo: number;
   /** Queue files that the previous process wrote for LMQs have the units of all records below this offset. */
   readonly lmqFilesCompleteTo: number;
+  /** Ranges that contain corrupt records and were kept, to be repaired from another replica. Each is within one file. */
+  readonly damaged: readonly DamagedRange[];
 }
 
 /**
@@ -85,6 +88,8 @@ interface ReplayPlan {
  * Finds the end of the log, truncates there, and brings the queues up to date.
  *
  * - The log ends after its last valid record. The rest is zeroed and synced (`cut-comes-back`).
+ * - In controller mode, corruption before the last record of a cleanly stopped store is kept for repair, because
+ *   other replicas would follow a truncation.
  * - Dispatch resumes at the last dispatched record, inclusive (`dispatch-off-by-one`).
  * - Queues that changed since a clean shutdown are rebuilt from the entire log.
  * - After a process crash the page cache is intact, so records below `mark` are not replayed.
@@ -113,7 +118,15 @@ export async function recover(
   if (way !== 'stopped' && checkpoint.lowerTimestamps(trustedTimestamp(deps, start))) await checkpoint.save();
   const known = knownEnd(deps, way, mark);
   const replay = prepareReplay(deps, scanner, start, mark);
-  const { end, dispatched, lastTimestamp } = readLog(deps, scanner, start, replay, limit);
+  let read = readLog(deps, scanner, start, replay, limit);
+  const corrupt: DamagedRange[] = [];
+  while (controllerMode && way === 'stopped') {
+    const readFrom = recordAfter(deps, scanner, read.end);
+    if (readFrom === undefined) break;
+    corrupt.push(...byFile(log, read.end, readFrom));
+    read = readLog(deps, scanner, start, { ...replay, readFrom }, limit);
+  }
+  const { end, dispatched, lastTimestamp } = read;
   replay.settle();
   deps.logger.info({ way, from: replay.readFrom, end, dispatched }, 'commit log recovered');
   if (end < known || (way === 'stopped' && !isZeroAt(log, end))) {
@@ -131,14 +144,28 @@ export async function recover(
   if (way !== 'killed') await queues.sync();
   const queuesSyncedTo = way === 'killed' ? from : dispatcher.position;
   const lmqFilesCompleteTo = damaged.size > 0 ? 0 : way === 'stopped' ? Math.max(0, replay.dispatchFrom) : from;
-  return { end, confirmOffset: controllerMode ? seen : end, lastTimestamp, queuesSyncedTo, lmqFilesCompleteTo };
+  const confirmOffset = controllerMode ? seen : end;
+  return { end, confirmOffset, lastTimestamp, queuesSyncedTo, lmqFilesCompleteTo, damaged: corrupt };
+}
+
+/** A record after `offset` that is valid and that a queue points to, which proves that the log went on. */
+function recordAfter({ log, queues }: RecoveryDeps, scanner: LogScanner, offset: number): number | undefined {
+  const candidates = [queues.recordNear(offset + 1), queues.lastDispatched().start];
+  return candidates.find((start) => start > offset && start < log.writtenEnd && scanner.at(start, log.writtenEnd) > 0);
+}
+
+function byFile({ series, fileSize }: CommitLog, from: number, to: number): DamagedRange[] {
+  const ranges: DamagedRange[] = [];
+  for (let at = from; at < to; at = series.startOf(at) + fileSize)
+    ranges.push({ from: at, to: Math.min(to, series.startOf(at) + fileSize) });
+  return ranges;
 }
 
 function recoverNothing({ log, queues, dispatcher }: RecoveryDeps): Recovered {
   queues.deleteAll();
   log.openAt(0);
   dispatcher.position = 0;
-  return { end: 0, confirmOffset: 0, lastTimestamp: 0, queuesSyncedTo: 0, lmqFilesCompleteTo: 0 };
+  return { end: 0, confirmOffset: 0, lastTimestamp: 0, queuesSyncedTo: 0, lmqFilesCompleteTo: 0, damaged: [] };
 }
 
 function chooseStart(

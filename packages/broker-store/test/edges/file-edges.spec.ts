@@ -287,19 +287,27 @@ describe('20.7 deleted', () => {
     },
   );
 
-  it.each(STOP_MODES)('all log files: an empty store, offsets from 0 (%s)', async (how) => {
-    const { world } = await withKeys();
-    await world.leave(how);
-    world.remove(`${LOG}/`);
-    await world.open();
-    expect([world.fixture.store.log.minOffset(), world.fixture.store.maxOffsetInQueue('T', 0)]).toEqual([-1, 0]);
-    await world.fixture.put(message('T', 0, 'new', keyed('m03')));
-    expect(world.bodies()).toEqual(['new']);
-    expect(world.fixture.store.queryByKey('T', 'key-m03', 9, 0, 2 ** 50).records).toHaveLength(1);
-    await world.again('kill');
-    expect(world.bodies()).toEqual(['new']);
-    await world.leave('stop');
-  });
+  it.each(STOP_MODES)(
+    'all log files: once the checkpoint is deleted too, an empty store with offsets from 0 (%s)',
+    async (how) => {
+      const { world } = await withKeys();
+      await world.leave(how);
+      world.remove(`${LOG}/`);
+      // The killed store had not synced anything yet.
+      if (how === 'stop') {
+        await expect(world.open()).rejects.toMatchObject({ code: 'STORE_CORRUPT' });
+        world.remove('/store/checkpoint');
+      }
+      await world.open();
+      expect([world.fixture.store.log.minOffset(), world.fixture.store.maxOffsetInQueue('T', 0)]).toEqual([-1, 0]);
+      await world.fixture.put(message('T', 0, 'new', keyed('m03')));
+      expect(world.bodies()).toEqual(['new']);
+      expect(world.fixture.store.queryByKey('T', 'key-m03', 9, 0, 2 ** 50).records).toHaveLength(1);
+      await world.again('kill');
+      expect(world.bodies()).toEqual(['new']);
+      await world.leave('stop');
+    },
+  );
 });
 
 describe('20.9 an exactly full queue file', () => {

@@ -222,6 +222,7 @@ export class BrokerCore implements Lifecycle {
    * @throws StoreError; BrokerError METADATA_UNREADABLE
    */
   async start(): Promise<void> {
+    this.replication?.checkIdentity();
     await this.store.takeLock();
     this.tables.open();
     // Topics come first: store recovery needs their queue types.

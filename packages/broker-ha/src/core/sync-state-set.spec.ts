@@ -315,3 +315,14 @@ describe('shrinking', () => {
     expect([fixture.set.ackedOffset, fixture.set.confirmOffset, fixture.set.enough()]).toEqual([1000, 1100, false]);
   });
 });
+
+it('with inSyncReplicas=2, a member is replaced only when those that stay have two copies', () => {
+  const fixture = new Fixture([1, 2, 3], { allAckInSyncStateSet: false, inSyncReplicas: 2 });
+  fixture.connect(2, 1000);
+  fixture.connect(3, 900);
+  fixture.connect(4, 1000);
+  fixture.set.closed(2, 20);
+  expect(fixture.set.takeProposal(fixture.nowMs)).toBeUndefined();
+  fixture.ack(3, 1000);
+  expect(fixture.propose().ids).toEqual([1, 3, 4]);
+});

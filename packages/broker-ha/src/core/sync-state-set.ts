@@ -231,11 +231,9 @@ export class SyncStateSet {
       this.recompute();
       return undefined;
     }
-    if (
-      !this.options.allAckInSyncStateSet &&
-      safeOffset(this.options, this.writtenEnd, this.acksOf(ids)) < this.confirm
-    )
-      return undefined;
+    // The controller may apply the removals without the addition.
+    const staying = ids.filter((id) => this.localIds.includes(id));
+    if (!this.hasEnoughCopies(ids) || !this.hasEnoughCopies(staying)) return undefined;
     this.pendingProposal = { masterEpoch: this.start.masterEpoch, baseSetEpoch: this.setEpoch, ids };
     for (const id of this.leaving) this.proposedOut.add(id);
     for (const id of ids) {
@@ -290,6 +288,11 @@ export class SyncStateSet {
     for (const id of ids) if (id !== this.start.selfId) this.replicaOf(id, this.start.nowMs);
     this.updateEffectiveSet();
     return true;
+  }
+
+  private hasEnoughCopies(ids: readonly number[]): boolean {
+    const { options, writtenEnd, confirm } = this;
+    return options.allAckInSyncStateSet || safeOffset(options, writtenEnd, this.acksOf(ids)) >= confirm;
   }
 
   private forgetLost(setEpoch: number, readSentMs: number | undefined): void {

@@ -5,8 +5,17 @@ import type { ElectMasterCommand } from './command';
 import { accept, reject, type Decision } from './decision';
 import { electMaster, type ElectionChoice } from './election-policy';
 import { applyEvent, type Event } from './event';
-import { electable, liveBroker, mayBeAlive, type LiveView } from './live-view';
-import { ackReplicasOf, isQuorum, liveCandidates, longerThan, needsQuorum, quorumOf, reportsOf } from './log-reports';
+import { electable, liveBroker, mayBeAlive, type LiveBroker, type LiveView } from './live-view';
+import {
+  ackReplicasOf,
+  hasLostAllCopies,
+  isQuorum,
+  liveCandidates,
+  longerThan,
+  needsQuorum,
+  quorumOf,
+  reportsOf,
+} from './log-reports';
 
 /** Epochs are int32 on the wire. Higher values in heartbeats are implausible and ignored. */
 const MAX_CREDIBLE_EPOCH = 2 ** 31 - 1 - 2 ** 20;
@@ -65,8 +74,9 @@ function compareLogs(set: BrokerSet, { brokerId, unclean, live }: ElectMasterCom
   const own = reports.find((one) => one.brokerId === brokerId);
   const isEnough = isQuorum(set, reports);
   if (own === undefined || (!isEnough && !unclean)) return tooFew(set, 'have reported their log end');
-  // A learner's log counts, but cannot be chosen: the election waits for an operator.
-  const best = longerThan(own, reports) ?? own;
+  // A learner cannot be chosen. If its report is needed and its log is the longest, the election waits for an operator.
+  const eligible = reports.filter((one) => electable(live, set, one.brokerId) !== undefined);
+  const best = longerThan(own, isQuorum(set, eligible) ? eligible : reports) ?? own;
   if (best === own && isEnough) return keepMaster(set, brokerId);
   if (electable(live, set, best.brokerId) === undefined) return tooFew(set, 'can become master');
   const event = electionOf(set, best.brokerId, live, best === own ? 'best' : 'longer-log');
@@ -79,7 +89,8 @@ function compareLogs(set: BrokerSet, { brokerId, unclean, live }: ElectMasterCom
  */
 function abandon(set: BrokerSet, live: LiveView): Decision {
   const last = set.lastMaster?.brokerId as number;
-  if (last === set.masterBrokerId || !candidatesOf(set).includes(last)) return tooFew(set, 'are alive');
+  const isEligible = candidatesOf(set).includes(last) && set.members.get(last)?.learner !== true;
+  if (last === set.masterBrokerId || !isEligible) return tooFew(set, 'are alive');
   return elect(set, electionOf(set, last, live, 'too-few-replicas'));
 }
 
@@ -133,7 +144,7 @@ export function electionOf(set: BrokerSet, elected: number, live: LiveView, beca
     because,
     unconfirmed,
     awaitsReports: (unconfirmed && compares && elected !== set.lastMaster?.brokerId) || undefined,
-    mayLoseMessages: (!isClean && set.masterEpoch > 0) || undefined,
+    mayLoseMessages: (!isClean && set.masterEpoch > 0) || hasLostAllCopies(set) || undefined,
   };
 }
 
@@ -150,7 +161,10 @@ export function noMasterEvent(set: BrokerSet, because: string): Event {
 
 function choose(set: BrokerSet, command: ElectMasterCommand): ElectionChoice {
   const { brokerId, designateElect, unclean, live } = command;
-  const eligible = (id: number) => (designateElect && id === brokerId ? liveBroker : electable)(live, set, id);
+  const eligible = (id: number): LiveBroker | undefined => {
+    const broker = liveBroker(live, set, id);
+    return designateElect && id === brokerId && broker?.isStale !== true ? broker : electable(live, set, id);
+  };
   const aliveMember = set.members.has(brokerId) && eligible(brokerId) !== undefined;
   // The first requester becomes the first master. RocketMQ accepts any id here (controller.md 15.1).
   if (set.masterEpoch === 0 && aliveMember) return { elected: brokerId, because: 'designated' };

@@ -10,6 +10,8 @@ export interface LiveBroker {
   readonly maxOffset: number;
   /** The highest master epoch that it knew of; it acknowledges nothing for earlier masters. BatonMQ brokers only. */
   readonly assignedEpoch?: number | undefined;
+  /** It lacks messages that another replica knows to be acknowledged (`stale-replicas.ts`). */
+  readonly isStale?: boolean | undefined;
   /** Smaller is preferred. */
   readonly electionPriority: number;
 }
@@ -33,9 +35,10 @@ export function liveBroker(view: LiveView, set: BrokerSet, brokerId: number): Li
   return view.alive.find((broker) => broker.brokerId === brokerId && broker.clusterName === set.clusterName);
 }
 
-/** As {@link liveBroker}, but undefined for a learner. */
+/** As {@link liveBroker}, but undefined for a learner or a stale replica. */
 export function electable(view: LiveView, set: BrokerSet, brokerId: number): LiveBroker | undefined {
-  return set.members.get(brokerId)?.learner === true ? undefined : liveBroker(view, set, brokerId);
+  const broker = liveBroker(view, set, brokerId);
+  return set.members.get(brokerId)?.learner === true || broker?.isStale === true ? undefined : broker;
 }
 
 /** True if the broker is alive, or not yet seen during a new leader's grace period. */

@@ -8,6 +8,7 @@ import type { LiveView } from './live-view';
 import { quorumOf } from './log-reports';
 import { preferredOver } from './preference';
 import { registerBroker } from './register-broker';
+import { markStale } from './stale-replicas';
 
 /** Log ends of the live brokers, by id. In brackets: from a heartbeat that predates the present election. */
 type Ends = Record<number, number | [number]>;
@@ -123,6 +124,29 @@ describe('with inSyncReplicas=2 of three', () => {
     group.confirm({ 1: 50, 2: 100, 3: [100] });
     expect(group.serving).toBeUndefined();
     group.confirm({ 1: 50, 2: 100, 3: 100 });
+    expect(group.serving).toBe(2);
+  });
+
+  it('a slave that restarted with a shorter log is not elected, but its report counts', () => {
+    const group = new Group(2);
+    const view = group.view.bind(group);
+    group.view = (ends) => markStale(view(ends), [{ brokerId: 2, aheadId: 3 }]);
+    group.elect({ 2: [100], 3: [100] });
+    group.confirm({ 2: 100, 3: 150 });
+    expect(group.serving).toBe(3);
+  });
+
+  it('the possible loss is recorded if two members have lost their tails', () => {
+    const group = new Group(2);
+    group.set = { ...group.set, masterBrokerId: undefined, syncStateSet: [3], doubtful: [1, 2] };
+    expect(group.elect({ 3: 100 }).events).toMatchObject([{ masterBrokerId: 3, mayLoseMessages: true }]);
+  });
+
+  it('a former master that is a learner now neither blocks an election nor is named by an abandoned one', () => {
+    const group = new Group(2, 3, { 1: { learner: true } });
+    group.elect({ 2: [100], 3: [100] });
+    expect(group.elect({ 2: 100 }, { passOver: true }).events).toEqual([]);
+    group.confirm({ 1: 150, 2: 100, 3: 100 });
     expect(group.serving).toBe(2);
   });
 

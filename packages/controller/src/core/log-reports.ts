@@ -30,9 +30,14 @@ export function quorumOf(set: BrokerSet): number {
   return Math.max(1, Math.min(length, quorum));
 }
 
+/** Whether so many members have lost their log tails that no candidate need have every acknowledged message. */
+export const hasLostAllCopies = (set: BrokerSet): boolean =>
+  needsQuorum(set) && (set.doubtful?.length ?? 0) >= (ackReplicasOf(set) as number);
+
 /** Whether one of these candidates must have every acknowledged message. The last master has them by itself. */
 export function isQuorum(set: BrokerSet, brokers: readonly LiveBroker[]): boolean {
-  return brokers.length >= quorumOf(set) || brokers.some(({ brokerId }) => brokerId === set.lastMaster?.brokerId);
+  const hasLastMaster = brokers.some(({ brokerId, isStale }) => brokerId === set.lastMaster?.brokerId && !isStale);
+  return hasLastMaster || brokers.length >= quorumOf(set);
 }
 
 export function liveCandidates(set: BrokerSet, live: LiveView): LiveBroker[] {

@@ -39,12 +39,11 @@ function hasMoreAcknowledged(other: LogReport | undefined, own: LogReport): bool
   return other !== undefined && other.epoch >= own.epoch && (other.acknowledgedOffset ?? -1) > own.maxOffset;
 }
 
-/** The view for an election, in which stale replicas count as dead. */
-export function withoutStale(live: LiveView, stale: readonly StaleReplica[]): LiveView {
-  const excluded = live.alive.filter((broker) => stale.some(({ brokerId }) => brokerId === broker.brokerId));
+/** The view for an election. A stale replica cannot be elected, but its report counts towards a quorum. */
+export function markStale(live: LiveView, stale: readonly StaleReplica[]): LiveView {
+  const isStale = (id: number): boolean => stale.some(({ brokerId }) => brokerId === id);
   return {
     ...live,
-    alive: live.alive.filter((broker) => !excluded.includes(broker)),
-    lost: [...live.lost, ...excluded.map(({ clusterName, brokerId }) => ({ clusterName, brokerId }))],
+    alive: live.alive.map((broker) => (isStale(broker.brokerId) ? { ...broker, isStale: true } : broker)),
   };
 }

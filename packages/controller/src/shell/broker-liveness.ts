@@ -4,7 +4,7 @@ import { DEFAULT_HEARTBEAT_TIMEOUT_MS, LivenessTable, type BrokerKey, type Heart
 import type { LiveView } from '../core/live-view';
 import { ConflictingHeartbeats, nameOf } from './conflicting-heartbeats';
 import type { BrokerSet } from '../core/broker-set';
-import { staleReplicas, withoutStale, type StaleReplica } from '../core/stale-replicas';
+import { staleReplicas, markStale, type StaleReplica } from '../core/stale-replicas';
 
 /** A timer delayed by more than this indicates a process stall; heartbeats may be unread. */
 const STALL_MS = 200;
@@ -158,7 +158,7 @@ export class BrokerLiveness {
 
   /** As `view`, for a command that may elect a master. */
   electionView(set: BrokerSet): LiveView {
-    return withoutStale(this.view(set.brokerName), this.staleReplicas(set));
+    return markStale(this.view(set.brokerName), this.staleReplicas(set));
   }
 
   /** The last heartbeat, even if the broker died long ago. */

@@ -18,7 +18,7 @@ import type { ControllerCounters } from './counters';
 import type { CommandExecutor } from './command-executor';
 import { requestMasterTransfer } from './master-transfer';
 import type { RequestTable } from './request-table';
-import { withoutStale } from '../core/stale-replicas';
+import { markStale } from '../core/stale-replicas';
 
 export interface BrokerRequestDeps {
   readonly machine: ControllerStateMachine;
@@ -132,7 +132,7 @@ export class BrokerRequests {
     const set = this.machine.sets.get(brokerName);
     const isForced = designateElect && unclean === true;
     const stale = set === undefined || isForced ? [] : this.liveness.staleReplicas(set);
-    const live = withoutStale(this.liveness.view(brokerName), stale);
+    const live = markStale(this.liveness.view(brokerName), stale);
     // A command that names the master confirms its election, which only that broker may do.
     const isRepeated = designateElect && set?.masterBrokerId === brokerId && mayBeAlive(live, set, brokerId);
     const outcome = await this.executor.decide({

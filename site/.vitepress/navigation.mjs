@@ -81,6 +81,7 @@ export const english = {
       text: 'Guarantees and limits',
       items: items({
         promises: 'Guarantees and their tests',
+        durability: 'Durability',
         limits: 'Limits',
         compatibility: 'Compatibility',
         clients: 'Tested client behaviour',
@@ -154,6 +155,7 @@ export const chinese = {
         operations: '运维手册',
         console: 'Web 控制台',
         'client-guide': '客户端指南',
+        durability: '持久性',
         limits: '限制',
         benchmarks: '性能测试',
         glossary: '中英术语表',

@@ -31,9 +31,11 @@ export interface Delivery {
 
 /** The events of one run, recorded for the checkers. */
 export class History {
-  readonly acknowledged: Acknowledgement[] = [];
-  readonly brokerAcks: BrokerAck[] = [];
-  readonly delivered: Delivery[] = [];
+  acknowledged: Acknowledgement[] = [];
+  brokerAcks: BrokerAck[] = [];
+  delivered: Delivery[] = [];
+  /** Messages that the consumer need not get: it got a copy that was lost later, or may have passed their offset. */
+  readonly excused = new Set<number>();
   /** Violations detected during the run. */
   readonly violations: string[] = [];
   /** Messages with a lower number may have expired. */

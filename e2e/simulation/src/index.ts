@@ -1,5 +1,6 @@
 export { runScenario, type ScenarioReport } from './scenario/scenario';
-export { planReplication, planScenario, withFaults, type ScenarioPlan } from './scenario/scenario-plan';
+export { planScenario } from './scenario/deployment-plan';
+export { planFeatures, planReplication, withFaults, type ScenarioPlan } from './scenario/scenario-plan';
 export { Coverage } from './scenario/coverage';
 export { workloads } from './workloads';
 export type { ReplicaState } from './checks/final-state';

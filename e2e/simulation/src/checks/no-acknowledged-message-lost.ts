@@ -1,7 +1,7 @@
 import { firstFew, type Check } from './check';
 
 /**
- * With allAckInSyncStateSet=true, every acknowledged message is in a queue of the final master with its body intact,
+ * Every acknowledged message that the guarantees cover is in a queue of the final master with its body intact,
  * and the queues have no gaps.
  */
 export const noAcknowledgedMessageLost: Check = {

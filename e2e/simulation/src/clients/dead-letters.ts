@@ -14,7 +14,11 @@ export async function expectDeadLetters(
   context.eventually(async () => {
     for (const admin of context.admins)
       for (const { body } of (await admin.readAll(queue)).messages) missing.delete(String(body));
-    return [...missing].map((body) => `${body} never reached the dead-letter queue`);
+    return [...missing]
+      .filter(
+        (body) => !context.losses.includes(context.name, body) && !context.losses.mayBeSkipped(context.name, body),
+      )
+      .map((body) => `${body} never reached the dead-letter queue`);
   });
   return (consumption) => {
     if (!consumption.processed) missing.add(consumption.message.body);

@@ -20,26 +20,37 @@ export async function consumeByPull(
 ): Promise<void> {
   const consumerGroup = `${topic.name}-${name}`;
   const client = await topic.createGroup(consumerGroup);
-  const model = topic.model.subscribe(consumerGroup, matches);
+  const model = topic.model.subscribeByPull(consumerGroup, matches);
   const expression = filter && { expressionType: filter.type, subscription: filter.expression };
   for (let queueId = 0; queueId < topic.queues; queueId++)
     pullQueue(topic, client, model, { topic: topic.name, consumerGroup, queueId, ...expression });
 }
 
-export function pullQueue({ context }: TestTopic, client: WireClient, model: GroupModel, queue: Fields): void {
+export function pullQueue(
+  { context, name: topic }: TestTopic,
+  client: WireClient,
+  model: GroupModel,
+  queue: Fields,
+): void {
   const seen = new Map<number, ModelMessage>();
   const uncommitted: Consumption[] = [];
   let offset = 0;
   let highest = 0;
+  const isLost = (message?: ModelMessage): boolean =>
+    message !== undefined && context.losses.includes(topic, message.body);
 
   context.consume(async () => {
     const { code, next, messages } = await client.pull(queue, offset, POLL_MS);
-    if (code === ResponseCode.PULL_OFFSET_MOVED && next < offset)
+    if (
+      code === ResponseCode.PULL_OFFSET_MOVED &&
+      next < offset &&
+      !context.losses.hasOffset(String(queue['topic']), Number(queue['queueId']), next)
+    )
       context.fail(`${model.group} was moved back from offset ${offset} to ${next}`);
     for (const { body, queueOffset } of messages) {
       const consumption = model.deliver(body);
       const before = seen.get(queueOffset) ?? consumption.message;
-      if (before !== consumption.message)
+      if (before !== consumption.message && !isLost(before) && !isLost(consumption.message))
         context.fail(`offset ${queueOffset} held ${before.body}, then ${consumption.message.body}`);
       seen.set(queueOffset, consumption.message);
       consumption.processed = true;
@@ -65,7 +76,7 @@ export function pullQueue({ context }: TestTopic, client: WireClient, model: Gro
   // What was consumed must still be there after later faults, on every replica.
   context.eventually(async () => {
     const problems: string[] = [];
-    const expected = [...seen].filter(([, { sentMs }]) => sentMs > context.expiredUntilMs());
+    const expected = [...seen].filter(([, message]) => message.sentMs > context.expiredUntilMs() && !isLost(message));
     for (const { name, address } of context.cluster.brokers) {
       const { messages } = await client.to(address).readAll(queue);
       const bodies = new Map(messages.map(({ queueOffset, body }) => [queueOffset, String(body)]));

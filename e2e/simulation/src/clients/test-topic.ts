@@ -13,7 +13,7 @@ interface TopicOptions {
 export class TestTopic {
   readonly model: MessageModel;
   /** By queue: the offset of the latest confirmed `append`. */
-  private readonly lastOffsets = new Map<number, number>();
+  private readonly lastOffsets = new Map<number, { readonly offset: number; readonly message: ModelMessage }>();
 
   private constructor(
     readonly context: WorkloadContext,
@@ -59,10 +59,11 @@ export class TestTopic {
     const { ok, fields } = await this.send(message, properties);
     if (!ok) return false;
     const [queueId, offset] = [Number(fields['queueId']), Number(fields['queueOffset'])];
-    const last = earlier.get(queueId) ?? -1;
-    if (!(offset > last))
-      this.context.fail(`${message.body} was confirmed at queue offset ${offset}, after offset ${last}`);
-    this.lastOffsets.set(queueId, offset);
+    const last = earlier.get(queueId);
+    const isLost = (one?: ModelMessage): boolean => one?.state === 'unknown';
+    if (!(offset > (last?.offset ?? -1)) && !isLost(last?.message) && !isLost(message))
+      this.context.fail(`${message.body} was confirmed at queue offset ${offset}, after offset ${last?.offset}`);
+    this.lastOffsets.set(queueId, { offset, message });
     return true;
   }
 }

@@ -3,8 +3,8 @@ import type { SimulatedCluster, SimulatedNode } from '@batonmq/testing';
 
 /** Keeps faults within what replication can survive: one member of the SyncStateSet always keeps its data. */
 export class DataLossGuard {
-  /** The last broker that may have lost data. No other may until it has caught up. */
-  private last: SimulatedNode<Broker> | undefined;
+  /** The last brokers that may have lost data. No other may until they have caught up. */
+  private last: readonly SimulatedNode<Broker>[] = [];
 
   constructor(private readonly cluster: SimulatedCluster) {}
 
@@ -13,14 +13,21 @@ export class DataLossGuard {
     const { cluster, last } = this;
     const broker = cluster.brokers.find((one) => one === node);
     if (broker === undefined) return true;
-    if (last !== undefined && last !== broker && !this.hasCaughtUp(last)) return false;
+    if (last.some((one) => one !== broker && !this.hasCaughtUp(one))) return false;
     // A sole member's acks are only as durable as its own storage.
     const own = broker.service?.replication?.state();
     if (own?.role === 'master' && own.syncStateSet.length < 2) return false;
     const isCandidate = ({ name }: SimulatedNode): boolean =>
       cluster.candidates().includes(cluster.brokerIdOf(name) ?? -1);
     if (!cluster.brokers.some((other) => other !== broker && isCandidate(other))) return false;
-    this.last = broker;
+    this.last = [broker];
+    return true;
+  }
+
+  /** Whether all brokers may lose power now. */
+  admitAll(): boolean {
+    if (!this.last.every((one) => this.hasCaughtUp(one))) return false;
+    this.last = this.cluster.brokers;
     return true;
   }
 

@@ -2,7 +2,7 @@ import { RemotingClient, RequestCode } from '@batonmq/remoting';
 import { BROKER_NAME, CLUSTER_NAME, type SimulatedCluster, type SimulatedNode } from '@batonmq/testing';
 import { WireClient } from '../clients/wire-client';
 import { DataLossGuard } from './data-loss-guard';
-import type { Direction, Fault, Peers, PlannedFault, Target } from './fault';
+import type { Direction, Fault, LastingFault, Peers, PlannedFault, Target } from './fault';
 import { chooseNode, controllerLeader } from './targets';
 import { UntrustedPeer } from './untrusted-peer';
 
@@ -23,7 +23,7 @@ export class FaultRunner {
     /** Machines of clients. */
     private readonly clients: readonly string[],
     /** Called for each fault that the fault model admits. */
-    private readonly onFault: (fault: Fault) => void = () => {},
+    private readonly onFault: (fault: Fault, node: SimulatedNode) => void = () => {},
   ) {
     this.guard = new DataLossGuard(cluster);
     const host = cluster.client('fault-runner');
@@ -37,11 +37,26 @@ export class FaultRunner {
         const node = chooseNode(this.cluster, targetOf(fault), random);
         if (this.over || !this.admits(fault, node)) return;
         this.cluster.world.note(`fault: ${JSON.stringify(fault)} ${node.name}`);
-        if (fault.kind !== 'heal') this.onFault(fault);
+        if (fault.kind !== 'heal') this.onFault(fault, node);
         this.isDisturbed ||= fault.kind !== 'heal' && fault.kind !== 'clock' && node.kind !== 'namesrv';
         this.inject(fault, node);
       });
     }
+  }
+
+  /** Injects a fault that lasts until `end`. */
+  startLasting({ target, how }: LastingFault, random: number): void {
+    const node = chooseNode(this.cluster, target, random);
+    const fault = (
+      {
+        dead: { kind: 'kill', target, downMs: Infinity },
+        partitioned: { kind: 'isolate', target, from: 'all', direction: 'both' },
+        slow: { kind: 'slow-link', target, ms: 150 },
+      } as const
+    )[how];
+    this.cluster.world.note(`lasting fault: ${node.name} is ${how}`);
+    this.onFault(fault, node);
+    this.inject(fault, node);
   }
 
   /** Stops injecting faults, heals the network and disks, and restarts stopped nodes. */
@@ -68,7 +83,7 @@ export class FaultRunner {
     for (const node of this.cluster.nodes) if (node.problem?.includes('(simulated)')) node.start();
   }
 
-  /** The documented remedy for a replica whose log ends before the master's begins (docs/limits.md). */
+  /** The documented remedy for a replica whose log ends before the master's begins (docs/durability.md). */
   emptyExpiredReplicas(): void {
     const { brokers, master, world } = this.cluster;
     const masterStart = master?.service?.store.log.minOffset() ?? 0;
@@ -91,6 +106,8 @@ export class FaultRunner {
       case 'bad-disk':
       case 'full-disk':
         return this.guard.admit(node);
+      case 'crash-all':
+        return this.guard.admitAll();
       case 'replace-disk': {
         // A disturbed master may have asked to shrink the set to itself. Only an operator can recover from losing that disk.
         const masterId = cluster.groupState()?.masterBrokerId;
@@ -101,7 +118,7 @@ export class FaultRunner {
         // Committed entries must survive on a majority.
         return cluster.controllers.length >= 3 && cluster.controllersAreHealthy();
       case 'switch':
-        return node.machine.running && controllerLeader(cluster) !== undefined;
+        return node.machine.running && controllerLeader(cluster) !== undefined && !isLearner(cluster, node);
       case 'impersonate':
         return node.machine.running && cluster.master !== undefined;
       default:
@@ -120,6 +137,12 @@ export class FaultRunner {
         return this.startLater(node, fault.downMs);
       case 'kill-all':
         for (const broker of cluster.brokers) this.inject({ ...fault, kind: 'kill', target: 'replica' }, broker);
+        return;
+      case 'crash-all':
+        for (const [index, broker] of cluster.brokers.entries()) {
+          broker.crash(fault);
+          this.startLater(broker, fault.downMs * (1 + index / 2));
+        }
         return;
       case 'stop':
         return this.stop(node, fault.downMs);
@@ -197,7 +220,7 @@ export class FaultRunner {
       if (isInSync) this.elect(node);
       else this.later(20, electWhenInSync);
     };
-    if (promote) electWhenInSync();
+    if (promote && !isLearner(this.cluster, node)) electWhenInSync();
   }
 
   /** As `mqadmin electMaster`. */
@@ -221,6 +244,7 @@ export class FaultRunner {
   }
 
   private startLater(node: SimulatedNode, downMs: number): void {
+    if (downMs === Infinity) return;
     this.cluster.world.after(downMs, () => {
       if (!this.over && !node.machine.running) node.start();
     });
@@ -264,6 +288,9 @@ export class FaultRunner {
     else this.cluster.partition(a, b, { oneWay: direction === 'out' });
   }
 }
+
+const isLearner = ({ learners }: SimulatedCluster, node: SimulatedNode): boolean =>
+  learners.some((one) => one === node);
 
 function targetOf(fault: Fault): Target {
   if ('target' in fault) return fault.target;

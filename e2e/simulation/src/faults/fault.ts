@@ -1,11 +1,12 @@
 import type { Prng } from '@batonmq/simulator';
 
 /**
- * The fault model. Durations are in virtual ms. The data of at least one SyncStateSet member always survives:
+ * The fault model. Durations are in virtual ms. Except in `crash-all`, one SyncStateSet member keeps its data:
  *
  * - Any process may be killed at any time, even all brokers at once, because the page cache survives.
  * - One broker may lose power, and unsynced data with it, if the set has another member. It may restart immediately.
  *   The next may follow only after recovery: with ASYNC_FLUSH, an ack only covers each member's page cache.
+ * - All brokers of a group may lose power at once, unless one of them has not recovered from an earlier loss.
  * - One broker's disk may temporarily fail or fill up, or be replaced by an empty one, under the same rule as power loss.
  * - An operator may switch the master at any time, also to a replaced replica as soon as it is in sync (`promote`).
  * - Controllers and name servers may lose power at any time, because controllers sync before responding.
@@ -20,6 +21,7 @@ export type Fault =
   | { readonly kind: 'stop'; readonly target: Target; readonly downMs: number }
   | { readonly kind: 'crash'; readonly target: Target; readonly downMs: number; readonly silent: boolean }
   | { readonly kind: 'kill-all'; readonly downMs: number }
+  | { readonly kind: 'crash-all'; readonly downMs: number; readonly silent: boolean }
   | { readonly kind: 'freeze'; readonly target: Target; readonly ms: number }
   | { readonly kind: 'isolate'; readonly target: Target; readonly from: Peers; readonly direction: Direction }
   | { readonly kind: 'split'; readonly mask: number; readonly direction: Direction }
@@ -34,10 +36,17 @@ export type Fault =
   | { readonly kind: 'impersonate'; readonly ms: number }
   | { readonly kind: 'heal' };
 
+/** A fault of one node that does not heal by itself. `slow` adds 300 ms to each round trip to the other brokers. */
+export interface LastingFault {
+  readonly target: 'master' | 'replica' | 'controller-leader' | 'namesrv';
+  readonly how: 'dead' | 'partitioned' | 'slow';
+}
+
 /** The columns of the coverage table. */
 export const FAULT_KINDS = Object.keys({
   ...{ kill: 0, 'kill-all': 0, stop: 0, crash: 0, freeze: 0, isolate: 0, split: 0, 'slow-link': 0, 'slow-disk': 0 },
   ...{ 'bad-disk': 0, 'full-disk': 0, 'replace-disk': 0, switch: 0, 'lose-store': 0, clock: 0, impersonate: 0 },
+  'crash-all': 0,
 } satisfies Record<Exclude<Fault['kind'], 'heal'>, 0>);
 
 /** The role of the affected node, resolved when the fault is injected. */
@@ -110,6 +119,20 @@ export function generateOperatorActions(prng: Prng, forMs: number, hasOtherGroup
     });
   if (hasOtherGroup) faults.push({ kind: prng.pick(['kill', 'stop']), target: 'other-group', downMs });
   return faults.map((fault) => ({ atMs: prng.next() * forMs, fault, random: prng.next() }));
+}
+
+export function generateLastingFault(prng: Prng): LastingFault {
+  const target = prng.pick([
+    'master',
+    'master',
+    'master',
+    'replica',
+    'replica',
+    'controller-leader',
+    'controller-leader',
+    'namesrv',
+  ] as const);
+  return { target, how: target === 'replica' && prng.chance(0.3) ? 'slow' : prng.pick(['dead', 'partitioned']) };
 }
 
 function randomClockFault(prng: Prng): Fault {

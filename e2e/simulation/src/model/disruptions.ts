@@ -1,4 +1,5 @@
 import type { Fault } from '../faults/fault';
+import type { Hazard } from './guarantees';
 
 /** Consumer progress is copied to slaves every second. */
 const REPLICATION_LAG_MS = 2000;
@@ -6,7 +7,15 @@ const REPLICATION_LAG_MS = 2000;
 const SAVE_LAG_MS = 5000 + REPLICATION_LAG_MS;
 /** A pop ack waits in the timer until the invisible time (at most 5 s here) ends, where a clock step delays it (decision 17). */
 const ACK_IN_TIMER_MS = 6000;
-const LOSES_MEMORY: readonly Fault['kind'][] = ['kill', 'kill-all', 'crash', 'bad-disk', 'full-disk', 'replace-disk'];
+const LOSES_MEMORY: readonly Fault['kind'][] = [
+  'kill',
+  'kill-all',
+  'crash',
+  'crash-all',
+  'bad-disk',
+  'full-disk',
+  'replace-disk',
+];
 /** These end invisible times or discard state without a change of master. */
 const DISTURBS_MASTER: readonly Fault['kind'][] = ['clock', 'bad-disk', 'full-disk'];
 /** One fault can have a message stored twice, and both copies delivered again. */
@@ -14,18 +23,32 @@ const DUPLICATES_PER_FAULT = 3;
 /** After recovery: a queue lock, or a small clock step, can hold a message back for a minute. */
 const LATEST_DUPLICATE_MS = 70_000;
 
+/** These affect every replica, whichever node they name. */
+const OF_ALL_NODES: readonly Fault['kind'][] = ['kill-all', 'crash-all', 'split', 'impersonate'];
+/** A master that is healthy and reachable must keep its role despite these. */
+const KEEPS_MASTER: readonly Fault['kind'][] = ['clock', 'slow-link'];
+const PLANNED: readonly Fault['kind'][] = ['switch', 'stop'];
+
+interface Period {
+  readonly kind: Fault['kind'];
+  readonly node: { readonly name: string; readonly kind: string } | undefined;
+  readonly fromMs: number;
+  toMs: number;
+}
+
 /** The periods of virtual time from each fault until the cluster had recovered from it. */
 export class Disruptions {
-  private readonly periods: { readonly kind: Fault['kind']; readonly fromMs: number; toMs: number }[] = [];
+  private readonly periods: Period[] = [];
   /** Polls that bring `masterChanged` up to date. */
   readonly beforeEachCheck: (() => void)[] = [];
   private masterChangedMs = -1;
+  private forcedElectionMs = -1;
   private calmSinceMs = 0;
 
   constructor(private readonly now: () => number) {}
 
-  begin(kind: Fault['kind']): void {
-    this.periods.push({ kind, fromMs: this.now(), toMs: Infinity });
+  begin(kind: Fault['kind'], node?: Period['node']): void {
+    this.periods.push({ kind, node, fromMs: this.now(), toMs: Infinity });
   }
 
   recovered(): void {
@@ -36,6 +59,47 @@ export class Disruptions {
   /** Whether a fault, of any kind by default, was in effect at some time since `fromMs`. */
   since(fromMs: number, kind?: Fault['kind']): boolean {
     return this.periods.some((period) => period.toMs >= fromMs && (kind === undefined || period.kind === kind));
+  }
+
+  /** Whether a fault of this kind is in effect, on this node if one is named. */
+  isInEffect(kind: Fault['kind'], nodeName?: string): boolean {
+    return this.periods.some(
+      (period) =>
+        period.toMs === Infinity && period.kind === kind && (nodeName === undefined || affects(period, nodeName)),
+    );
+  }
+
+  /** Whether a fault in effect is a reason to replace this master. */
+  mayDepose(master: string): boolean {
+    return this.periods.some((period) => {
+      const { kind, node, toMs } = period;
+      if (toMs !== Infinity || KEEPS_MASTER.includes(kind)) return false;
+      const isByOperator = kind === 'switch' || kind === 'replace-disk';
+      return isByOperator || affects(period, master) || (kind === 'isolate' && node?.kind === 'controller');
+    });
+  }
+
+  /** Call on an election that the operator has allowed to lose messages. */
+  forcedElection(): void {
+    this.forcedElectionMs = this.now();
+  }
+
+  /** Whether this column of the table of guarantees applies to a record that was written at `fromMs`. */
+  hazardSince(fromMs: number, hazard: Hazard): boolean {
+    const periods = this.periods.filter(({ toMs, node }) => toMs >= fromMs && node?.kind !== 'namesrv');
+    switch (hazard) {
+      case 'planned-switch':
+        return periods.some(({ kind }) => PLANNED.includes(kind));
+      case 'failover':
+        return periods.some(({ kind }) => !PLANNED.includes(kind) && !KEEPS_MASTER.includes(kind));
+      case 'power-loss':
+        return periods.some((period) => period.kind === 'crash-all' && period.fromMs >= fromMs);
+      case 'forced-election':
+        // A deposed master goes on writing until it learns of the election.
+        return periods.some((period) => period.fromMs <= this.forcedElectionMs);
+      default:
+        return hazard satisfies never;
+    }
   }
 
   /** Call while a replica group has no master or several, and when its master changes or restarts. */
@@ -65,3 +129,5 @@ export class Disruptions {
     return causes.length * DUPLICATES_PER_FAULT;
   }
 }
+
+const affects = ({ kind, node }: Period, name: string): boolean => node?.name === name || OF_ALL_NODES.includes(kind);

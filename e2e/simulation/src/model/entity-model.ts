@@ -26,17 +26,21 @@ export const UNSPECIFIED = 'unspecified';
 export function modelEntities(context: WorkloadContext, kind: EntityKind): void {
   const { random } = context;
   const possible = new Map<string, readonly string[]>();
+  const periods = new Map<string, [fromMs: number, toMs: number]>();
   let count = 0;
   const lifeCycle = async (): Promise<boolean> => {
     const name = `${kind.prefix}${count++}`;
     const changes = kind.changes(name);
+    const fromMs = context.now();
     let before = 'absent';
     for (const [state, request] of changes.slice(0, 1 + random.int(changes.length + 1))) {
       possible.set(name, [before, state]);
+      periods.set(name, [fromMs, Infinity]);
       const { ok } = await request();
       context.note(`${name} -> ${state}: ${ok ? 'confirmed' : 'unknown'}`);
       if (!ok) return false;
       possible.set(name, [state]);
+      periods.set(name, [fromMs, context.now()]);
       before = state;
       if (random.chance(0.4)) await context.sleep(random.between(0, 300));
     }
@@ -46,7 +50,8 @@ export function modelEntities(context: WorkloadContext, kind: EntityKind): void 
   context.produce(400, lifeCycle);
   context.verify(async () => {
     for (const [name, states] of possible) {
-      if (states.includes(UNSPECIFIED)) continue;
+      const [fromMs = 0, toMs] = periods.get(name) ?? [];
+      if (states.includes(UNSPECIFIED) || context.losses.ofMetadata(fromMs, toMs)) continue;
       const found = await kind.observe(name);
       if (!states.includes(found)) context.fail(`${name}: expected "${states.join('" or "')}", found "${found}"`);
     }

@@ -1,5 +1,6 @@
 import type { Fault } from '../faults/fault';
 import { Disruptions } from './disruptions';
+import { Losses } from './losses';
 import { MessageModel } from './message-model';
 
 function setUp() {
@@ -7,7 +8,15 @@ function setUp() {
   const now = (): number => clock.ms;
   const disruptions = new Disruptions(now);
   const fail = jest.fn();
-  const model = new MessageModel({ now, disruptions, fail, note() {}, eventually() {} });
+  const model = new MessageModel({
+    name: 't',
+    now,
+    disruptions,
+    losses: new Losses(disruptions),
+    fail,
+    note() {},
+    eventually() {},
+  });
   const group = model.subscribe('g');
   return { clock, disruptions, fail, model, group, deliver: () => group.deliver(Buffer.from('m-0')) };
 }

@@ -6,7 +6,10 @@ export interface ModelMessage {
   readonly body: string;
   readonly number: number;
   readonly sentMs: number;
-  /** `confirmed` must be delivered, `cancelled` must not, `unknown` (no successful response) may be. */
+  /**
+   * `confirmed` must be delivered, `cancelled` must not, `unknown` (no successful response) may be. It becomes `unknown`
+   * again if the record that decided it is among the permitted losses.
+   */
   state: 'unknown' | 'confirmed' | 'cancelled';
   notBeforeMs: number;
   /** The client abandoned, or may yet abandon, an attempt that was in flight. */
@@ -30,26 +33,55 @@ const CLOCK_CATCH_UP_MS = 2000;
 /** Shorter than every request timeout and invisible time. */
 const PROMPT_MS = 1400;
 
-type Context = Pick<WorkloadContext, 'now' | 'fail' | 'note' | 'eventually' | 'disruptions'>;
+type Context = Pick<WorkloadContext, 'now' | 'fail' | 'note' | 'eventually' | 'disruptions' | 'losses' | 'name'>;
 
 /** The reference model of a topic: which messages each consumer group must, may and must not receive. */
 export class MessageModel {
   readonly messages = new Map<string, ModelMessage>();
 
-  constructor(private readonly context: Context) {}
+  constructor(
+    private readonly context: Context,
+    private readonly topic = context.name,
+  ) {}
 
   /** Call it before the message is sent. */
   add(label = 'm'): ModelMessage {
     const number = this.messages.size;
     const body = `${label}-${number}`;
-    const message: ModelMessage = { body, number, sentMs: this.context.now(), state: 'unknown', notBeforeMs: 0 };
+    const { context, topic } = this;
+    let state: ModelMessage['state'] = 'unknown';
+    let [confirmedMs, decidedMs] = [Infinity, Infinity];
+    const message: ModelMessage = {
+      body,
+      number,
+      sentMs: context.now(),
+      notBeforeMs: 0,
+      get state() {
+        if (state === 'confirmed' && context.losses.includes(topic, body, decidedMs)) return 'unknown';
+        return state === 'cancelled' && context.losses.between(confirmedMs, decidedMs) ? 'unknown' : state;
+      },
+      set state(next) {
+        state = next;
+        decidedMs = context.now();
+        if (next === 'confirmed') confirmedMs = decidedMs;
+      },
+    };
     this.messages.set(body, message);
     return message;
   }
 
   /** Registers the checks of one consumer group. */
   subscribe(group: string, matches: (message: ModelMessage) => boolean = () => true): GroupModel {
-    const model = new GroupModel(this.context, this.messages, group, matches);
+    return this.register(new GroupModel(this.context, this.messages, this.topic, group, matches, () => false));
+  }
+
+  /** The same for a group whose consumers keep their own offsets, which a loss can leave ahead of the queue. */
+  subscribeByPull(group: string, matches: (message: ModelMessage) => boolean = () => true): GroupModel {
+    const mayBeSkipped = ({ body }: ModelMessage): boolean => this.context.losses.mayBeSkipped(this.topic, body);
+    return this.register(new GroupModel(this.context, this.messages, this.topic, group, matches, mayBeSkipped));
+  }
+
+  private register(model: GroupModel): GroupModel {
     this.context.eventually(() => model.problems());
     return model;
   }
@@ -63,9 +95,15 @@ export class GroupModel {
   constructor(
     private readonly context: Context,
     private readonly messages: ReadonlyMap<string, ModelMessage>,
+    private readonly topic: string,
     readonly group: string,
     private readonly matches: (message: ModelMessage) => boolean,
+    private readonly mayBeSkipped: (message: ModelMessage) => boolean,
   ) {}
+
+  mustReceive(message: ModelMessage): boolean {
+    return message.state === 'confirmed' && this.matches(message) && !this.mayBeSkipped(message);
+  }
 
   /** Records and checks a delivery. Follow it with `failures++`, or with `processed = true` and `commit`. */
   deliver(bytes: Uint8Array): Consumption {
@@ -105,14 +143,21 @@ export class GroupModel {
       const { body, state } = message;
       const consumption = this.consumptions.get(message);
       if (consumption === undefined) {
-        if (state === 'confirmed' && this.matches(message))
-          problems.push(`${this.group} never received confirmed message ${body}`);
+        if (this.mustReceive(message)) problems.push(`${this.group} never received confirmed message ${body}`);
         else if (state === 'cancelled' && this.context.now() < message.notBeforeMs + 2000)
           problems.push(`${body} is not due yet`);
       } else if (state === 'cancelled') this.context.fail(`${this.group} received cancelled message ${body}`);
-      else if (!consumption.processed) problems.push(`${body} was not redelivered to ${this.group}`);
+      else if (!consumption.processed && !this.mayBeGone(message))
+        problems.push(`${body} was not redelivered to ${this.group}`);
     }
     return problems;
+  }
+
+  private mayBeGone(message: ModelMessage): boolean {
+    return (
+      this.mayBeSkipped(message) ||
+      (message.state === 'unknown' && this.context.losses.includes(this.topic, message.body))
+    );
   }
 }
 

@@ -3,6 +3,9 @@ import { capabilities } from '@batonmq/capabilities';
 import { BROKER_NAME, SimulatedCluster, type SimulatedNode } from '@batonmq/testing';
 import { History } from '../history';
 import { Disruptions } from '../model/disruptions';
+import { guaranteeOf } from '../model/guarantees';
+import { Losses } from '../model/losses';
+import { WrittenRecords } from '../model/written-records';
 import type { Workload } from '../workloads/workload';
 import { isExpectedErrorLog } from './error-logs';
 import type { ScenarioPlan } from './scenario-plan';
@@ -36,6 +39,8 @@ export class Environment {
   readonly clientMachines: string[] = [];
   readonly history = new History();
   readonly disruptions = new Disruptions(() => this.cluster.world.now());
+  readonly losses = new Losses(this.disruptions);
+  private readonly logs: WrittenRecords[];
   readonly violations = new Set<string>();
   readonly allowedErrorLogs: RegExp[] = [];
   /** Messages sent before this virtual time may have expired. */
@@ -67,6 +72,16 @@ export class Environment {
     });
     this.groups.set(BROKER_NAME, this.cluster.brokers);
     if (this.has('two-groups')) this.groups.set(SECOND_GROUP, this.cluster.addReplicaGroup(SECOND_GROUP, 2));
+    this.logs = [...this.groups].map(
+      ([name, replicas]) => new WrittenRecords(name, replicas, () => this.cluster.world.now()),
+    );
+  }
+
+  /** From now on, what the table of guarantees names for the brokers' settings may be lost. What exists so far may not. */
+  async allowLosses(): Promise<void> {
+    const brokers = [...this.groups.values()].flat().map(({ service }) => service as Broker);
+    if (this.has('power-loss-of-set')) await Promise.all(brokers.map(({ store }) => store.log.sync()));
+    this.losses.allow(guaranteeOf((brokers[0] as Broker).core.config), this.logs);
   }
 
   /** Reports every change of master to `disruptions` from now on. */
@@ -82,7 +97,10 @@ export class Environment {
       };
       this.disruptions.beforeEachCheck.push(poll);
       void (async () => {
-        for (;;) await this.sleep(POLL_MS).then(poll);
+        for (;;) {
+          await this.sleep(POLL_MS).then(poll);
+          this.losses.update();
+        }
       })();
     }
   }
@@ -122,7 +140,8 @@ export class Environment {
         const { syncStateSet, masterEpoch } = master?.service?.replication?.state() ?? {};
         const follows = ({ service }: SimulatedNode<Broker>): boolean =>
           service?.replication?.state().masterEpoch === masterEpoch;
-        return deposed.length === 0 && syncStateSet?.length === replicas.length && replicas.every(follows);
+        const members = replicas.filter((node) => !this.cluster.learners.includes(node));
+        return deposed.length === 0 && syncStateSet?.length === members.length && replicas.every(follows);
       })
     );
   }

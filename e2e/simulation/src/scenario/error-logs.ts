@@ -1,32 +1,54 @@
 import type { Fault } from '../faults/fault';
 import type { Disruptions } from '../model/disruptions';
 
-/** Error-level lines that are the right reaction to a fault of the given kinds, or of any kind. */
-const EXPECTED: readonly (readonly [RegExp, ...Fault['kind'][]])[] = [
-  [/the clock went back|clock stepped back/, 'clock'],
+/** An error-level line that is the right reaction to a fault, from its injection until the cluster has recovered. */
+interface Expected {
+  readonly line: RegExp;
+  /** Faults of the node that logs it. */
+  readonly own?: readonly Fault['kind'][];
+  /** Faults of any node. */
+  readonly any?: readonly Fault['kind'][];
+}
+
+const DISK: readonly Fault['kind'][] = ['bad-disk', 'full-disk'];
+const POWER: readonly Fault['kind'][] = ['crash', 'crash-all'];
+const DELAYS: readonly Fault['kind'][] = ['isolate', 'split', 'freeze'];
+const CLOCK_WENT_BACK = /the clock went back|clock stepped back/;
+
+const EXPECTED: readonly Expected[] = [
   // A role assignment that a partition delayed is rejected.
-  [/the controller reports epoch \d+, this log has seen/, 'isolate', 'split', 'freeze'],
+  { line: /the controller reports epoch \d+, this log has seen/, any: DELAYS },
   // The controllers failed right after an election.
-  [/role change failed; retrying .* error=request 1002/],
+  { line: /role change failed; retrying .* error=request 1002/, any: [...DELAYS, 'kill', 'crash', 'lose-store'] },
   // A broker that has suspended its heartbeats declines: its disk failed after the election, or heartbeats were forged.
-  [/role change failed; retrying .* could not be confirmed/, 'bad-disk', 'full-disk', 'impersonate'],
-  // The assignment was delayed until the controller had replaced it, and the group has no master to name instead.
-  [/role change failed; retrying .* could not be confirmed/, 'isolate', 'split', 'freeze'],
-  [/moved a segment past the log end/],
-  [/truncating the log after its last valid record|the rest must be restored/, 'crash', 'bad-disk', 'full-disk'],
+  // Or the assignment was delayed until the controller had replaced it, and the group has no master to name instead.
+  { line: /role change failed; retrying .* could not be confirmed/, own: [...DISK, 'impersonate'], any: DELAYS },
+  { line: /the rest must be restored/, own: [...POWER, ...DISK] },
   // A slave appends bytes as they arrive, so its log can end inside a record.
-  [/truncating the log after its last valid record/, 'kill', 'kill-all', 'stop'],
-  [/commit log not writable; stepping down/, 'bad-disk', 'full-disk'],
+  {
+    line: /truncating the log after its last valid record/,
+    own: [...POWER, ...DISK, 'kill', 'kill-all', 'stop'],
+  },
+  // Any replica that was ahead of the new master truncates its log.
+  {
+    line: /moved a segment past the log end/,
+    any: [...POWER, ...DISK, ...DELAYS, 'kill', 'kill-all', 'stop', 'switch', 'replace-disk', 'impersonate'],
+  },
+  { line: /commit log not writable; stepping down/, own: DISK },
 ];
 
-export const FAULT_ERROR_LOGS = EXPECTED.map(([pattern]) => pattern);
+export const FAULT_ERROR_LOGS = [CLOCK_WENT_BACK, ...EXPECTED.map(({ line }) => line)];
 
+/** @param line starts with the name of the machine and a colon */
 export function isExpectedErrorLog(line: string, disruptions: Disruptions): boolean {
-  // Injected errors carry this mark.
+  // Injected errors carry this mark, and only the faulty node gets them.
   if (line.includes('(simulated)')) return true;
+  // The timestamps of a clock that was ahead stay in the log of every replica.
+  if (CLOCK_WENT_BACK.test(line)) return disruptions.since(0, 'clock');
+  const node = line.slice(0, line.indexOf(':'));
   return EXPECTED.some(
-    ([pattern, ...kinds]) =>
+    ({ line: pattern, own = [], any = [] }) =>
       pattern.test(line) &&
-      (kinds.length === 0 ? disruptions.since(0) : kinds.some((kind) => disruptions.since(0, kind))),
+      (own.some((kind) => disruptions.isInEffect(kind, node)) || any.some((kind) => disruptions.isInEffect(kind))),
   );
 }

@@ -1,6 +1,6 @@
 import { Prng } from '@batonmq/simulator';
 import type { SimulatedClusterOptions } from '@batonmq/testing';
-import { generateFaults, generateOperatorActions, type PlannedFault } from '../faults/fault';
+import { generateFaults, generateOperatorActions, type LastingFault, type PlannedFault } from '../faults/fault';
 import { workloads } from '../workloads';
 import { SETTINGS, type Setting } from './settings';
 
@@ -10,6 +10,8 @@ export interface Round {
   readonly faults: readonly PlannedFault[];
   /** Workloads that send nothing until the faults are over. */
   readonly quiet: readonly string[];
+  /** Follows `durationMs`, and heals only after the group has shown that it serves despite it. */
+  readonly lasting?: LastingFault;
 }
 
 /** Everything that a seed decides before the run starts. */
@@ -22,10 +24,12 @@ export interface ScenarioPlan {
   readonly drainLimitMs?: number;
 }
 
-/** Draws a subset of all features, operator actions and faults. The same seed always gives the same plan. */
-export function planScenario(seed: number): ScenarioPlan {
+/** Draws a subset of all features, operator actions and faults, for a group with `allAckInSyncStateSet=true`. */
+export function planFeatures(seed: number): ScenarioPlan {
   const prng = new Prng(seed).split('product');
-  const settings = (Object.keys(SETTINGS) as Setting[]).filter((name) => prng.split(name).chance(SETTINGS[name]));
+  const settings: Setting[] = (Object.keys(SETTINGS) as (keyof typeof SETTINGS)[]).filter((name) =>
+    prng.split(name).chance(SETTINGS[name]),
+  );
   // Mostly few workloads, which keeps a seed cheap and its trace readable; sometimes most of them.
   const share = prng.chance(0.04) ? 0.8 : 0.16;
   const drawn = workloads

@@ -5,10 +5,12 @@ import { firstFew, type Check } from '../checks/check';
 import { controllersConverged, watchControllers } from '../checks/controllers-agree';
 import { readReplica } from '../checks/final-state';
 import { observeBrokerAcks } from '../checks/observe-broker-acks';
+import { watchElections } from '../checks/watch-elections';
 import { FaultRunner } from '../faults/fault-runner';
 import { workloads } from '../workloads';
 import { replication } from '../workloads/replication';
 import type { Workload } from '../workloads/workload';
+import { Availability } from './availability';
 import { Environment, RECOVERY_LIMIT_MS } from './environment';
 import { expireLog } from './retention';
 import type { Round, ScenarioPlan } from './scenario-plan';
@@ -21,6 +23,8 @@ export interface ScenarioReport {
   /** Operations of all workloads that the cluster confirmed. */
   readonly confirmed: number;
   readonly faults: number;
+  /** Records that were lost as the table of guarantees allows. */
+  readonly lost: number;
   /** Each injected fault, paired with each feature that was in use. */
   readonly encounters: readonly (readonly [feature: string, fault: string])[];
   readonly virtualMs: number;
@@ -50,6 +54,7 @@ export async function runScenario(
   const { world } = cluster;
   mutate?.(cluster);
   observeBrokerAcks(cluster, history);
+  watchElections(environment);
   if (cluster.controllers.length > 1) watchControllers(cluster, history);
 
   const scenario = new Scenario(plan, environment, selected);
@@ -64,6 +69,7 @@ export async function runScenario(
     violations: [...history.violations, ...environment.violations],
     confirmed: [...scenario.contexts.keys()].reduce((sum, { traffic }) => sum + traffic.confirmed, 0),
     faults: scenario.faults,
+    lost: environment.losses.count,
     encounters: scenario.encounters,
     virtualMs: world.now(),
     events: world.events,
@@ -99,6 +105,7 @@ class Scenario {
       await this.forEach((context, workload) => workload.setUp(context));
       // Slaves and name servers learn of the last change shortly after it is confirmed.
       await environment.sleep(500);
+      await environment.allowLosses();
       for (const [index, round] of this.plan.rounds.entries()) {
         if (index === 1) await this.betweenRounds();
         await this.runRound(round);
@@ -111,18 +118,25 @@ class Scenario {
     }
   }
 
-  private async runRound({ durationMs, faults, quiet }: Round): Promise<void> {
+  private async runRound({ durationMs, faults, quiet, lasting }: Round): Promise<void> {
     const { environment } = this;
     const { cluster, disruptions } = environment;
-    const runner = new FaultRunner(cluster, environment.clientMachines, ({ kind }) => {
+    const runner = new FaultRunner(cluster, environment.clientMachines, ({ kind }, node) => {
       this.faults++;
-      disruptions.begin(kind);
+      disruptions.begin(kind, node);
       for (const feature of this.features) this.encounters.push([feature, kind]);
     });
     cluster.world.note('phase: load');
     for (const { name, traffic } of this.contexts.keys()) traffic.enter(quiet.includes(name) ? 'drain' : 'load');
     runner.start(faults);
     await environment.sleep(durationMs);
+    if (lasting !== undefined) {
+      const inject = (): void => runner.startLasting(lasting, this.operator.random.next());
+      // Load for the whole time would cost much and show little.
+      const stopEarly = cluster.world.after(2000, () => this.enter('drain'));
+      await new Availability(environment, this.operator).during(lasting, inject);
+      stopEarly();
+    }
     runner.end();
     // The load goes on during the first part of the recovery, which is when most elections happen.
     const stopLoad = cluster.world.after(1500, () => this.enter('drain'));
@@ -188,6 +202,7 @@ class Scenario {
     const { environment } = this;
     const { cluster, history } = environment;
     const { master } = cluster;
+    environment.losses.removeFrom(history, replication.name);
     if (master === undefined)
       return environment.fail(`there is no master at the end: ${JSON.stringify(cluster.groupState())}`);
     const slaves = cluster.brokers.filter((node) => node !== master && node.service !== undefined);

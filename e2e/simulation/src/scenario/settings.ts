@@ -15,7 +15,21 @@ export const SETTINGS = {
   'heavy-load': 0.08,
 };
 
-export type Setting = keyof typeof SETTINGS;
+/** The same for the ways to deploy a group. */
+export const DEPLOYMENT_SETTINGS = {
+  /** One more replica, with `asyncLearner=true`. */
+  learner: 0.12,
+  'unclean-elections': 0.08,
+  /** All replicas lose power at once in each round. */
+  'power-loss-of-set': 0.12,
+  /** The smallest tail cache, short queue and index files, and a few messages per pull. */
+  'tiny-limits': 0.15,
+  'sync-from-last-file': 0.04,
+  /** One workload sends thousands of messages a second. */
+  'high-rate': 0.03,
+};
+
+export type Setting = keyof typeof SETTINGS | keyof typeof DEPLOYMENT_SETTINGS;
 
 export const SECOND_GROUP = 'broker-b';
 export const CLUSTER_USER = { accessKey: 'cluster', secretKey: 'cluster-secret' };

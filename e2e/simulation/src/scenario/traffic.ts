@@ -12,6 +12,7 @@ export type Phase = 'load' | 'probe' | 'drain' | 'idle';
 interface TrafficDeps {
   readonly random: Prng;
   readonly disruptions: Disruptions;
+  has(setting: 'high-rate'): boolean;
   sleep(ms: number): Promise<void>;
   fail(violation: string): void;
 }
@@ -58,7 +59,7 @@ export class Traffic {
       () => this.phase !== 'idle',
       async () => {
         await step();
-        await this.deps.sleep(this.deps.random.between(0, CONSUMER_PAUSE_MS));
+        await this.deps.sleep(this.deps.random.between(0, CONSUMER_PAUSE_MS / (this.deps.has('high-rate') ? 20 : 1)));
       },
     );
   }

@@ -11,6 +11,8 @@ import { Traffic } from './traffic';
 type RetentionEvent = 'expiry' | 'expired';
 type Task = () => Promise<void>;
 
+const HIGH_RATE_LOOPS = 6;
+
 /** What a workload uses to reach the cluster, generate traffic and register its checks. */
 export class WorkloadContext {
   readonly random: Prng;
@@ -29,6 +31,7 @@ export class WorkloadContext {
     private readonly environment: Environment,
     readonly cluster = environment.cluster,
     readonly disruptions = environment.disruptions,
+    readonly losses = environment.losses,
     readonly history = environment.history,
   ) {
     this.random = new Prng(cluster.world.seed).split(`workload ${name}`);
@@ -44,7 +47,8 @@ export class WorkloadContext {
    * and again after each recovery. @param operation resolves to whether it was confirmed
    */
   produce(pauseMs: number, operation: () => Promise<boolean>): void {
-    this.traffic.produce(pauseMs, operation);
+    if (!this.has('high-rate')) return this.traffic.produce(pauseMs, operation);
+    for (let loop = 0; loop < HIGH_RATE_LOOPS; loop++) this.traffic.produce(pauseMs / 50, operation);
   }
 
   /** Repeats a step for the whole run, except in idle periods. */

@@ -39,7 +39,7 @@ export const clientOrdered: Workload = {
       const { message } = consumption;
       seen.add(message);
       for (const earlier of [...topic.model.messages.values()].slice(0, message.number))
-        if (earlier.state === 'confirmed' && keyOf(earlier) === keyOf(message) && !seen.has(earlier))
+        if (keyOf(earlier) === keyOf(message) && !seen.has(earlier) && ordered.model.mustReceive(earlier))
           context.fail(`${message.body} overtook ${earlier.body}`);
       ordered.model.commit(consumption, COMMIT_INTERVAL_MS);
     }).start();
@@ -80,7 +80,7 @@ export const clientPolling: Workload = {
 async function subscribe(topic: TestTopic, role: string) {
   const group = `${topic.name}-${role}`;
   const options = { ...topic.context.clientOptions(role, await topic.createGroup(group)), group, topic: topic.name };
-  return { options, model: topic.model.subscribe(group) };
+  return { options, model: role === 'simple' ? topic.model.subscribe(group) : topic.model.subscribeByPull(group) };
 }
 
 function produce(topic: TestTopic, keyOf?: (message: ModelMessage) => string): void {

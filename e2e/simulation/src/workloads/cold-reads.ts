@@ -14,7 +14,7 @@ export const coldReads: Workload = {
     const topic = await TestTopic.create(context);
     const queue = { topic: topic.name, consumerGroup: 'cold-readers' };
     const reader = await topic.createGroup(queue.consumerGroup);
-    const model = topic.model.subscribe(queue.consumerGroup);
+    const model = topic.model.subscribeByPull(queue.consumerGroup);
     for (const { address } of context.cluster.brokers)
       await expectOk(
         context.admin.to(address).call(RequestCode.UPDATE_COLD_DATA_FLOW_CTR_CONFIG, {}, `${queue.consumerGroup}=1500`),

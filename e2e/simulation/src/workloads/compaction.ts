@@ -1,5 +1,6 @@
 import * as capability from '@batonmq/capabilities';
 import { consumeByPop } from '../clients/pop-consumer';
+import { consumeByPull } from '../clients/pull-consumer';
 import { TestTopic } from '../clients/test-topic';
 import type { ModelMessage } from '../model/message-model';
 import type { Workload } from './workload';
@@ -19,8 +20,8 @@ export const compaction: Workload = {
     const reader = await topic.createGroup(queue.consumerGroup);
     const writes = new Map<string, ModelMessage[]>();
     // Only if no key is overwritten must a consumer see every message.
-    const hasUniqueKeys = context.random.chance(0.3);
-    if (hasUniqueKeys) await consumeByPop(topic);
+    const hasUniqueKeys = context.random.chance(0.3) || context.has('high-rate');
+    if (hasUniqueKeys) await (context.has('high-rate') ? consumeByPull : consumeByPop)(topic);
 
     context.produce(100, () => {
       const key = `key${hasUniqueKeys || context.random.chance(0.3) ? writes.size : context.random.int(writes.size)}`;

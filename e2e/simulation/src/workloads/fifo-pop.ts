@@ -27,7 +27,7 @@ export const fifoPop: Workload = {
       const sinceMs = Math.min(holder.requestedMs, requestedMs);
       const overlaps = holder.lastOffset >= firstUnprocessed && context.now() < sinceMs + INVISIBLE_MS - CLOCK_SKEW_MS;
       // A clock that jumps ahead ends the invisible time early.
-      if (overlaps && !disruptions.since(sinceMs, 'clock'))
+      if (overlaps && !disruptions.since(sinceMs, 'clock') && !context.losses.between(sinceMs))
         context.fail(`two consumers hold the queue at offset ${firstUnprocessed}`);
       holder = { requestedMs, lastOffset };
 

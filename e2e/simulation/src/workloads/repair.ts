@@ -23,7 +23,9 @@ export const repair: Workload = {
       return ok;
     });
     context.verify(async () => {
-      const { body, offset } = random.pick(stored.splice(0));
+      const { body, offset } = random.pick(
+        stored.splice(0).filter((one) => !context.losses.includes(topic.name, one.body)),
+      );
       const { name, service } = random.pick(cluster.brokers);
       if (service === undefined) throw new Error(`${name} is not running`);
       const { files } = service.core.host;

@@ -56,10 +56,11 @@ export const replication: Workload = {
         history.delivered.push({ number, queueId, queueOffset, physicalOffset, atMs: context.now() });
       },
     ).start();
-    context.eventually(() =>
-      history.acknowledged
-        .filter(({ number }) => !seen.has(number))
-        .map(({ number }) => `message ${number} was never consumed`),
-    );
+    context.eventually(() => {
+      context.losses.removeFrom(history, topic);
+      return history.acknowledged
+        .filter(({ number }) => !seen.has(number) && !history.excused.has(number))
+        .map(({ number }) => `message ${number} was never consumed`);
+    });
   },
 };

@@ -38,7 +38,7 @@ export const lmq: Workload = {
     pullQueue(
       topic,
       consumer,
-      topic.model.subscribe(queue.consumerGroup, ({ number }) => number % 2 === 0),
+      topic.model.subscribeByPull(queue.consumerGroup, ({ number }) => number % 2 === 0),
       queue,
     );
     context.produce(150, async () => {

@@ -52,7 +52,7 @@ export const staticTopics: Workload = {
     const producer = await context.user('static-writer', 'Pub', [`Topic:${topic}`]);
     const reader = await context.user('static-reader', 'Sub', [`Topic:${topic}`, `Group:${queue.consumerGroup}`]);
     const model = new MessageModel(context);
-    const group = model.subscribe(queue.consumerGroup);
+    const group = model.subscribeByPull(queue.consumerGroup);
     // The steps of `mqadmin remappingStaticTopic`; each is repeated until it is confirmed.
     const steps = [() => map(to, first, undecided), () => map(from, first, undecided), () => map(to, first, second)];
     const leader = (): string => context.masterAddress(steps.length === 0 ? to : from);

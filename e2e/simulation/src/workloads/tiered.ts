@@ -40,14 +40,15 @@ export const tiered: Workload = {
   async setUp(context) {
     const topic = await TestTopic.create(context, { queues: QUEUES });
     const store = SimulatedObjectStore.of(context.cluster.world);
-    const sent: Sent[] = [];
+    const confirmed: Sent[] = [];
+    const sent = (): Sent[] => confirmed.filter(({ body }) => !context.losses.includes(topic.name, body));
     injectFaults(context, store);
     context.produce(80, async () => {
       const message = topic.model.add();
       const { ok, fields } = await topic.send(message, { KEYS: message.body, PADDING });
       if (!ok) return false;
       const logOffset = parseOffsetMessageId(String(fields['msgId'])).physicalOffset;
-      sent.push({
+      confirmed.push({
         body: message.body,
         queueId: Number(fields['queueId']),
         queueOffset: Number(fields['queueOffset']),
@@ -59,7 +60,7 @@ export const tiered: Workload = {
     for (let queueId = 0; queueId < QUEUES; queueId++) replay(context, reader, queueId, sent);
     await popAfterExpiry(topic, sent);
     context.eventually(() => unfinishedUploads(context, store));
-    context.eventually(() => unreadable(context, reader, sent));
+    context.eventually(() => unreadable(context, reader, sent()));
   },
 };
 
@@ -76,15 +77,18 @@ function injectFaults(context: WorkloadContext, store: SimulatedObjectStore): vo
 }
 
 /** Reads a queue from its first message, again and again. */
-function replay(context: WorkloadContext, reader: WireClient, queueId: number, sent: readonly Sent[]): void {
+function replay(context: WorkloadContext, reader: WireClient, queueId: number, sent: () => Sent[]): void {
   let offset = 0;
   context.consume(async () => {
     const queue = { topic: context.name, consumerGroup: 'tiered-pull', queueId, maxMsgNums: 8 };
     const { code, messages, next } = await reader.pull(queue, offset);
     if (next > offset + messages.length) context.fail(`a pull moved queue ${queueId} from offset ${offset} to ${next}`);
     for (const [at, { body, queueOffset }] of messages.entries()) {
-      const expected = sent.find((one) => one.queueId === queueId && one.queueOffset === offset + at)?.body;
-      if (queueOffset !== offset + at || String(body) !== (expected ?? String(body)))
+      const expected = sent().find((one) => one.queueId === queueId && one.queueOffset === offset + at)?.body;
+      if (
+        queueOffset !== offset + at ||
+        (String(body) !== (expected ?? String(body)) && !context.losses.includes(context.name, String(body)))
+      )
         context.fail(
           `expected ${expected} at ${queueId}@${offset + at}, found ${String(body)} of offset ${queueOffset}`,
         );
@@ -94,7 +98,7 @@ function replay(context: WorkloadContext, reader: WireClient, queueId: number, s
 }
 
 /** Starts a pop group once the log has expired. It drops some messages, which are then revived from the object store. */
-async function popAfterExpiry(topic: TestTopic, sent: readonly Sent[]): Promise<void> {
+async function popAfterExpiry(topic: TestTopic, sent: () => Sent[]): Promise<void> {
   const { context } = topic;
   const client = await topic.createGroup('tiered-pop');
   const processed = new Set<string>();
@@ -107,7 +111,9 @@ async function popAfterExpiry(topic: TestTopic, sent: readonly Sent[]): Promise<
       }
     });
     context.eventually(() =>
-      sent.filter(({ body }) => !processed.has(body)).map(({ body }) => `${body} was not popped`),
+      sent()
+        .filter(({ body }) => !processed.has(body))
+        .map(({ body }) => `${body} was not popped`),
     );
   });
 }
@@ -139,9 +145,9 @@ async function unreadable(context: WorkloadContext, reader: WireClient, sent: re
     if (oldest === undefined) continue;
     const admin = context.admin.to(address);
     const range = { maxNum: 32, beginTimestamp: 0, endTimestamp: Number.MAX_SAFE_INTEGER };
-    // A power loss can drop keys from the local index (docs/limits.md), but not from an uploaded one.
+    // A power loss can drop keys from the local index (docs/durability.md), but not from an uploaded one.
     const isLocal = oldest.logOffset >= (service?.core.store.log.minOffset() ?? Infinity);
-    const mayLackKey = isLocal && context.disruptions.since(0, 'crash');
+    const mayLackKey = isLocal && (context.disruptions.since(0, 'crash') || context.disruptions.since(0, 'crash-all'));
     const lookups = {
       id: await admin.call(RequestCode.VIEW_MESSAGE_BY_ID, { topic, offset: oldest.logOffset }),
       ...(!mayLackKey && { key: await admin.call(RequestCode.QUERY_MESSAGE, { topic, key: oldest.body, ...range }) }),

@@ -13,8 +13,8 @@ export const traces: Workload = {
     const queue = { topic: TRACE_TOPIC, consumerGroup: 'trace-readers' };
     await expectOk(context.admin.createGroup(queue.consumerGroup));
     const producer = await context.user('tracer', 'Pub', [`Topic:${TRACE_TOPIC}`]);
-    const model = new MessageModel(context);
-    const group = model.subscribe(queue.consumerGroup);
+    const model = new MessageModel(context, TRACE_TOPIC);
+    const group = model.subscribeByPull(queue.consumerGroup);
     context.produce(500, async () => {
       const message = model.add();
       const { ok } = await producer.send(TRACE_TOPIC, message.body);

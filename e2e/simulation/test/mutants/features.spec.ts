@@ -5,9 +5,9 @@ import type { Host } from '@batonmq/host';
 import { decodeMessage, isSystemTopic, propertyOf } from '@batonmq/message';
 import { ForwardingHeader, Requests } from '@batonmq/protocol';
 import type { SimulatedCluster } from '@batonmq/testing';
-import { planScenario, runScenario, type Fault, type ScenarioPlan } from '../../src';
+import { planFeatures, runScenario, type Fault, type ScenarioPlan } from '../../src';
 
-/** A bug that BatonMQ or RocketMQ once had. The seeds draw the same plans as in `npm run simulate`. */
+/** A bug that BatonMQ or RocketMQ once had. The seeds draw the same features and faults as in `npm run simulate`. */
 interface Mutant {
   readonly name: string;
   /** Seeds that do not draw these workloads and settings, and such a fault, are skipped to save time. */
@@ -173,7 +173,7 @@ it.each(mutants)(`detected within ${SEEDS} seeds: $name`, async (mutant) => {
     for (const node of brokers) node.onCreated(({ core }) => mutant.mutate(core));
   };
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const plan = planScenario(seed);
+    const plan = planFeatures(seed);
     if (!isPromising(plan, mutant)) continue;
     // Waiting for lost messages is most of the cost. The control run below has the same limit.
     const hurried = { ...plan, drainLimitMs: 20_000 };

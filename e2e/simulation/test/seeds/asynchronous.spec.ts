@@ -1,9 +1,9 @@
-import { planScenario, runScenario, type ScenarioPlan } from '../../src';
+import { planFeatures, runScenario, type ScenarioPlan } from '../../src';
 import { seeds } from './depth';
 
 /** RocketMQ's default: a send is acknowledged before it is replicated. */
 function planAsynchronous(seed: number): ScenarioPlan {
-  const plan = planScenario(seed);
+  const plan = planFeatures(seed);
   const brokerProperties = { ...plan.cluster.brokerProperties, allAckInSyncStateSet: 'false' };
   return { ...plan, cluster: { ...plan.cluster, brokerProperties } };
 }

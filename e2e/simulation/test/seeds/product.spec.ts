@@ -1,4 +1,4 @@
-import { planScenario, runScenario, workloads } from '../../src';
+import { planFeatures, planScenario, runScenario, workloads } from '../../src';
 import { seeds } from './depth';
 
 it.each(seeds(8, 200))('npm run simulate -- --seed %i', async (seed) => {
@@ -7,7 +7,7 @@ it.each(seeds(8, 200))('npm run simulate -- --seed %i', async (seed) => {
 
 it('runs all workloads at once, and replays the run exactly', async () => {
   const plan = {
-    ...planScenario(2),
+    ...planFeatures(2),
     settings: ['acl', 'two-groups'] as const,
     workloads: workloads.map(({ name }) => name),
   };

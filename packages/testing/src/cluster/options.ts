@@ -9,6 +9,8 @@ export interface SimulatedClusterOptions extends WorldOptions {
   readonly controllers?: number;
   /** Replicas of the one group. Default 3. */
   readonly brokers?: number;
+  /** How many of `brokers`, counted from the last, have `asyncLearner=true`. Default 0. */
+  readonly learners?: number;
   /** `quick` (default): about an eighth of RocketMQ's timeouts; `default`: RocketMQ's timeouts. */
   readonly pace?: 'quick' | 'default';
   /** RocketMQ keys that override the cluster's settings. */

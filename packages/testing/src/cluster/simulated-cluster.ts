@@ -49,6 +49,8 @@ export class SimulatedCluster {
   readonly nameServers: readonly SimulatedNode<NameServer>[];
   readonly controllers: readonly SimulatedNode<Controller>[];
   readonly brokers: readonly SimulatedNode<Broker>[];
+  /** Those of `brokers` that never join the SyncStateSet. */
+  readonly learners: readonly SimulatedNode<Broker>[];
   /** The brokers of `addReplicaGroup`. */
   readonly otherBrokers: SimulatedNode<Broker>[] = [];
   /** `ip:port;ip:port` */
@@ -70,7 +72,11 @@ export class SimulatedCluster {
     this.nameServers = names.map((machine) => this.nameServer(machine));
     const peers = controllers.map(({ name, address }) => ({ id: name, address }));
     this.controllers = controllers.map((machine, index) => this.controller(machine, `n${index}`, peers));
-    this.brokers = brokers.map((machine) => this.broker(machine));
+    const members = brokers.length - (options.learners ?? 0);
+    this.brokers = brokers.map((machine, index) =>
+      this.broker(machine, index < members ? {} : { asyncLearner: 'true' }),
+    );
+    this.learners = this.brokers.slice(members);
   }
 
   /** All nodes, running or not: name servers, then controllers, then brokers. */
@@ -232,17 +238,18 @@ export class SimulatedCluster {
     );
   }
 
-  /** Whether the master and the active controller agree that all replicas are in the SyncStateSet. */
+  /** Whether the master and the active controller agree that all replicas but the learners are in the SyncStateSet. */
   isComplete(): boolean {
     const { master } = this;
     const state = this.groupState();
     if (master === undefined || state === undefined) return false;
     const replica = master.service?.replication?.state();
+    const members = this.brokers.length - this.learners.length;
     return (
-      state.syncStateSet.length === this.brokers.length &&
+      state.syncStateSet.length === members &&
       state.masterEpoch === replica?.masterEpoch &&
       state.masterBrokerId === replica.brokerControllerId &&
-      replica.syncStateSet.length === this.brokers.length
+      replica.syncStateSet.length === members
     );
   }
 

@@ -1,0 +1,53 @@
+import type { Environment } from '../scenario/environment';
+
+interface ElectionRecord {
+  readonly brokerName: string;
+  readonly masterEpoch: number;
+  readonly masterBrokerId?: number;
+  readonly formerMasterBrokerId?: number;
+  readonly cause: string;
+  readonly mayLoseMessages?: boolean;
+}
+
+/** The part of a controller that records elections. */
+interface Recorder {
+  readonly machine: {
+    readonly elections: { readonly all: readonly ElectionRecord[] };
+    onEvent(listener: (event: { readonly kind: string }) => void): void;
+  };
+}
+
+/**
+ * Fails the run on an election that no fault calls for, or that makes a learner master. Reports to the model the
+ * elections that may lose messages by the operator's choice.
+ */
+export function watchElections(environment: Environment): void {
+  const { cluster, disruptions } = environment;
+  const seen = new Set<string>();
+  const judge = (record: ElectionRecord, nameOf: (brokerId?: number) => string | undefined): void => {
+    const { brokerName, masterEpoch, cause, mayLoseMessages } = record;
+    const [former, elected] = [nameOf(record.formerMasterBrokerId), nameOf(record.masterBrokerId)];
+    const what = `epoch ${masterEpoch} of ${brokerName}, from ${former} to ${elected} (${cause})`;
+    cluster.world.note(`election: ${what}${mayLoseMessages ? ', may lose messages' : ''}`);
+    if (mayLoseMessages && (environment.has('unclean-elections') || cause === 'operator')) disruptions.forcedElection();
+    if (cluster.learners.some(({ name }) => name === elected)) environment.fail(`a learner was elected: ${what}`);
+    // These continue an election that was judged before.
+    if (former === undefined || cause === 'longer-log' || cause === 'master-unconfirmed') return;
+    if (!disruptions.mayDepose(former)) environment.fail(`needless election: ${what}`);
+  };
+  for (const node of cluster.controllers) {
+    node.onCreated((controller) => {
+      const { machine } = controller as unknown as Recorder;
+      machine.onEvent(({ kind }) => {
+        if (kind !== 'masterElected') return;
+        for (const record of machine.elections.all) {
+          const key = `${record.brokerName} ${record.masterEpoch}`;
+          if (seen.has(key)) continue;
+          seen.add(key);
+          const members = controller.status().sets.get(record.brokerName)?.members;
+          judge(record, (id = -1) => cluster.nodes.find(({ address }) => address === members?.get(id)?.address)?.name);
+        }
+      });
+    });
+  }
+}

@@ -1,0 +1,58 @@
+/** How many members of the SyncStateSet have a message when it is acknowledged. */
+export type AckRule = 'one' | 'several' | 'all';
+export type Flush = 'ASYNC_FLUSH' | 'SYNC_FLUSH';
+
+/** The events after which acknowledged messages may be missing, with their titles in docs/durability.md. */
+export const HAZARDS = {
+  'planned-switch': 'planned switch, graceful stop',
+  failover: 'failover',
+  'power-loss': 'power loss of the whole set',
+  'forced-election': 'unclean or forced election',
+};
+export type Hazard = keyof typeof HAZARDS;
+
+/** `unreplicated`: what the next master had not copied. `unsynced`: what it had not synced to its disk. */
+export type Loss = 'nothing' | 'unreplicated' | 'unsynced';
+
+export interface Guarantee {
+  readonly ack: AckRule;
+  readonly flush: Flush;
+  readonly loses: Readonly<Record<Hazard, Loss>>;
+}
+
+const row = (ack: AckRule, flush: Flush, failover: Loss, powerLoss: Loss): Guarantee => ({
+  ack,
+  flush,
+  loses: { 'planned-switch': 'nothing', failover, 'power-loss': powerLoss, 'forced-election': 'unreplicated' },
+});
+
+/**
+ * The table of docs/durability.md; a spec compares the two. What consumers have seen is as safe as what was acknowledged.
+ * The simulation excuses a missing message only by a cell of this table.
+ */
+export const GUARANTEES: readonly Guarantee[] = [
+  row('one', 'ASYNC_FLUSH', 'unreplicated', 'unsynced'),
+  row('one', 'SYNC_FLUSH', 'unreplicated', 'unreplicated'),
+  row('several', 'ASYNC_FLUSH', 'nothing', 'unsynced'),
+  row('several', 'SYNC_FLUSH', 'nothing', 'nothing'),
+  row('all', 'ASYNC_FLUSH', 'nothing', 'unsynced'),
+  row('all', 'SYNC_FLUSH', 'nothing', 'nothing'),
+];
+
+/** The broker keys that the guarantees depend on. */
+export interface DurabilityKeys {
+  readonly allAckInSyncStateSet: boolean;
+  readonly inSyncReplicas: number;
+  readonly minInSyncReplicas: number;
+  readonly flushDiskType: string;
+}
+
+export function guaranteeOf({ allAckInSyncStateSet, inSyncReplicas, flushDiskType }: DurabilityKeys): Guarantee {
+  const ack = allAckInSyncStateSet ? 'all' : inSyncReplicas > 1 ? 'several' : 'one';
+  return GUARANTEES.find((one) => one.ack === ack && one.flush === flushDiskType) as Guarantee;
+}
+
+/** Whether a complete group of `replicas` (not counting learners) accepts sends after one of them has failed for good. */
+export function survivesLossOfOne(keys: DurabilityKeys, replicas: number): boolean {
+  return replicas - 1 >= Math.max(keys.minInSyncReplicas, keys.allAckInSyncStateSet ? 1 : keys.inSyncReplicas);
+}

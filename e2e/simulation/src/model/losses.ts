@@ -1,0 +1,109 @@
+import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
+import { BROKER_NAME } from '@batonmq/testing';
+import { bodyOf, type History } from '../history';
+import type { Disruptions } from './disruptions';
+import { HAZARDS, type Guarantee, type Hazard } from './guarantees';
+import type { WrittenRecord, WrittenRecords } from './written-records';
+
+/**
+ * The records that are gone and that the table of guarantees allows to be gone. The checks expect everything else:
+ * a record that is discarded without such a reason excuses nothing.
+ */
+export class Losses {
+  private readonly lost: (WrittenRecord & { readonly hazards: readonly Hazard[] })[] = [];
+  private readonly lostPlaces = new Set<string>();
+  private guarantee: Guarantee | undefined;
+  private logs: readonly WrittenRecords[] = [];
+
+  constructor(private readonly disruptions: Disruptions) {}
+
+  /** Until this is called, nothing may be lost. */
+  allow(guarantee: Guarantee, logs: readonly WrittenRecords[]): void {
+    this.guarantee = guarantee;
+    this.logs = logs;
+  }
+
+  get count(): number {
+    return this.update().length;
+  }
+
+  /** Whether a record that was written in this period is lost. */
+  between(fromMs: number, toMs = Infinity): boolean {
+    return this.update().some(({ atMs }) => atMs >= fromMs && atMs <= toMs);
+  }
+
+  /** The same for topics, groups and other metadata, which every member has before a change is confirmed. */
+  ofMetadata(fromMs: number, toMs = Infinity): boolean {
+    const isSevere = (hazard: Hazard): boolean =>
+      hazard === 'forced-election' || this.guarantee?.loses[hazard] === 'unsynced';
+    return this.update().some(({ atMs, hazards }) => atMs >= fromMs && atMs <= toMs && hazards.some(isSevere));
+  }
+
+  /** Whether a record of this message is lost that was written by `untilMs`. */
+  includes(topic: string, body: string, untilMs = Infinity): boolean {
+    return this.update().some((record) => record.atMs <= untilMs && isOf(record, topic, body));
+  }
+
+  /** Whether a lost record had this queue offset, in the first replica group. */
+  hasOffset(topic: string, queueId: number, offset: number): boolean {
+    return this.count > 0 && this.lostPlaces.has(`${BROKER_NAME} ${topic} ${queueId}@${offset}`);
+  }
+
+  /**
+   * Whether a consumer that keeps its own offset may miss a message that is in the log: it has the queue offset of a
+   * lost one, or the consumer sent it back for a retry and that copy is lost.
+   */
+  mayBeSkipped(topic: string, body: string): boolean {
+    if (this.count === 0) return false;
+    if (this.lost.some((record) => isOf(record, topic, body) && isSentBack(record))) return true;
+    const hasReusedOffset = (record: WrittenRecord): boolean =>
+      isOf(record, topic, body) && placesOf(record).some((place) => this.lostPlaces.has(place));
+    return this.logs.some(({ all }) => all.some(hasReusedOffset));
+  }
+
+  /** Removes the lost messages of a topic from its history. */
+  removeFrom(history: History, topic: string): void {
+    if (this.count === 0) return;
+    const starts = new Set(this.lost.map(({ message }) => `${message.physicalOffset} ${String(message.body)}`));
+    const ends = new Set(this.lost.map(({ broker, endOffset }) => `${broker} ${endOffset}`));
+    const isKept = ({ number, physicalOffset }: { number: number; physicalOffset: number }): boolean =>
+      !starts.has(`${physicalOffset} ${String(bodyOf(number))}`);
+    for (const { number } of history.delivered) history.excused.add(number);
+    history.acknowledged = history.acknowledged.filter(isKept);
+    history.delivered = history.delivered.filter(isKept);
+    history.brokerAcks = history.brokerAcks.filter(({ broker, endOffset }) => !ends.has(`${broker} ${endOffset}`));
+    for (const { number } of history.acknowledged)
+      if (!history.excused.has(number) && this.mayBeSkipped(topic, String(bodyOf(number)))) history.excused.add(number);
+  }
+
+  /** Compares the log of each new master with what was written before. */
+  update(): Losses['lost'] {
+    for (const record of this.logs.flatMap((log) => log.takeDiscarded())) {
+      const hazards = (Object.keys(HAZARDS) as Hazard[]).filter(
+        (hazard) => this.guarantee?.loses[hazard] !== 'nothing' && this.disruptions.hazardSince(record.atMs, hazard),
+      );
+      if (hazards.length === 0) continue;
+      this.lost.push({ ...record, hazards });
+      for (const place of placesOf(record)) this.lostPlaces.add(place);
+    }
+    return this.lost;
+  }
+}
+
+function isOf({ message }: WrittenRecord, topic: string, body: string): boolean {
+  const { properties } = message;
+  if (message.body.length !== body.length || String(message.body) !== body) return false;
+  return [message.topic, properties.get('REAL_TOPIC'), properties.get('RETRY_TOPIC')].includes(topic);
+}
+
+function isSentBack({ message: { topic, properties } }: WrittenRecord): boolean {
+  const destination = properties.get('REAL_TOPIC') ?? topic;
+  return [topic, destination].some((name) => name.startsWith(RETRY_PREFIX) || name.startsWith(DLQ_PREFIX));
+}
+
+/** Its position in its queue, and in a light message queue. */
+function placesOf({ group, message: { topic, queueId, queueOffset, properties } }: WrittenRecord): string[] {
+  const lmq = properties.get('INNER_MULTI_DISPATCH');
+  const inLmq = lmq === undefined ? [] : [`${group} ${lmq} 0@${properties.get('INNER_MULTI_QUEUE_OFFSET')}`];
+  return [`${group} ${topic} ${queueId}@${queueOffset}`, ...inLmq];
+}

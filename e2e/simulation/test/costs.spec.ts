@@ -108,7 +108,7 @@ async function costsAt(count: number): Promise<Record<string, number>> {
   cluster.kill(master);
   await send('a message to the next master');
   const { syncs, bytes } = work.get(slave)!;
-  // The epoch file and its directory; the .bak file is the previous version under a new name.
+  // The epoch file and its directory; its .bak copy is not synced.
   expect(syncs.map((path) => path.split('/').at(-1)?.split('.')[0])).toEqual(['epochFileCheckpoint', 'store']);
   expect(bytes).toBe(0);
   return costs;

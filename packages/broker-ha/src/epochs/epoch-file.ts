@@ -77,11 +77,17 @@ export class EpochFile {
 
   private write(list: readonly EpochEntry[]): void {
     const { files, checksums } = this.host;
-    const text = encodeEpochs(list, checksums);
-    // In this order, so that the fallback is never older than the file.
-    files.replace(`${this.path}.bak`, text);
+    const text = Buffer.from(encodeEpochs(list, checksums));
     files.replace(this.path, text);
     this.list = list;
+    // Not synced, because that would delay a failover. After a power loss, `load` restores it.
+    const copy = files.open(`${this.path}.bak`, 'create');
+    try {
+      copy.writeSync(text, 0, text.length, 0);
+      copy.truncateSync(text.length);
+    } finally {
+      copy.close();
+    }
   }
 
   private readFrom(path: string): readonly EpochEntry[] | undefined {

@@ -1,4 +1,5 @@
 export { isHostName, listenHost, parseAddress, splitAddresses, type HostAndPort } from './address';
+export { DecayingBackoff } from './decaying-backoff';
 export { BatonError, HostError, codeOf, textOf, type HostErrorCode } from './errors';
 export { freePorts } from './free-ports';
 export { parentDirectory } from './path';

@@ -1,4 +1,4 @@
-import type { Cancel, Host } from '@batonmq/host';
+import { DecayingBackoff, type Cancel, type Host } from '@batonmq/host';
 
 export interface DiskHealthPorts {
   /** The error that currently prevents writes, if any. */
@@ -19,7 +19,7 @@ const STALL_MS = 200;
 /** A master steps down after waiting this long for its disk. */
 const DISK_TIMEOUT_MS = 1000;
 /** The timeout doubles after each step-down, because failing over does not help if all disks are slow. */
-const MAX_DISK_TIMEOUT_MS = 60_000;
+const TIMEOUT_BACKOFF_MS = { min: DISK_TIMEOUT_MS, max: 60_000, halfLifeMs: 600_000 };
 
 /**
  * Suspends heartbeats while the log is not writable or the disk hangs, so that another member is elected
@@ -27,7 +27,7 @@ const MAX_DISK_TIMEOUT_MS = 60_000;
  */
 export class DiskHealthMonitor {
   private unhealthy = false;
-  private timeoutMs = DISK_TIMEOUT_MS;
+  private readonly timeoutMs = new DecayingBackoff(TIMEOUT_BACKOFF_MS);
   private lastCheckMs = Number.POSITIVE_INFINITY;
   /** End of the last process stall; earlier waiting is not attributed to the disk. */
   private lastStallMs = Number.NEGATIVE_INFINITY;
@@ -53,7 +53,7 @@ export class DiskHealthMonitor {
     this.lastCheckMs = nowMs;
     if (stalled) this.lastStallMs = nowMs;
     if (stalled) return;
-    const reason = this.reason();
+    const reason = this.reason(nowMs);
     const unhealthy = reason !== undefined && (this.unhealthy || ports.isReplaceable());
     if (unhealthy === this.unhealthy) return;
     this.unhealthy = unhealthy;
@@ -66,14 +66,14 @@ export class DiskHealthMonitor {
     }
   }
 
-  private reason(): string | undefined {
+  private reason(nowMs: number): string | undefined {
     const { ports } = this;
     const failure = ports.failure();
     if (failure !== undefined) return failure.message;
     const waitedMs = Math.min(ports.diskWaitMs(), this.lastCheckMs - this.lastStallMs);
     if (this.unhealthy) return waitedMs >= DISK_TIMEOUT_MS ? 'the disk is not responding' : undefined;
-    if (!ports.isMaster() || waitedMs < this.timeoutMs || !ports.isReplaceable()) return undefined;
-    this.timeoutMs = Math.min(this.timeoutMs * 2, MAX_DISK_TIMEOUT_MS);
+    if (!ports.isMaster() || waitedMs < this.timeoutMs.valueAt(nowMs) || !ports.isReplaceable()) return undefined;
+    this.timeoutMs.raise(nowMs);
     return `the disk has not responded for ${Math.round(waitedMs)} ms`;
   }
 }

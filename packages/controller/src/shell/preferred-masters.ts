@@ -1,4 +1,4 @@
-import type { Host, Scope } from '@batonmq/host';
+import { DecayingBackoff, type Host, type Scope } from '@batonmq/host';
 import { ResponseCode, type RemotingClient } from '@batonmq/remoting';
 import type { BrokerSet } from '../core/broker-set';
 import { preferredOver } from '../core/preference';
@@ -17,14 +17,13 @@ export interface PreferredMastersDeps {
 
 const CHECK_INTERVAL_MS = 5000;
 /** How long a set must be unchanged; doubled after each transfer attempt. */
-const STABLE_MS = 30_000;
-const MAX_STABLE_MS = 3_600_000;
+const STABLE_MS = { min: 30_000, max: 3_600_000, halfLifeMs: 3_600_000 };
 
 interface StablePeriod {
   readonly masterEpoch: number;
   readonly syncStateSetEpoch: number;
-  readonly sinceMs: number;
-  readonly neededMs: number;
+  sinceMs: number;
+  readonly neededMs: DecayingBackoff;
 }
 
 /** Transfers the master role back to preferred brokers that have caught up, one healthy set at a time. */
@@ -62,23 +61,19 @@ export class PreferredMasters {
     const nowMs = this.host.clock.monotonicMs();
     const before = this.stablePeriods.get(brokerName);
     if (before?.masterEpoch === masterEpoch && before.syncStateSetEpoch === syncStateSetEpoch) {
-      return nowMs - before.sinceMs >= before.neededMs;
+      return nowMs - before.sinceMs >= before.neededMs.valueAt(nowMs);
     }
-    const neededMs = before?.neededMs ?? STABLE_MS;
+    const neededMs = before?.neededMs ?? new DecayingBackoff(STABLE_MS);
     this.stablePeriods.set(brokerName, { masterEpoch, syncStateSetEpoch, sinceMs: nowMs, neededMs });
     return false;
   }
 
   private async change(set: BrokerSet, brokerId: number): Promise<void> {
-    const { brokerName, masterEpoch, masterBrokerId, syncStateSetEpoch } = set;
+    const { brokerName, masterEpoch, masterBrokerId } = set;
     const { client, executor, liveness } = this.deps;
-    const neededMs = Math.min(MAX_STABLE_MS, (this.stablePeriods.get(brokerName)?.neededMs ?? STABLE_MS) * 2);
-    this.stablePeriods.set(brokerName, {
-      masterEpoch,
-      syncStateSetEpoch,
-      sinceMs: this.host.clock.monotonicMs(),
-      neededMs,
-    });
+    const period = this.stablePeriods.get(brokerName) as StablePeriod;
+    period.sinceMs = this.host.clock.monotonicMs();
+    period.neededMs.raise(period.sinceMs);
     const readiness = await this.scope.wait(requestMasterTransfer(client, set, brokerId));
     if (readiness.kind !== 'ready') return; // an unprepared election could fail sends or lose messages
     const { code } = await executor.decide({

@@ -46,6 +46,11 @@ export interface HaOptions {
    */
   readonly haStalledSlaveMs?: number;
   /**
+   * BatonMQ extension: with `allAckInSyncStateSet`, evicts a member whose acks are persistently this much later than
+   * those of the other members, if two copies and `minInSyncReplicas` remain. Default 150; 0 disables it.
+   */
+  readonly haLateSlaveMs?: number;
+  /**
    * BatonMQ extension: enables the watchdog heartbeat, so that a hung master is replaced within 1.5 s. The file is
    * written and synced to probe the disk. If undefined, replacement takes `controllerHeartBeatTimeoutMills`.
    */

@@ -41,6 +41,7 @@ describe('joining the SyncStateSet', () => {
   const good: JoinCandidate = {
     connected: true,
     learner: false,
+    late: false,
     ack: 500,
     epochStart: 500,
     lagMs: JOIN_LAG_MS,
@@ -53,6 +54,7 @@ describe('joining the SyncStateSet', () => {
     [{ ack: -1 }, 'no-report'],
     [{ ack: 499 }, 'old-epoch'],
     [{ lagMs: JOIN_LAG_MS + 1 }, 'behind'],
+    [{ late: true }, 'late'],
     [{ waitMs: 1 }, 'tried-just-now'],
   ] as const)('%j: %s', (change, verdict) => {
     expect(mayJoin({ ...good, ...change })).toBe(verdict);

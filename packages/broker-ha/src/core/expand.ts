@@ -1,6 +1,8 @@
 export interface JoinCandidate {
   readonly connected: boolean;
   readonly learner: boolean;
+  /** It left the set for lateness, and has not recovered. */
+  readonly late: boolean;
   /** -1: no report yet. */
   readonly ack: number;
   /** Start offset of the newest epoch. A slave below it may still need to truncate. */
@@ -12,7 +14,7 @@ export interface JoinCandidate {
 }
 
 export type JoinVerdict =
-  'join' | 'not-connected' | 'learner' | 'no-report' | 'old-epoch' | 'behind' | 'tried-just-now';
+  'join' | 'not-connected' | 'learner' | 'late' | 'no-report' | 'old-epoch' | 'behind' | 'tried-just-now';
 
 /** Maximum lag of a candidate; sends wait for its acks as soon as it starts joining. */
 export const JOIN_LAG_MS = 500;
@@ -26,6 +28,7 @@ export const JOIN_LAG_MS = 500;
 export function mayJoin(facts: JoinCandidate): JoinVerdict {
   if (!facts.connected) return 'not-connected';
   if (facts.learner) return 'learner';
+  if (facts.late) return 'late';
   if (facts.ack < 0) return 'no-report';
   if (facts.ack < facts.epochStart) return 'old-epoch';
   if (facts.lagMs > JOIN_LAG_MS) return 'behind';

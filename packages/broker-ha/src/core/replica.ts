@@ -1,6 +1,9 @@
+import { DecayingBackoff } from '@batonmq/host';
+import { Lateness } from './lateness';
+
 /** A slave that acks this soon after its eviction was slow (GC, disk), not hung, and gets a longer timeout. */
 const HUNG_AT_LEAST_MS = 3000;
-const MAX_STALL_FACTOR = 4;
+const STALL_FACTOR = { min: 1, max: 4, halfLifeMs: 600_000 };
 
 /**
  * The master's view of one slave's progress, across connections. Times are monotonic.
@@ -21,8 +24,11 @@ export class Replica {
   /** Last time an ack grew, or there was nothing to wait for. */
   lastProgressMs: number;
   /** Multiplier of the stall timeout; grows when the slave returns right after an eviction. */
-  stallFactor = 1;
+  readonly stallFactor = new DecayingBackoff(STALL_FACTOR);
   private evictedMs = -Infinity;
+  /** How long the last mark took to be acknowledged, and when it was. */
+  readonly lastDelay = { ms: 0, ackedMs: -Infinity };
+  readonly lateness = new Lateness();
 
   constructor(
     readonly id: number,
@@ -62,16 +68,23 @@ export class Replica {
   acked(offset: number, logEnd: number, nowMs: number): void {
     if (offset !== this.ack) this.lastProgressMs = nowMs;
     if (nowMs - this.evictedMs < HUNG_AT_LEAST_MS) {
-      this.stallFactor = Math.min(this.stallFactor * 2, MAX_STALL_FACTOR);
+      this.stallFactor.raise(nowMs);
       this.evictedMs = -Infinity;
     }
     this.ack = offset;
     if (offset >= logEnd) this.caughtUpMs = nowMs;
     else if (this.markEnd >= 0 && offset >= this.markEnd) this.caughtUpMs = Math.max(this.caughtUpMs, this.markMs);
     if (this.markEnd >= 0 && offset >= this.markEnd) {
+      this.lastDelay.ms = nowMs - this.markMs;
+      this.lastDelay.ackedMs = nowMs;
       this.markEnd = -1;
       if (offset < logEnd) this.sentUpTo(this.sent, logEnd, nowMs);
     }
+  }
+
+  /** How long acks take at present: the last delay, or the age of the open mark if that is more. */
+  delayMs(nowMs: number): number {
+    return Math.max(this.lastDelay.ms, this.markEnd < 0 ? 0 : nowMs - this.markMs);
   }
 
   /** Marks the slave as caught up if it has acknowledged the whole log. */

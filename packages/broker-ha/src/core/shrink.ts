@@ -9,7 +9,7 @@ export interface ShrinkRule {
   readonly nowMs: number;
 }
 
-export type MemberVerdict = 'stay' | 'disconnected' | 'learner' | 'behind' | 'stalled';
+export type MemberVerdict = 'stay' | 'disconnected' | 'learner' | 'behind' | 'stalled' | 'late';
 
 /** Grace period for members to connect to a new master. */
 const FIRST_CONNECT_MS = 3000;
@@ -17,7 +17,7 @@ const FIRST_CONNECT_MS = 3000;
 /**
  * Decides whether a member should leave the SyncStateSet. Disconnected members leave immediately, or after a grace
  * period if they never connected. A `stalled` member (no ack progress for `stalledMs` with data outstanding) leaves
- * only if `minInSyncReplicas` remain (`hung-slave-stalls`).
+ * only if `minInSyncReplicas` remain (`hung-slave-stalls`). For `late`, see `reviewLateness`.
  * @source AutoSwitchHAService.maybeShrinkSyncStateSet
  */
 export function memberVerdict(member: Replica, rule: ShrinkRule): MemberVerdict {
@@ -25,9 +25,9 @@ export function memberVerdict(member: Replica, rule: ShrinkRule): MemberVerdict 
   if (member.connection < 0) return member.sent >= 0 || quietMs > FIRST_CONNECT_MS ? 'disconnected' : 'stay';
   if (member.learner) return 'learner';
   if (quietMs > rule.maxNotCaughtUpMs) return 'behind';
-  if (member.ack < rule.written && rule.nowMs - member.lastProgressMs > rule.stalledMs * member.stallFactor)
-    return 'stalled';
-  return 'stay';
+  const stalledMs = rule.stalledMs * member.stallFactor.valueAt(rule.nowMs);
+  if (member.ack < rule.written && rule.nowMs - member.lastProgressMs > stalledMs) return 'stalled';
+  return member.lateness.isLate ? 'late' : 'stay';
 }
 
 /** Ids of the members that should leave the set. `members` are all but the master. */

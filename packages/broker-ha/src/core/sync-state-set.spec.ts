@@ -12,6 +12,7 @@ const OPTIONS: SyncStateSetOptions = {
   minInSyncReplicas: 1,
   maxNotCaughtUpMs: 15_000,
   stalledMs: 2500,
+  lateMs: 150,
 };
 
 /** Broker 1 is master in epoch 4 with log end 1000. A slave's connection number is its id times 10. */
@@ -218,14 +219,15 @@ describe('candidates', () => {
 
 describe('hung-slave-stalls', () => {
   /** The stall durations after which slave 3 is evicted, when it acks again after each eviction. */
-  function timeoutMs(responsesAfterMs: number, times: number): number[] {
-    const fixture = new Fixture([1, 2, 3], { stalledMs: 600 });
+  function timeoutMs(responsesAfterMs: number, times: number, quietMs = 0): number[] {
+    const fixture = new Fixture([1, 2, 3], { stalledMs: 600, lateMs: 0 });
     const found: number[] = [];
     for (let end = 1100; found.length < times; end += 100) {
       fixture.set.adopt([1, 2, 3], fixture.set.epoch + 1);
       fixture.connect(2, fixture.set.written);
       if (found.length === 0) fixture.connect(3, fixture.set.written);
       else fixture.ack(3, fixture.set.written);
+      fixture.schedulePump(quietMs).set.takeProposal(fixture.nowMs);
       fixture.write(end);
       const beganMs = fixture.nowMs;
       let proposal: Proposal | undefined;
@@ -239,6 +241,10 @@ describe('hung-slave-stalls', () => {
     }
     return found;
   }
+
+  it('the timeout returns to normal after a period without evictions', () => {
+    expect(timeoutMs(500, 3, 600_000)).toEqual([650, 650, 650]);
+  });
 
   it('the timeout of a slow slave grows up to four times', () => {
     expect(timeoutMs(500, 4)).toEqual([650, 1250, 2450, 2450]);

@@ -1,4 +1,5 @@
 import { ackedOffset, enoughInSync, safeOffset, type AckRule } from './ack-rule';
+import { reviewLateness } from './late-slaves';
 import { Replica } from './replica';
 import { membersToDrop } from './shrink';
 import { mayJoin, type JoinVerdict } from './expand';
@@ -9,6 +10,8 @@ export interface SyncStateSetOptions extends AckRule {
   readonly maxNotCaughtUpMs: number;
   /** A member without ack progress for this long is evicted, provided that `minInSyncReplicas` remain. */
   readonly stalledMs: number;
+  /** haLateSlaveMs; see `reviewLateness`. */
+  readonly lateMs: number;
 }
 
 /** Initial state of a master epoch. Offsets are commit log bytes; `nowMs` is monotonic. */
@@ -152,6 +155,10 @@ export class SyncStateSet {
   /** Whether an ack can make a proposal ready; otherwise periodic checks suffice. */
   get hasCandidates(): boolean {
     return this.joining.size > 0;
+  }
+  /** The slaves that are kept out of the set for lateness. */
+  get lateIds(): number[] {
+    return [...this.replicas.values()].filter(({ lateness }) => lateness.isLate).map(({ id }) => id);
   }
   /** The commit log offset, in bytes, that a replica last acknowledged; -1 for an unknown replica. */
   ackOf(id: number): number {
@@ -316,10 +323,10 @@ export class SyncStateSet {
   }
 
   private considerAll(nowMs: number): void {
-    for (const replica of this.replicas.values()) {
-      replica.refresh(this.writtenEnd, nowMs);
-      this.considerJoin(replica, nowMs);
-    }
+    const slaves = [...this.replicas.values()];
+    for (const slave of slaves) slave.refresh(this.writtenEnd, nowMs);
+    reviewLateness(slaves, this.localIds, { ...this.options, written: this.writtenEnd, nowMs });
+    for (const slave of slaves) this.considerJoin(slave, nowMs);
     for (const [id, joining] of this.joining) {
       if (nowMs - joining.sinceMs <= JOIN_TIMEOUT_MS) continue;
       this.joining.delete(id);
@@ -340,6 +347,7 @@ export class SyncStateSet {
     return mayJoin({
       connected: replica.connection >= 0,
       learner: replica.learner,
+      late: replica.lateness.isLate,
       ack: replica.ack,
       epochStart: this.start.epochStart,
       lagMs: nowMs - replica.caughtUpMs,

@@ -76,6 +76,7 @@ export class Mastership implements SlaveListener {
         return options.haMaxTimeSlaveNotCatchup;
       },
       stalledMs: options.haStalledSlaveMs ?? 600,
+      lateMs: options.haLateSlaveMs ?? 150,
     });
   }
 
@@ -331,7 +332,7 @@ export class Mastership implements SlaveListener {
     const outcome = await this.propose(proposal);
     this.scope.throwIfEnded();
     this.host.log.info(
-      { wanted: proposal.ids, base: proposal.baseSetEpoch, outcome: outcome.kind },
+      { wanted: proposal.ids, base: proposal.baseSetEpoch, late: this.set.lateIds, outcome: outcome.kind },
       'SyncStateSet change',
     );
     this.set.proposalCompleted(proposal, outcome, this.now());

@@ -214,6 +214,11 @@ const ownKeys = {
     unit: 'ms',
     doc: 'time without ack progress after which a slave is removed from the SyncStateSet, if enough replicas remain',
   }),
+  haLateSlaveMs: int(150, {
+    min: 0,
+    unit: 'ms',
+    doc: 'with allAckInSyncStateSet, a slave that is persistently this much later than the others leaves the SyncStateSet, if enough replicas remain; 0 disables it',
+  }),
   haTruncateBelowConfirm: flag(false, {
     doc: 'allows truncating confirmed messages that the master lacks after an unclean election',
   }),

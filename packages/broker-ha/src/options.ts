@@ -76,13 +76,15 @@ export interface RoleListener {
   /**
    * Whether this slave has all state that the log cannot give it. While false it replicates as a learner, which no master
    * adds to the SyncStateSet. Called before every acknowledgement. Default: true.
+   * @param uncopiedBytes how much of the master's confirmed log this slave is known to lack
    */
-  isComplete?(): boolean;
+  isComplete?(uncopiedBytes: number): boolean;
   /**
    * Controller mode: called on a slave for each HA connection, after truncation. The slave neither receives nor
    * acknowledges anything until it resolves.
+   * @param epoch the last epoch of the master's log
    */
-  beforeTransfer?(masterAddress: string): Promise<void>;
+  beforeTransfer?(masterAddress: string, epoch: number): Promise<void>;
   /** Called with the initial set right before `becomeMaster`, and after every change. */
   syncStateSetChanged?(ids: readonly number[], epoch: number): void;
 }

@@ -87,13 +87,13 @@ export class ReplicationService implements ReplicaGroup {
     this.client = new HaClient(host, options, log, this.epochs, () => this.session.brokerId, {
       fetchHaInfo: (address) => this.fetchHaInfo(address),
       securityFor: (haAddress, address) => this.plaintextPolicy.securityFor(haAddress, address),
-      isComplete: () => this.listener?.isComplete?.() ?? true,
+      isComplete: (uncopiedBytes) => this.listener?.isComplete?.(uncopiedBytes) ?? true,
       guaranteedEnd: () =>
         this.declined.offsetIn(this.epochs.lastEpoch()) ?? log.confirmedEnd?.() ?? log.confirmOffset(),
       onAligned: () => {
         if (this.logReporter.verified()) this.session.heartbeat();
       },
-      beforeTransfer: (address) => this.listener?.beforeTransfer?.(address),
+      beforeTransfer: (address, epoch) => this.listener?.beforeTransfer?.(address, epoch),
       onLost: () => this.session.readSoon(),
     });
     this.session = this.makeSession();

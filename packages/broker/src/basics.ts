@@ -25,6 +25,8 @@ import { routeTopicRequests } from './handlers/topic-requests';
 const CHECK_OFFSETS_MS = 1000;
 /** The interval while unchecked offsets remain. */
 const CHECK_MORE_MS = 10;
+/** About a tenth of a second of dispatch. */
+const MAX_UNDISPATCHED_BYTES = 16 << 20;
 
 /** A built-in feature: built like a capability, but always present. */
 interface Basic {
@@ -78,7 +80,9 @@ const tables: Basic = {
 
 const admission: Basic = {
   build(core) {
+    const { log } = core.store;
     routeQueueEndRequests(core);
+    core.admission.addReader('dispatch', () => log.confirmOffset() - log.dispatchedOffset() > MAX_UNDISPATCHED_BYTES);
     core.admission.addTransfer('queue end offsets', (master) => transferQueueEnds(core, master));
     core.runtimeInfo.add(() => ({
       replicaMissingState: core.role.isMaster ? '' : core.admission.missing().join(', '),

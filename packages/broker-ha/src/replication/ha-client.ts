@@ -46,9 +46,9 @@ export interface HaClientPorts {
   /** The log is now a prefix of the master's. */
   onAligned(): void;
   /** See `RoleListener.beforeTransfer`. */
-  beforeTransfer(masterAddress: string): Promise<void> | undefined;
+  beforeTransfer(masterAddress: string, epoch: number): Promise<void> | undefined;
   /** See `RoleListener.isComplete`. */
-  isComplete(): boolean;
+  isComplete(uncopiedBytes: number): boolean;
 }
 
 const FIRST_RETRY_MS = 50;
@@ -69,6 +69,8 @@ export class HaClient {
   private haAddress = '';
   private givenHaAddress: string | undefined;
   private followedSinceMs = 0;
+  /** The master's confirm offset in its last packet, on any connection. */
+  private masterConfirm = 0;
   private readonly backoff: Backoff;
   private readonly logLimiter: OncePerMinute;
 
@@ -94,6 +96,7 @@ export class HaClient {
     this.detach();
     this.master = master;
     this.givenHaAddress = undefined;
+    this.masterConfirm = 0;
     this.followedSinceMs = this.host.clock.monotonicMs();
     this.backoff.reset();
     const scope = (this.scope = new Scope(this.host, `a slave of ${master.address}`));
@@ -178,9 +181,12 @@ export class HaClient {
       silenceMs: this.options.haHousekeepingInterval,
       align: (response) => this.align(response, haInfo !== undefined),
       isLearner: () => this.isLearner(),
-      beforeTransfer: () => this.ports.beforeTransfer(master.address),
+      beforeTransfer: ({ lastEpoch }) => this.ports.beforeTransfer(master.address, lastEpoch),
       onTransfer: () => this.onTransfer(master),
-      onPacket: () => this.backoff.reset(),
+      onPacket: ({ confirmOffset }) => {
+        this.masterConfirm = confirmOffset;
+        this.backoff.reset();
+      },
     });
     this.link = link;
     link.open();
@@ -199,7 +205,11 @@ export class HaClient {
   }
 
   private isLearner(): boolean {
-    return this.options.asyncLearner || !this.ports.isComplete();
+    return this.options.asyncLearner || !this.isComplete();
+  }
+
+  private isComplete(): boolean {
+    return this.ports.isComplete(Math.max(0, this.masterConfirm - this.log.maxOffset()));
   }
 
   private truncateTail(): Promise<void> {
@@ -214,7 +224,7 @@ export class HaClient {
   }
 
   private async untilClosed(link: MasterLink, scope: Scope): Promise<void> {
-    const cancelPoll = this.ports.isComplete()
+    const cancelPoll = this.isComplete()
       ? undefined
       : scope.timers.every(COMPLETE_POLL_MS, () => link.closeIfLearnerChanged());
     const reason = await link.done;

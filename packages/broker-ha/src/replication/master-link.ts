@@ -25,9 +25,9 @@ export interface MasterLinkOptions {
   /** Called when the transfer starts. */
   onTransfer(): void;
   /** Called for each valid packet. A master that rejects the slave's offset sends none. */
-  onPacket(): void;
+  onPacket(header: PacketHeader): void;
   /** Called after truncation. The first report waits for the result. */
-  beforeTransfer(): Promise<void> | undefined;
+  beforeTransfer(response: HandshakeResponse): Promise<void> | undefined;
   /** Whether the slave must stay out of the SyncStateSet now. The link closes when this differs from its handshake. */
   isLearner(): boolean;
 }
@@ -118,7 +118,7 @@ export class MasterLink {
     this.connection.pause();
     const { point, epoch } = this.options.align(response);
     this.truncation = this.truncateTo(point, epoch).then(
-      () => this.prepareTransfer(),
+      () => this.prepareTransfer(response),
       (error: Error) => this.close(error),
     );
   }
@@ -134,9 +134,9 @@ export class MasterLink {
     this.epochs.truncateSuffix(point);
   }
 
-  private prepareTransfer(): void {
+  private prepareTransfer(response: HandshakeResponse): void {
     if (this.state !== 'truncating') return;
-    const prepared = this.options.beforeTransfer();
+    const prepared = this.options.beforeTransfer(response);
     if (prepared === undefined) return this.beginTransfer();
     prepared.then(() => this.beginTransfer()).catch((error: Error) => this.close(error));
   }
@@ -158,7 +158,7 @@ export class MasterLink {
       throw new HaError('HA_PROTOCOL', `the master sends from ${header.offset}, the local log ends at ${end}`);
     }
     if (header.epoch !== this.learnedEpoch) this.recordEpoch(header, empty ? Math.max(header.offset, 0) : end);
-    this.options.onPacket();
+    this.options.onPacket(header);
     this.masterConfirm = header.confirmOffset;
     if (header.bodyBytes === 0) this.raiseConfirm();
   }

@@ -65,6 +65,13 @@ export class MetadataSync {
     });
   }
 
+  /** Stops syncing. The next sync copies all offsets, and this replica is incomplete until it has saved them. */
+  forgetProgress(): void {
+    this.stop();
+    this.deps.offsets.share.restart();
+    this.hasProgress = false;
+  }
+
   stop(): void {
     if (this.following === undefined) return;
     this.following.session.close();
@@ -82,6 +89,7 @@ export class MetadataSync {
       // Once in the SyncStateSet, this replica can be elected after a restart, with only what it has saved.
       await this.deps.offsets.saveAll();
       await this.deps.metadata.flush();
+      session.checkOpen();
       this.hasProgress = true;
     }
     return this.hasProgress ? PROGRESS_EVERY_MS : FIRST_COPY_RETRY_MS;

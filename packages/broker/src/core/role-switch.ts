@@ -2,6 +2,7 @@ import type { RoleListener } from '@batonmq/broker-ha';
 import { Scope, textOf, type Lifecycle } from '@batonmq/host';
 import type { LifecycleHooks } from '../capability';
 import { generateKey } from './metadata/metadata-key';
+import { OffsetClamp } from './offsets/offset-clamp';
 import { recoverTopics } from './topics/recover-topics';
 import type { BrokerCore } from './core';
 
@@ -17,11 +18,13 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   private change: Scope | undefined;
   /** The replica group's scope of the master role. */
   private mastership: Scope | undefined;
+  private readonly offsetClamp: OffsetClamp;
 
   constructor(
     private readonly core: BrokerCore,
     private readonly lifecycleHooks: readonly LifecycleHooks[],
   ) {
+    this.offsetClamp = new OffsetClamp(core);
     core.group.setRoleListener(this);
     core.store.onTruncate((logEnd) => {
       if (core.role.isMaster) this.restartAsMaster(logEnd);
@@ -45,8 +48,8 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     await group.stop();
   }
 
-  isComplete(): boolean {
-    return this.core.admission.isComplete;
+  isComplete(uncopiedBytes: number): boolean {
+    return this.core.admission.isComplete(uncopiedBytes);
   }
 
   identified(id: number): void {
@@ -64,9 +67,10 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     await change.wait(store.whenDispatched(store.log.confirmOffset()));
     await this.prepareMetadata(change);
     change.throwIfEnded();
+    await change.wait(this.offsetClamp.beforeLeading());
+    change.throwIfEnded();
     metadataSync.hasProgress = true;
     Object.assign(role, { current: 'master', brokerId: 0, epoch, masterAddress: '' });
-    offsets.clampTo((topic, queueId) => store.maxOffsetInQueue(topic, queueId));
     store.fence(false);
     for (const table of [topics, groups, offsets]) table.enterEpoch(epoch);
     this.lead(mastership);
@@ -101,8 +105,13 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     this.core.role.inSync = ids;
   }
 
-  beforeTransfer(masterAddress: string): Promise<void> {
-    return this.core.metadataSync.follow(masterAddress);
+  async beforeTransfer(masterAddress: string, epoch: number): Promise<void> {
+    const { metadataSync } = this.core;
+    const scope = this.scope as Scope;
+    scope.throwIfEnded();
+    await scope.wait(this.offsetClamp.beforeFollowing(masterAddress, epoch, () => metadataSync.forgetProgress()));
+    scope.throwIfEnded();
+    await metadataSync.follow(masterAddress);
   }
 
   /**
@@ -146,6 +155,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     const change = this.beginChange(mastership);
     change
       .wait(store.whenDispatched(logEnd))
+      .then(() => change.wait(this.offsetClamp.beforeLeading()))
       .then(() => {
         change.throwIfEnded();
         role.current = 'master';

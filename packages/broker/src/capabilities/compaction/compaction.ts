@@ -67,9 +67,12 @@ export const compaction = capability(keys, (core, settings) => {
   /** @returns whether a backlog remains */
   const copyAll = (): boolean => queueIds().filter((id) => copier.catchUp(...id)).length > 0;
   let cancelCopy = (): void => {};
+  let hasBacklog = false;
   const keepCopying = (): void => {
-    cancelCopy = host.timers.after(copyAll() ? 0 : COPY_MS, keepCopying);
+    hasBacklog = copyAll();
+    cancelCopy = host.timers.after(hasBacklog ? 0 : COPY_MS, keepCopying);
   };
+  core.admission.addReader('compacted queues', () => hasBacklog);
   const stops: (() => void)[] = [];
   return {
     start: () => {

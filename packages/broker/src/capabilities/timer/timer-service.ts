@@ -181,6 +181,13 @@ export class TimerService {
     };
   }
 
+  /** On a slave: the dispatched messages that the master has handled and that are still to be linked here. */
+  get unlinkedCount(): number {
+    if (this.options.timerStopEnqueue) return 0;
+    const { handled } = this.offered.at(-1)?.state ?? this.current;
+    return Math.max(0, Math.min(handled, this.store.maxOffsetInQueue(TIMER_TOPIC, 0)) - this.position);
+  }
+
   /** The part of the commit log that holds pending messages, whether linked or not. */
   neededLog(): NeededLog {
     const { handled, logEnd } = this.current;

@@ -89,7 +89,10 @@ export const timers = capability(declaration, (core, settings) => {
   return lifecycleOf(core, timer);
 });
 
-function share({ requests, metadataSync, runtimeInfo }: BrokerCore, timer: TimerService): void {
+/** A new master delivers no timer message before it has linked those that its predecessor had. */
+const MAX_UNLINKED_AT_JOIN = 10_000;
+
+function share({ requests, metadataSync, admission, runtimeInfo }: BrokerCore, timer: TimerService): void {
   requests.handle(Requests.GetTimerCheckPoint, () => {
     const publishedCheckpoint = timer.publishedCheckpoint();
     if (publishedCheckpoint === undefined)
@@ -102,6 +105,7 @@ function share({ requests, metadataSync, runtimeInfo }: BrokerCore, timer: Timer
     const check = decodeTimerCheckpoint(response.body ?? Buffer.alloc(0));
     if (check !== undefined) timer.offer(check, logEnd, ProgressHeader.of(response).logEnd !== undefined);
   });
+  admission.addReader('timer wheel', () => timer.unlinkedCount > MAX_UNLINKED_AT_JOIN);
   runtimeInfo.add(() => {
     const { readBehindMs, offsetBehind, pending } = timer.status;
     const { enqueued, delivered } = timer.rates();

@@ -1,5 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import { textOf, type Host, type Scope } from '@batonmq/host';
+import { CatchUp } from './catch-up';
 import { TransferSource, type TransferSourceDeps } from './transfer-source';
 
 const FIRST_RETRY_MS = 100;
@@ -23,6 +24,7 @@ export class Admission {
   private transfers: { readonly name: string; readonly run: Transfer }[] = [];
   /** The log does not start at offset 0, so the transfers are needed. */
   private lacksLogStart = false;
+  private readonly catchUp = new CatchUp();
 
   constructor(private readonly deps: AdmissionDeps) {}
 
@@ -35,6 +37,15 @@ export class Admission {
   }
 
   /**
+   * Adds a reader of the log that must have nearly caught up after a start or a bulk copy. Its later lag does not
+   * remove a member from the SyncStateSet.
+   * @param isBehind whether a takeover would now wait noticeably for it; must be cheap
+   */
+  addReader(name: string, isBehind: () => boolean): void {
+    this.catchUp.add(name, isBehind);
+  }
+
+  /**
    * Adds a copy of state that is derived from records older than this replica's log. Transfers run in order, once all
    * requirements are met, and only if the log does not start at offset 0.
    */
@@ -42,8 +53,9 @@ export class Admission {
     this.transfers.push({ name, run });
   }
 
-  get isComplete(): boolean {
-    return !this.needsTransfer && this.meetsRequirements();
+  /** See `RoleListener.isComplete`. */
+  isComplete(uncopiedBytes: number): boolean {
+    return this.catchUp.update(uncopiedBytes) && !this.needsTransfer && this.meetsRequirements();
   }
 
   /** Whether state from before the start of the log is still to be copied. */
@@ -52,10 +64,12 @@ export class Admission {
     return (this.lacksLogStart ||= this.deps.store.log.minOffset() > 0);
   }
 
-  /** Names of the requirements and transfers that are outstanding. */
+  /** Names of the requirements, transfers and readers that are outstanding. */
   missing(): string[] {
     const unmet = this.requirements.filter(({ isMet }) => !isMet());
-    return [...unmet, ...(this.needsTransfer ? this.transfers : [])].map(({ name }) => name);
+    return [...unmet, ...(this.needsTransfer ? this.transfers : [])]
+      .map(({ name }) => name)
+      .concat(this.catchUp.missing());
   }
 
   /** This broker is a slave of `masterAddress` until `scope` ends: copies what is missing from there. */

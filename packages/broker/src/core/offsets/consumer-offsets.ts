@@ -200,9 +200,12 @@ export class ConsumerOffsets {
   /**
    * Clamps offsets to the end of their queues. After truncation a larger offset would make consumers skip new messages
    * (known loss `offset-above-log`).
+   * @returns whether any offset changed
    */
-  clampTo(maxOffsetOf: MaxOffset): void {
-    for (const [key, queueId, max] of this.check.above(maxOffsetOf)) this.set(key, queueId, max, false);
+  clampTo(maxOffsetOf: MaxOffset): boolean {
+    const above = this.check.above(maxOffsetOf);
+    for (const [key, queueId, max] of above) this.set(key, queueId, max, false);
+    return above.length > 0;
   }
 
   enterEpoch(epoch: number): void {

@@ -10,6 +10,8 @@ class Group {
   private readonly changes: string[] = [];
   nowMs = 0;
   writeEveryMs = 20;
+  /** Writes per period, in consecutive steps. */
+  burst = 1;
   private readonly set: SyncStateSet;
   private acks: { id: number; offset: number; atMs: number }[] = [];
 
@@ -46,7 +48,7 @@ class Group {
 
   private step(): void {
     const { set, nowMs } = this;
-    if (nowMs % this.writeEveryMs === 0) this.write();
+    if (nowMs % this.writeEveryMs < this.burst * STEP_MS) this.write();
     for (const { id, offset, atMs } of this.acks)
       if (atMs <= nowMs && offset > set.ackOf(id)) set.report(id, id, offset, nowMs);
     this.acks = this.acks.filter(({ atMs }) => atMs > nowMs);
@@ -76,6 +78,11 @@ describe('a persistently late slave', () => {
     expect([group.run(5000), group.run(120_000)]).toEqual([['12'], []]);
     group.delays = [0, 0];
     expect([group.run(5000), group.run(60_000)]).toEqual([['123'], []]);
+  });
+
+  it('leaves if writes come in bursts, as from a few senders that wait for their responses', () => {
+    const group = Object.assign(new Group([0, 300]), { writeEveryMs: 400, burst: 2 });
+    expect([group.run(5000), group.run(60_000)]).toEqual([['12'], []]);
   });
 
   it.each<[string, Delay[], Partial<SyncStateSetOptions>?]>([

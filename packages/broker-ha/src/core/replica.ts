@@ -21,6 +21,9 @@ export class Replica {
   sent = -1;
   private markEnd = -1;
   private markMs = 0;
+  /** When data was last sent, now and as of the mark. A mark that an ack sets is younger than its data. */
+  private sentMs = Infinity;
+  private markSentMs = 0;
   /** Last time an ack grew, or there was nothing to wait for. */
   lastProgressMs: number;
   /** Multiplier of the stall timeout; grows when the slave returns right after an eviction. */
@@ -43,6 +46,7 @@ export class Replica {
     this.learner = learner;
     this.ack = -1;
     this.sent = advertisedEnd;
+    this.sentMs = Infinity;
     this.markEnd = -1;
   }
 
@@ -53,10 +57,14 @@ export class Replica {
   }
 
   sentUpTo(sent: number, logEnd: number, nowMs: number): void {
-    if (sent > this.sent) this.sent = sent;
+    if (sent > this.sent) {
+      this.sent = sent;
+      this.sentMs = nowMs;
+    }
     if (this.markEnd >= 0 || this.ack >= logEnd) return;
     this.markEnd = logEnd;
     this.markMs = nowMs;
+    this.markSentMs = Math.min(this.sentMs, nowMs);
     this.lastProgressMs = nowMs;
   }
 
@@ -75,7 +83,7 @@ export class Replica {
     if (offset >= logEnd) this.caughtUpMs = nowMs;
     else if (this.markEnd >= 0 && offset >= this.markEnd) this.caughtUpMs = Math.max(this.caughtUpMs, this.markMs);
     if (this.markEnd >= 0 && offset >= this.markEnd) {
-      this.lastDelay.ms = nowMs - this.markMs;
+      this.lastDelay.ms = nowMs - this.markSentMs;
       this.lastDelay.ackedMs = nowMs;
       this.markEnd = -1;
       if (offset < logEnd) this.sentUpTo(this.sent, logEnd, nowMs);
@@ -84,7 +92,7 @@ export class Replica {
 
   /** How long acks take at present: the last delay, or the age of the open mark if that is more. */
   delayMs(nowMs: number): number {
-    return Math.max(this.lastDelay.ms, this.markEnd < 0 ? 0 : nowMs - this.markMs);
+    return Math.max(this.lastDelay.ms, this.markEnd < 0 ? 0 : nowMs - this.markSentMs);
   }
 
   /** Marks the slave as caught up if it has acknowledged the whole log. */

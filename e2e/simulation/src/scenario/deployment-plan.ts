@@ -88,11 +88,18 @@ const APPLY: Record<keyof typeof DEPLOYMENT_SETTINGS, (plan: ScenarioPlan, prng:
   'high-rate': (plan, prng) => {
     const allowed = plan.settings.includes('sync-from-last-file') ? ['compaction'] : AT_HIGH_RATE;
     const rounds = plan.rounds.slice(0, 1).map((round) => {
-      const faults = round.faults.map((planned) => ({ ...planned, atMs: (planned.atMs * 1500) / round.durationMs }));
+      // Faults stall the producers, so the first half has none.
+      const faults = round.faults.map((planned) => ({ ...planned, atMs: 750 * (1 + planned.atMs / round.durationMs) }));
       return { ...round, durationMs: 1500, faults };
     });
     const settings = plan.settings.filter((name) => name !== 'retention' && name !== 'idle');
-    const fast = { ...plan, settings, rounds, workloads: [prng.pick(allowed)] };
+    const fast = {
+      ...plan,
+      cluster: { ...plan.cluster, network: { maxDelayMs: 1 } },
+      settings,
+      rounds,
+      workloads: [prng.pick(allowed)],
+    };
     return withProperties(fast, { mappedFileSizeCommitLog: '262144', mappedFileSizeConsumeQueue: '12000' });
   },
 };

@@ -25,7 +25,7 @@ export const DEPLOYMENT_SETTINGS = {
   /** The smallest tail cache, short queue and index files, and a few messages per pull. */
   'tiny-limits': 0.15,
   'sync-from-last-file': 0.04,
-  /** One workload sends thousands of messages a second. */
+  /** One workload sends 1,000 to 2,000 messages a second. */
   'high-rate': 0.03,
 };
 

@@ -11,7 +11,7 @@ import { Traffic } from './traffic';
 type RetentionEvent = 'expiry' | 'expired';
 type Task = () => Promise<void>;
 
-const HIGH_RATE_LOOPS = 6;
+const HIGH_RATE_LOOPS = 12;
 
 /** What a workload uses to reach the cluster, generate traffic and register its checks. */
 export class WorkloadContext {
@@ -48,7 +48,7 @@ export class WorkloadContext {
    */
   produce(pauseMs: number, operation: () => Promise<boolean>): void {
     if (!this.has('high-rate')) return this.traffic.produce(pauseMs, operation);
-    for (let loop = 0; loop < HIGH_RATE_LOOPS; loop++) this.traffic.produce(pauseMs / 50, operation);
+    for (let loop = 0; loop < HIGH_RATE_LOOPS; loop++) this.traffic.produce(pauseMs / 100, operation);
   }
 
   /** Repeats a step for the whole run, except in idle periods. */

@@ -1,0 +1,74 @@
+import type { Broker } from '@batonmq/broker';
+import type { SimulatedCluster } from '@batonmq/testing';
+import { runScenario, type ScenarioPlan } from '../../src';
+
+type Round = ScenarioPlan['rounds'][number];
+
+const planOf = (inSyncReplicas: number, round: Partial<Round>): ScenarioPlan => ({
+  cluster: {
+    seed: 1,
+    brokers: 3,
+    controllers: 1,
+    brokerProperties: { allAckInSyncStateSet: 'false', inSyncReplicas: String(inSyncReplicas) },
+  },
+  settings: [],
+  workloads: ['replication'],
+  rounds: [{ durationMs: 1000, faults: [], quiet: [], ...round }],
+  drainLimitMs: 3000,
+});
+
+const inBrokers =
+  (mutate: (broker: Broker) => void) =>
+  ({ brokers }: SimulatedCluster): void => {
+    for (const node of brokers) node.onCreated(mutate);
+  };
+
+describe('a master that dies while it is cut off from its slaves', () => {
+  const faults = [
+    { atMs: 100, random: 0, fault: { kind: 'isolate', target: 'master', from: 'brokers', direction: 'both' } },
+    { atMs: 500, random: 0, fault: { kind: 'kill', target: 'master', downMs: 5000 } },
+  ] as const;
+
+  it('may lose acknowledged messages with inSyncReplicas=1', async () => {
+    const { violations, lost } = await runScenario(planOf(1, { faults }));
+    expect(violations).toEqual([]);
+    expect(lost).toBeGreaterThan(0);
+  });
+
+  it('may not with inSyncReplicas=2', async () => {
+    const acknowledgeAtOnce = inBrokers(({ replication }) => {
+      if (replication !== undefined) replication.onReplicated = (_endOffset, callback) => callback('ok');
+    });
+    const { violations } = await runScenario(planOf(2, { faults }), acknowledgeAtOnce);
+    expect(violations).toContainEqual(expect.stringMatching(/is lost$/));
+  });
+});
+
+it('detected: a master stops serving when it has not heard from a controller', async () => {
+  interface Roles {
+    readonly deps: { createMastership(scope: unknown): { isCutOff(): boolean; msSinceContact(): number } };
+  }
+  const needsLease = inBrokers(({ replication, core }) => {
+    const { deps } = (replication as unknown as { roles: Roles }).roles;
+    const create = deps.createMastership.bind(deps);
+    deps.createMastership = (scope) => {
+      const mastership = create(scope);
+      mastership.isCutOff = () => mastership.msSinceContact() > core.config.controllerHeartBeatTimeoutMills;
+      return mastership;
+    };
+  });
+  const plan = planOf(1, { durationMs: 100, lasting: { target: 'controller-leader', how: 'dead' } });
+  expect((await runScenario(plan, needsLease)).violations).toContainEqual(expect.stringMatching(/^unavailable/));
+});
+
+it('detected: an election that no fault calls for', async () => {
+  const { violations } = await runScenario(planOf(2, {}), (cluster) => {
+    const restartMaster = (): void => {
+      const isLoaded = cluster.world.trace.some((line) => line.includes('phase: load'));
+      if (isLoaded) cluster.master?.start();
+      else cluster.world.after(100, restartMaster);
+    };
+    restartMaster();
+  });
+  expect(violations).toContainEqual(expect.stringMatching(/^needless election/));
+});

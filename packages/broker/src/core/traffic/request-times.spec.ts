@@ -1,7 +1,7 @@
 import { RequestCode, RequestStats, ResponseCode } from '@batonmq/remoting';
 import { requestTimes } from './request-times';
 
-it('reports percentiles as bucket bounds, and exact maxima', () => {
+it('reports percentiles as bucket bounds that never exceed the exact maximum', () => {
   const counts = new RequestStats();
   const count = (code: number, tookMs: number, response: number = ResponseCode.SUCCESS): void =>
     counts.record(code, response, tookMs);
@@ -13,7 +13,7 @@ it('reports percentiles as bucket bounds, and exact maxima', () => {
   count(RequestCode.PULL_MESSAGE, 2);
   expect(requestTimes(counts)).toEqual({
     putLatency99: '5.00',
-    putLatency999: '100.00',
+    putLatency999: '60.00',
     putMessageEntireTimeMax: '60',
     getMessageEntireTimeMax: '2',
     putMessageDistributeTime:

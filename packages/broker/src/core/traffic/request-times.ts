@@ -6,7 +6,7 @@ const RANGES = '<=0ms 0~10ms 10~50ms 50~100ms 100~200ms 200~500ms 500ms~1s 1~2s 
 
 /**
  * Send and pull latencies since startup, for brokerStatus. A percentile is the upper bound of its histogram bucket, or
- * the maximum for the overflow bucket. rocketmq-exporter parses the maxima as integers.
+ * the maximum if that is lower. rocketmq-exporter parses the maxima as integers.
  * @param distribution the counts to report for `putMessageDistributeTime`
  * @source StoreStatsService.getRuntimeInfo
  */
@@ -47,5 +47,5 @@ function quantile({ buckets, maxMs }: Latencies, share: number): number {
   const wanted = Math.ceil(buckets.reduce((all, count) => all + count, 0) * share);
   let seen = 0;
   const at = wanted === 0 ? -1 : buckets.findIndex((count) => (seen += count) >= wanted);
-  return at < 0 ? 0 : (LATENCY_BOUNDS_MS[at] ?? maxMs);
+  return at < 0 ? 0 : Math.min(LATENCY_BOUNDS_MS[at] ?? maxMs, maxMs);
 }

@@ -12,8 +12,6 @@ const RESPONSE_DIFFERENCES = {
   'SEND_MESSAGE_V2, at a slave': 'code 0, Java 2',
   // A Java slave accepts the change and loses it at its next sync.
   'UPDATE_AND_CREATE_TOPIC, at a slave': 'code 1, Java 0',
-  // Java creates the group that was only asked about.
-  'GET_SUBSCRIPTIONGROUP_CONFIG, unknown names': 'code 26, Java 0',
   // The more specific TOPIC_NOT_EXIST.
   'QUERY_CONSUME_QUEUE, unknown names': 'code 17, Java 1',
   // Zeros in an error response; clients do not read them.

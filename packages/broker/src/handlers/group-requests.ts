@@ -51,7 +51,8 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
   );
 
   router.handle(Requests.GetSubscriptionGroupConfig, ({ header: { group }, reply }) => {
-    const found = groups.get(group);
+    // RocketMQ's proxy rejects a consumer unless this lookup has created its group (autoCreateSubscriptionGroup).
+    const found = groups.find(group);
     if (found === undefined)
       throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `No group in this broker. group: ${group}`);
     return reply({}, found);

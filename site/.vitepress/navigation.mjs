@@ -50,6 +50,7 @@ export const english = {
         'deployment/kubernetes': 'Kubernetes',
         'deployment/keepalived': 'Floating IP addresses',
         'deployment/networks': 'DNS, IPv6 and NAT',
+        'deployment/remoting-proxy': 'Remoting clients behind a proxy',
         'deployment/cores': 'Using several cores',
         etcd: 'Controllers on etcd',
         configuration: 'Configuration and logs',

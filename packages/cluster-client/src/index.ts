@@ -5,6 +5,7 @@ export { MasterCaller, type CallResult, type MasterCall, type MasterLookup, type
 export { MasterTable } from './master-table';
 export { NameServers } from './name-servers';
 export { queueOfHash } from './queue-of-hash';
+export { isNotMaster } from './retry-rules';
 export { RefreshingCache, type RefreshingCacheOptions } from './refreshing-cache';
 export { Routes } from './routes';
 export {

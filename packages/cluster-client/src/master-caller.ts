@@ -48,6 +48,8 @@ export interface MasterCall<T extends MasterTarget = MasterTarget> {
   request(target: T): OutgoingRequest;
   /** Further responses to retry, besides those of a broker that is not master. */
   isRetryable?(response: RemotingCommand): boolean;
+  /** Called after each failed attempt or lookup. False ends the call before its deadline. */
+  mayRetry?(): boolean;
   /** Whether the caller has disconnected. Checked before and after each attempt. */
   isAbandoned?(): boolean;
   /** Receives a response that arrived after its attempt was abandoned, for example to release popped messages. */
@@ -190,7 +192,7 @@ export class MasterCaller {
           active.attempt = undefined;
         }
       }
-      if (call.deadlineMs - clock.monotonicMs() <= delayMs) break;
+      if (call.mayRetry?.() === false || call.deadlineMs - clock.monotonicMs() <= delayMs) break;
       await this.wait(call, active, new Promise<void>((resolve) => timers.after(delayMs, resolve)));
       await this.wait(call, active, call.lookup.refresh().catch(onLookupError));
     }

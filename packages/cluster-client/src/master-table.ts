@@ -8,6 +8,7 @@ import { MASTER_ID } from './topic-route';
 /** Caches the masters of all replica groups. Lookups reject with ClientError NO_NAME_SERVER or REQUEST_FAILED. */
 export class MasterTable implements MasterLookup {
   private masters: ReadonlyMap<string, string> = new Map();
+  private replicas: ReadonlyMap<string, readonly string[]> = new Map();
   private byCluster: ReadonlyMap<string, readonly string[]> = new Map();
   private inFlight: Promise<void> | undefined;
   private readonly listeners: (() => void)[] = [];
@@ -25,6 +26,11 @@ export class MasterTable implements MasterLookup {
   /** Whether a master is cached for this group. */
   hasMaster(brokerName: string): boolean {
     return this.masters.has(brokerName);
+  }
+
+  /** The last known `host:port` of each replica, by group; also of groups without a master. Sends no request. */
+  get cachedReplicas(): ReadonlyMap<string, readonly string[]> {
+    return this.replicas;
   }
 
   /** Registers a listener that is called when any group's master changes. */
@@ -61,8 +67,10 @@ export class MasterTable implements MasterLookup {
     const response = succeeded(await this.nameServers.invoke(type.request({})), 'fetching the cluster info');
     const { brokerAddrTable, clusterAddrTable } = type.response.body.of(response);
     const masters = new Map<string, string>();
+    const replicas = new Map<string, string[]>();
     let changed = false;
     for (const [brokerName, { brokerAddrs }] of Object.entries(brokerAddrTable)) {
+      replicas.set(brokerName, Object.values(brokerAddrs));
       const [before, master] = [this.masters.get(brokerName), brokerAddrs[MASTER_ID]];
       if (master === undefined) continue;
       masters.set(brokerName, master);
@@ -70,6 +78,7 @@ export class MasterTable implements MasterLookup {
       if (before !== undefined && master !== before) this.log.info({ brokerName, master, before }, 'master changed');
     }
     this.masters = masters;
+    this.replicas = replicas;
     this.byCluster = new Map(Object.entries(clusterAddrTable));
     if (changed) for (const listener of this.listeners) listener();
   }

@@ -43,6 +43,10 @@ interface RoutingRules {
   readonly retry: RetryRule;
   /** If it names no broker, a proxy tries the replica groups in turn. */
   readonly anyGroup?: true;
+  /** How long RocketMQ's clients wait for the response, if less than their default of 3000 ms. A proxy responds earlier. */
+  readonly clientTimeoutMs?: number;
+  /** Whether the broker leaves this request without a response, even if it is not marked as one-way. */
+  readonly hasNoResponse?: (request: RemotingCommand) => boolean;
   /** Brokers do not serve it on their fast port (`listenPort - 2`). */
   readonly mainPortOnly?: true;
   /** Its response hides messages from other consumers, so it must not be served after its caller has gone. */

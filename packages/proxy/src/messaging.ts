@@ -110,7 +110,7 @@ export class Messaging implements Lifecycle {
     const offsets = new Offsets(brokers);
     const clientCommands = new ClientCommands(host);
     const operators = new OperatorRequests({ host, brokers, sessions, clientCommands, clientBodies, access });
-    this.remoting = { fallback, catalog, brokers, nameServers, sessions, operators, interceptor: access?.interceptor };
+    this.remoting = { fallback, catalog, brokers, nameServers, sessions, operators, access };
     const poppers = { topic: topicPopper(host, brokers), lite: litePopper(deps) };
     this.receiving = new ReceiveMessage({
       ...deps,

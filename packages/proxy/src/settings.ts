@@ -55,6 +55,12 @@ export const proxyConfig = schema('proxy', {
       doc: 'broker host advertised to remoting clients; default: the address of this machine',
     }),
   ),
+  remotingAccessPort: int(0, {
+    doc: 'broker port advertised to remoting clients, such as that of a load balancer; 0: remotingListenPort',
+    min: 0,
+    max: 65535,
+    unit: 'port',
+  }),
   enableRemotingLocalProxyGrpc: flag(true, { doc: 'also accept gRPC on the remoting port' }),
   useEndpointPortFromRequest: flag(true, {
     doc: 'advertise the port that the client used; RocketMQ defaults to false, which fails behind a port mapping',

@@ -67,3 +67,9 @@ export const PROTOCOL_LANGUAGE = 'OTHER';
 export const isResponse = (command: RemotingCommand): boolean => (command.flag & FLAG_RESPONSE) !== 0;
 /** Whether {@link FLAG_ONEWAY} is set. */
 export const isOneway = (command: RemotingCommand): boolean => (command.flag & FLAG_ONEWAY) !== 0;
+
+/** The first Java client version that reconnects and retries on GO_AWAY. */
+const MIN_GO_AWAY_VERSION = 476;
+/** Whether the sender of a request repeats it on a new connection if the response is GO_AWAY. */
+export const understandsGoAway = ({ language, version }: RemotingCommand): boolean =>
+  language === 'JAVA' && version >= MIN_GO_AWAY_VERSION;

@@ -4,6 +4,7 @@ export {
   PROTOCOL_LANGUAGE,
   PROTOCOL_VERSION,
   isOneway,
+  understandsGoAway,
   type ExtFields,
   type FieldValue,
   type OutgoingRequest,

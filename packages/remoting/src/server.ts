@@ -61,6 +61,7 @@ export class RemotingServer implements Lifecycle {
   private readonly closedListeners: ((peer: Peer) => void)[] = [];
   private readonly idleMs: number;
   private listener: Listener | undefined;
+  private listenerClosed: Promise<void> | undefined;
   private cancelSweep: Cancel = () => {};
 
   private readonly options: RemotingServerOptions;
@@ -113,14 +114,20 @@ export class RemotingServer implements Lifecycle {
   async start(): Promise<void> {
     const { host, port, tls = 'host' } = this.options;
     this.listener = await this.host.network.listen({ host, port, tls }, (connection) => this.accept(connection));
+    this.listenerClosed = undefined;
     const period = Math.max(1000, Math.min(this.idleMs / 4, 10_000));
     this.cancelSweep = this.host.timers.every(period, () => this.closeIdle());
+  }
+
+  /** Closes the port, and keeps serving the established connections until `stop`. */
+  stopAccepting(): void {
+    this.listenerClosed ??= this.listener?.close();
   }
 
   /** Closes the port and all connections. Those that do not drain in time are destroyed. */
   async stop(): Promise<void> {
     this.cancelSweep();
-    const { listener } = this;
+    const { listener, listenerClosed } = this;
     this.listener = undefined;
     for (const peer of [...this.peers.values()]) peer.close();
     for (const connection of [...this.undetected.keys()]) connection.destroy();
@@ -130,7 +137,7 @@ export class RemotingServer implements Lifecycle {
         for (const peer of [...this.peers.values()]) peer.close(stopped());
       });
     }
-    await listener?.close();
+    await (listenerClosed ?? listener?.close());
   }
 
   private accept(connection: Connection): void {

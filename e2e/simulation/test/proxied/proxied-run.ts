@@ -126,7 +126,13 @@ export function createProxy(
   void port.start();
   /** For clients that speak the remoting protocol. */
   const nameServer = `${host.machine.address}:${config.remotingListenPort}`;
-  return { host, messaging, nameServer, client: (clientId: string) => new SimulatedClient(messaging, host, clientId) };
+  return {
+    host,
+    messaging,
+    port,
+    nameServer,
+    client: (clientId: string) => new SimulatedClient(messaging, host, clientId),
+  };
 }
 
 const HUNG_MS = 10_000;

@@ -79,6 +79,7 @@ export const GetProducerConnectionList = defineRequest({
   response: { body: jsonBody(object({ connectionSet: list(connection) })) },
   servedBy: 'broker',
   retry: 'idempotent',
+  anyGroup: true,
   permissions: [readCluster],
 });
 
@@ -112,6 +113,7 @@ export const QuerySubscriptionByConsumer = defineRequest({
   response: { body: jsonBody(object({ group: string, subscriptionData: maybe(subscriptionData), topic: string })) },
   servedBy: 'broker',
   retry: 'idempotent',
+  anyGroup: true,
   permissions: [onGroup('group', 'Get'), onTopic('topic', 'Get')],
 });
 
@@ -166,6 +168,7 @@ export const InvokeBrokerToGetConsumerStatus = defineRequest({
   response: { body: jsonBody(object({ consumerTable: table(queueOffsets), messageQueueTable: queueOffsets })) },
   servedBy: 'broker',
   retry: 'idempotent',
+  anyGroup: true,
   permissions: [onTopic('topic', 'Get'), onGroup('group', 'Get')],
 });
 

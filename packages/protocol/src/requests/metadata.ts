@@ -62,6 +62,7 @@ export const GetTopicConfig = defineRequest({
   response: { body: jsonBody(topicConfig) },
   servedBy: 'broker',
   retry: 'idempotent',
+  anyGroup: true,
   permissions: [onTopic('topic', 'Get')],
 });
 
@@ -136,6 +137,7 @@ export const GetSubscriptionGroupConfig = defineRequest({
   response: { body: jsonBody(groupConfig) },
   servedBy: 'broker',
   retry: 'idempotent',
+  anyGroup: true,
   permissions: [onGroup('group', 'Get')],
 });
 

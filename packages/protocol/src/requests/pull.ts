@@ -85,6 +85,7 @@ export const LockBatchMq = defineRequest({
   response: { body: jsonBody(object({ lockOKMQSet: list(messageQueue) })) },
   servedBy: 'master',
   retry: 'idempotent',
+  clientTimeoutMs: 1000,
   brokerNameInBody: ({ mqSet }) => mqSet[0]?.brokerName,
   permissions: [onGroup('body.consumerGroup', 'Sub'), ifNamed(onTopic('body.mqSet[].topic', 'Sub'))],
 });
@@ -94,6 +95,7 @@ export const UnlockBatchMq = defineRequest({
   body: jsonBody(queueLocks),
   servedBy: 'master',
   retry: 'idempotent',
+  clientTimeoutMs: 1000,
   brokerNameInBody: ({ mqSet }) => mqSet[0]?.brokerName,
   permissions: [onGroup('body.consumerGroup', 'Sub'), ifNamed(onTopic('body.mqSet[].topic', 'Sub'))],
 });

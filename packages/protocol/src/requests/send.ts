@@ -135,6 +135,8 @@ export const EndTransaction = defineRequest({
   servedBy: 'master',
   retry: 'at-least-once',
   notMasterCode: ResponseCode.SLAVE_NOT_AVAILABLE,
+  // 0: the producer does not know the outcome yet.
+  hasNoResponse: ({ extFields }) => Number(extFields['commitOrRollback']) === 0,
   // RocketMQ 4 clients omit the topic. The master then checks the permission after reading the half message.
   permissions: [ifNamed(onTopic('topic', 'Pub'))],
 });

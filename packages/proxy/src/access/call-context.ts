@@ -6,9 +6,11 @@ export interface CallContext {
   readonly deadlineMs: number;
   /** True once the caller has disconnected: its long poll is not retried, and messages popped for it are released. */
   readonly isAbandoned?: () => boolean;
+  /** Called after each failed attempt. False ends the call before its deadline. */
+  readonly mayRetry?: () => boolean;
   /** Signs the requests, so that brokers authorize this user. Default: the proxy's own credentials. */
   readonly credentials?: Credentials | undefined;
-  /** A relayed client's dedicated connections. The proxy does not sign requests sent on them. */
+  /** A relayed client's dedicated connections. The proxy's own credentials are never used on them. */
   readonly via?: Pick<RemotingClient, 'invoke'> | undefined;
 }
 

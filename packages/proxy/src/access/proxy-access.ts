@@ -1,7 +1,14 @@
-import { BrokerUsers, NodeAccess, readAuthSettings, type Account } from '@batonmq/auth';
+import { BrokerUsers, NodeAccess, constantTimeEquals, readAuthSettings, type Account } from '@batonmq/auth';
 import type { Host, Lifecycle } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
-import { accessKeyOf, type Credentials, type RemotingCommand, type RequestInterceptor } from '@batonmq/remoting';
+import {
+  RequestSigner,
+  accessKeyOf,
+  signatureOf,
+  type Credentials,
+  type RemotingCommand,
+  type RequestInterceptor,
+} from '@batonmq/remoting';
 import type { Call } from '../call';
 import type { Session } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
@@ -19,10 +26,12 @@ export class ProxyAccess implements Lifecycle {
   readonly identity: ClientAuthenticator;
   private readonly users: BrokerUsers;
   private readonly node: NodeAccess;
+  private readonly signer: RequestSigner;
 
   /** @throws AuthError BAD_SETTING */
   constructor(host: Host, config: ProxySettings, brokers: Pick<Brokers, 'invoke' | 'names'>, catalog?: RequestCatalog) {
     const keys = authKeysOf(config);
+    this.signer = new RequestSigner(host.checksums);
     // Keyed by broker name instead of master address, so that cached users survive a failover.
     const users = (this.users = new BrokerUsers(
       host,
@@ -92,6 +101,18 @@ export class ProxyAccess implements Lifecycle {
     if (this.node.settings.authorizationEnabled) return undefined;
     const accessKey = accessKeyOf(request) ?? '';
     return { accessKey, secretKey: this.accountOf(accessKey)?.user.password ?? '' };
+  }
+
+  /**
+   * The credentials that a request was signed with; undefined unless the signature is valid. Admission does not prove
+   * that: a whitelist admits requests whatever user they name.
+   */
+  verifiedSignerOf(request: RemotingCommand): Credentials | undefined {
+    const user = this.accountOf(accessKeyOf(request))?.user;
+    if (!user?.password) return undefined;
+    const expected = this.signer.expected(Buffer.from(user.password), request);
+    if (!constantTimeEquals(expected, signatureOf(request) ?? '')) return undefined;
+    return { accessKey: user.username, secretKey: user.password };
   }
 
   private callerOf({ credentials }: Call): Account {

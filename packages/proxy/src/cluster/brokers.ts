@@ -48,6 +48,7 @@ export class Brokers extends MasterTable {
         deadlineMs: context.deadlineMs,
         target: () => targetAt(this.cachedMaster(brokerName)) ?? this.masterOf(brokerName).then(targetAt),
         request: () => request,
+        mayRetry: () => context.mayRetry?.() !== false,
         isAbandoned: () => context.isAbandoned?.() === true,
         onLateResponse: (sent, late) => this.release(brokerName, sent, late, context),
       });
@@ -59,11 +60,10 @@ export class Brokers extends MasterTable {
     }
   }
 
-  private clientFor({ credentials = this.own, via }: CallContext): Pick<RemotingClient, 'invoke'> {
-    if (via !== undefined || credentials === undefined) return via ?? this.client;
-    return {
-      invoke: (address, request, ms) => this.client.invoke(address, this.signer.sign(credentials, request), ms),
-    };
+  private clientFor({ via, credentials = via ? undefined : this.own }: CallContext): Pick<RemotingClient, 'invoke'> {
+    const client = via ?? this.client;
+    if (credentials === undefined) return client;
+    return { invoke: (address, request, ms) => client.invoke(address, this.signer.sign(credentials, request), ms) };
   }
 
   private release(brokerName: string, request: OutgoingRequest, response: RemotingCommand, context: CallContext): void {

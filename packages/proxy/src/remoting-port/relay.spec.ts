@@ -9,7 +9,7 @@ it('passes only declared fields between a broker and a client', async () => {
   const declared = { consumerGroup: 'readers', clientId: 'c', jstackEnable: 'false' };
   const broker = new RemotingServer(host, { port: 0, host: '127.0.0.1' });
   let [received, returned]: unknown[] = [];
-  broker.handle(RequestCode.HEART_BEAT, async (_, proxy) => {
+  broker.handle(RequestCode.GET_BROKER_RUNTIME_INFO, async (_, proxy) => {
     const request = { code: RequestCode.GET_CONSUMER_RUNNING_INFO, header: { ...declared, ...undeclared } };
     const { code, extFields } = await proxy.invoke(request, 30_000);
     returned = [code, Object.keys(extFields)];
@@ -22,25 +22,21 @@ it('passes only declared fields between a broker and a client', async () => {
   const brokers: RelayDeps['brokers'] = {
     invoke: async (_, request, { via }) =>
       (await via?.invoke(`127.0.0.1:${broker.port}`, request, 30_000)) ?? commandOf({ code: 1 }),
-    names: async () => ['a'],
     nameOf: () => 'a',
   };
-  const relay = new Relay({ host, catalog: standardRequests, brokers }, client as unknown as Peer);
-  await relay.toBroker('a', commandOf({ code: RequestCode.HEART_BEAT }));
+  const groups = { names: async () => ['a'], substitute: () => undefined, failed: () => false, served() {} };
+  const deps = {
+    host,
+    catalog: standardRequests,
+    brokers,
+    groups,
+    nameServers: { route: jest.fn() },
+    access: undefined,
+  };
+  const relay = new Relay(deps, client as unknown as Peer);
+  await relay.forward(commandOf({ code: RequestCode.GET_BROKER_RUNTIME_INFO }));
   relay.stop();
   await broker.stop();
   expect(received).toEqual({ ...declared, bname: 'a' });
   expect(returned).toEqual([0, []]);
-});
-
-it('handles a failed broker lookup while it resends a heartbeat', async () => {
-  const names = jest.fn<Promise<string[]>, []>().mockResolvedValueOnce([]).mockRejectedValue(new Error('unreachable'));
-  const brokers = { names, invoke: jest.fn(), nameOf: () => undefined };
-  const relay = new Relay({ host: nodeHost(silentLog), catalog: standardRequests, brokers }, {} as Peer);
-  await relay.toAll(commandOf({ code: RequestCode.HEART_BEAT }));
-  relay.resendHeartbeat();
-  // An unhandled rejection is raised before the next iteration, and fails the test.
-  await new Promise(setImmediate);
-  relay.stop();
-  expect(names).toHaveBeenCalledTimes(2);
 });

@@ -1,36 +1,59 @@
-import type { Host } from '@batonmq/host';
-import { pollTimeOf, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
+import { isNotMaster, type NameServers } from '@batonmq/cluster-client';
+import { codeOf, textOf, type Host } from '@batonmq/host';
+import { defineRequest, pollTimeOf, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
 import {
   RemotingClient,
-  RequestCode,
   ResponseCode,
+  SIGNATURE,
+  commandOf,
   isOneway,
   onlyDeclared,
   relayedRequest,
   relayedResponse,
   type AddressFallback,
-  type OutgoingRequest,
   type Peer,
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
-import type { CallContext } from '../access/call-context';
+import type { ProxyAccess } from '../access/proxy-access';
 import type { Brokers } from '../cluster/brokers';
+import { firstSuccess } from './first-success';
+import { mergeResponses, mergeRuleOf } from './merged-requests';
+import { Registration } from './registration';
+import type { ReplicaGroups } from './replica-groups';
 
+/** @source DefaultMQProducer.sendMsgTimeout, ClientConfig.mqClientApiTimeout */
+const CLIENT_TIMEOUT_MS = 3000;
 /**
- * The clients' default request timeout.
- * @source DefaultMQProducer.sendMsgTimeout
+ * The part of a client's timeout that the proxy may use. A client that times out closes its connection, which carries
+ * the requests to all groups; one that gets an error in time retries at another group.
  */
-const CALL_MS = 3000;
-const LONGEST_WAIT_MS = 60_000;
+const TIMEOUT_SHARE = 5 / 6;
+const LONGEST_POLL_MS = 60_000;
+/** How long a request that any group can serve waits for one before it also asks the next. */
+const STAGGER_MS = 200;
+/** For requests from a broker to the client. */
+const TO_CLIENT_MS = 10_000;
 
-const CLIENT_MS = 10_000;
+/** Requests of newer releases go to the broker that they name. */
+const UNDECLARED = defineRequest({ code: -1, servedBy: 'broker', retry: 'never', permissions: 'super' });
 
 export interface RelayDeps {
   readonly catalog: RequestCatalog;
   readonly fallback?: AddressFallback;
   readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network'>;
-  readonly brokers: Pick<Brokers, 'invoke' | 'names' | 'nameOf'>;
+  readonly brokers: Pick<Brokers, 'invoke' | 'nameOf'>;
+  readonly nameServers: Pick<NameServers, 'route'>;
+  readonly groups: Pick<ReplicaGroups, 'names' | 'substitute' | 'failed' | 'served'>;
+  readonly access: Pick<ProxyAccess, 'verifiedSignerOf'> | undefined;
+}
+
+/** A client's request, with one deadline for all groups that it goes to. */
+interface RelayedCall {
+  readonly request: RemotingCommand;
+  readonly type: RequestDeclaration;
+  readonly deadlineMs: number;
+  readonly isAbandoned: () => boolean;
 }
 
 /**
@@ -38,72 +61,111 @@ export interface RelayDeps {
  * follow the master across failovers.
  */
 export class Relay {
+  readonly registration: Registration;
   private readonly client: RemotingClient;
-  private heartbeat: OutgoingRequest | undefined;
+  private isStopped = false;
 
   constructor(
     private readonly deps: RelayDeps,
     private readonly peer: Peer,
   ) {
     this.client = new RemotingClient(deps.host, { fallback: deps.fallback });
+    this.registration = new Registration(deps.host.clock, this.client);
     for (const type of deps.catalog.values())
       if (type.servedBy === 'client')
         this.client.handle(type.code, (request, broker) => this.toClient(type, request, broker));
   }
 
-  /** Forwards to the master of one group. */
-  toBroker(brokerName: string, request: RemotingCommand): Promise<Response> {
-    const outgoing = relayedRequest(request);
-    return this.deps.brokers.invoke(brokerName, outgoing, this.context(outgoing)).then(relayedResponse);
-  }
-
-  /** Forwards to all masters. Returns the first successful response, otherwise the last result. */
-  async toAll(request: RemotingCommand): Promise<Response> {
-    if (request.code === RequestCode.HEART_BEAT) this.heartbeat = relayedRequest(request);
-    if (request.code === RequestCode.UNREGISTER_CLIENT) this.heartbeat = undefined;
-    const names = await this.deps.brokers.names();
-    const responses = await Promise.allSettled(names.map((name) => this.toBroker(name, request)));
-    const good = responses.find((one) => one.status === 'fulfilled' && one.value.code === ResponseCode.SUCCESS);
-    const chosen = good ?? responses.at(-1);
-    if (chosen?.status === 'fulfilled') return chosen.value;
-    return {
-      code: ResponseCode.SYSTEM_ERROR,
-      remark: `no broker responds: ${String(chosen?.reason ?? 'none is known')}`,
-    };
-  }
-
-  /** Tries each master until one succeeds. */
-  async toAny(request: RemotingCommand): Promise<Response> {
-    let last: Response = { code: ResponseCode.SYSTEM_ERROR, remark: 'no broker is known' };
-    for (const name of await this.deps.brokers.names()) {
-      last = await this.toBroker(name, request).catch((error: unknown) => ({
-        code: ResponseCode.SYSTEM_ERROR,
-        remark: `${name} is unreachable: ${String(error)}`,
-      }));
-      if (last.code === ResponseCode.SUCCESS) break;
+  /**
+   * Forwards a request to the groups that serve it, and responds before the client's default timeout.
+   * @param isAbandoned whether the response can no longer be delivered
+   * @throws if the request is malformed, or one-way and was not delivered, which only a log line can report
+   */
+  async forward(request: RemotingCommand, isAbandoned = () => false): Promise<Response> {
+    const type = this.deps.catalog.get(request.code) ?? UNDECLARED;
+    const pollMs = Math.min(LONGEST_POLL_MS, pollTimeOf(type, request.extFields));
+    const waitMs = TIMEOUT_SHARE * (type.clientTimeoutMs ?? CLIENT_TIMEOUT_MS) + pollMs;
+    const deadlineMs = this.deps.host.clock.monotonicMs() + waitMs;
+    const call = { request, type, deadlineMs, isAbandoned: () => this.isStopped || isAbandoned() };
+    this.registration.record(request);
+    const brokerName = type.servedBy === 'all-brokers' ? undefined : type.brokerNameOf(request);
+    try {
+      return brokerName === undefined
+        ? await this.toUnnamed(call)
+        : relayedResponse(await this.toGroup(brokerName, call));
+    } catch (error) {
+      if (isOneway(request)) throw error;
+      return unreachable(brokerName, error);
     }
-    return last;
   }
 
-  /** Registers the client with a new master; its own next heartbeat could take 30 s. */
-  resendHeartbeat(): void {
-    const { heartbeat } = this;
-    if (heartbeat === undefined || this.peer.closed) return;
-    const { brokers } = this.deps;
-    brokers
-      .names()
-      .then((names) => Promise.all(names.map((name) => brokers.invoke(name, heartbeat, this.context(heartbeat)))))
-      .catch(() => {}); // best effort: the client's next heartbeat registers it
-  }
-
+  /** Closes the broker connections, which unregisters the client. */
   stop(): void {
+    this.isStopped = true;
     void this.client.stop();
   }
 
-  private context({ code, header }: OutgoingRequest): CallContext {
-    const pollMs = pollTimeOf(this.deps.catalog.get(code), header);
-    const deadlineMs = this.deps.host.clock.monotonicMs() + CALL_MS + Math.min(LONGEST_WAIT_MS, pollMs);
-    return { deadlineMs, via: this.client };
+  private async toUnnamed(call: RelayedCall): Promise<Response> {
+    const { request, type } = call;
+    const { timers } = this.deps.host;
+    const names = await this.deps.groups.names();
+    const invoke = (name: string): Promise<Response> => this.toGroup(name, call).then(relayedResponse);
+    if (type.servedBy === 'all-brokers' || names.length <= 1) return firstSuccess(timers, names, 0, invoke);
+    if (type.anyGroup) return firstSuccess(timers, names, type.retry === 'idempotent' ? STAGGER_MS : Infinity, invoke);
+    const rule = mergeRuleOf(request);
+    if (rule === undefined) {
+      const remark =
+        `request ${request.code} does not name its broker, and there are ${names.length} broker groups: ` +
+        'connect this client or tool to the name servers, or use a client that sends the broker name (Java since 4.9.5)';
+      return { code: ResponseCode.VERSION_NOT_SUPPORTED, remark };
+    }
+    const responses = ((await this.groupsOfTopic(request)) ?? names).map((name) =>
+      this.toGroup(name, call).catch((error: unknown) => {
+        const { code, remark } = unreachable(name, error);
+        return { ...commandOf({ code }), remark };
+      }),
+    );
+    return mergeResponses(rule, await Promise.all(responses));
+  }
+
+  /** The groups that a direct client would ask. Undefined without a topic or a route, as for an LMQ. */
+  private async groupsOfTopic({ extFields: { topic } }: RemotingCommand): Promise<string[] | undefined> {
+    const route = topic ? await this.deps.nameServers.route(String(topic)).catch(() => undefined) : undefined;
+    return route && [...route.brokers.keys()];
+  }
+
+  private async toGroup(name: string, call: RelayedCall): Promise<RemotingCommand> {
+    const { groups, host } = this.deps;
+    const { request, type, deadlineMs } = call;
+    const substitute = groups.substitute(name, type.servedBy !== 'master');
+    if (substitute === undefined) return this.toMaster(name, call);
+    try {
+      return await this.via(call).invoke(substitute, relayedRequest(request), deadlineMs - host.clock.monotonicMs());
+    } catch (error) {
+      if (this.isStopped || !groups.failed(name, type.code) || codeOf(error) !== 'CONNECT_FAILED') throw error;
+      return this.toMaster(name, call);
+    }
+  }
+
+  private async toMaster(name: string, call: RelayedCall): Promise<RemotingCommand> {
+    const { brokers, groups, access } = this.deps;
+    const { request, type, deadlineMs, isAbandoned } = call;
+    // A retry needs a send id or a shorter poll time, which the signature covers: sign again as the same user.
+    const changesOnRetry = type.retry === 'deduplicate' || type.longPollField !== undefined;
+    const credentials = changesOnRetry ? access?.verifiedSignerOf(request) : undefined;
+    const outgoing = relayedRequest(request, credentials && { [SIGNATURE]: undefined });
+    const mayRetry = (): boolean => !isAbandoned() && groups.failed(name, type.code);
+    const context = { deadlineMs, via: this.via(call), credentials, isAbandoned, mayRetry };
+    const response = await brokers.invoke(name, outgoing, context);
+    if (!isNotMaster(type, response.code)) groups.served(name, type.code);
+    return response;
+  }
+
+  /** One-way requests are forwarded as calls, so that they survive a failover, unless no response would come. */
+  private via({ request, type }: RelayedCall): Pick<RemotingClient, 'invoke'> {
+    if (!type.hasNoResponse?.(request)) return this.client;
+    const sent = commandOf({ code: ResponseCode.SUCCESS });
+    return { invoke: (address, outgoing) => this.client.oneway(address, outgoing).then(() => sent) };
   }
 
   /** Passes on only declared fields, in both directions: a broker's request can carry the credentials of its caller. */
@@ -116,8 +178,13 @@ export class Relay {
     const bname = type.brokerNameOf(request) ?? this.deps.brokers.nameOf(this.client.addressOf(broker));
     const outgoing = relayedRequest(onlyDeclared(request, type.header), { bname });
     if (!isOneway(request))
-      return relayedResponse(onlyDeclared(await this.peer.invoke(outgoing, CLIENT_MS), type.response.header));
+      return relayedResponse(onlyDeclared(await this.peer.invoke(outgoing, TO_CLIENT_MS), type.response.header));
     this.peer.oneway(outgoing);
     return undefined;
   }
 }
+
+const unreachable = (brokerName: string | undefined, error: unknown): Response => ({
+  code: ResponseCode.SYSTEM_ERROR,
+  remark: `${brokerName ?? 'every broker group'} is unreachable: ${textOf(error)}`,
+});

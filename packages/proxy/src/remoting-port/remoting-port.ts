@@ -1,28 +1,28 @@
 import { type NameServers } from '@batonmq/cluster-client';
 import type { Connection, Host, Lifecycle } from '@batonmq/host';
-import { Requests, defineRequest, type RequestCatalog } from '@batonmq/protocol';
+import { pollTimeOf, type RequestCatalog } from '@batonmq/protocol';
 import {
   RemotingServer,
-  ResponseCode,
-  writeJson,
+  RequestCode,
   type AddressFallback,
   type Peer,
   type RemotingCommand,
-  type RequestInterceptor,
   type Response,
 } from '@batonmq/remoting';
+import type { ProxyAccess } from '../access/proxy-access';
 import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import type { OperatorRequests } from '../operators/operator-requests';
 import { SiblingRequests, type SiblingProxies } from '../operators/siblings';
 import type { ProxySettings } from '../settings';
+import { AdvertisedRoutes } from './advertised-routes';
+import { ClientConnection } from './client-connection';
 import { grpcDetector } from './grpc-detector';
 import { Relay } from './relay';
+import { ReplicaGroups } from './replica-groups';
 
-const RETRY_PREFIX = '%RETRY%';
-
-/** Requests of newer releases go to the broker that they name. */
-const UNDECLARED = defineRequest({ code: -1, servedBy: 'broker', retry: 'never', permissions: 'super' });
+/** How long a stopping proxy waits for a connection to become idle, and then again for its last requests. */
+const DRAIN_MS = 3000;
 
 export interface RemotingPortDeps {
   readonly catalog: RequestCatalog;
@@ -33,7 +33,12 @@ export interface RemotingPortDeps {
   readonly operators: OperatorRequests;
   readonly siblings?: SiblingProxies | undefined;
   /** Undefined without access control. */
-  readonly interceptor: RequestInterceptor | undefined;
+  readonly access: Pick<ProxyAccess, 'interceptor' | 'verifiedSignerOf'> | undefined;
+}
+
+interface Client {
+  readonly connection: ClientConnection;
+  readonly relay: Relay;
 }
 
 /**
@@ -42,16 +47,31 @@ export interface RemotingPortDeps {
  */
 export class RemotingPort implements Lifecycle {
   private readonly server: RemotingServer;
-  private readonly relays = new Map<number, Relay>();
+  /** By peer id. */
+  private readonly clients = new Map<number, Client>();
   private readonly siblings: SiblingRequests | undefined;
+  private readonly groups: ReplicaGroups;
+  private readonly routes: AdvertisedRoutes;
+  private stopping: Promise<void> | undefined;
+  private onDrained = (): void => {};
 
   constructor(
     private readonly host: Host,
-    private readonly config: ProxySettings,
+    config: ProxySettings,
     private readonly deps: RemotingPortDeps,
     serveGrpc: (connection: Connection) => void,
   ) {
     this.siblings = deps.siblings && new SiblingRequests(deps.operators, deps.siblings);
+    this.groups = new ReplicaGroups(host, deps.brokers, () => this.restoreRegistrations());
+    const { remotingAccessAddr = host.machine.address, remotingAccessPort } = config;
+    this.routes = new AdvertisedRoutes({
+      nameServers: deps.nameServers,
+      clusterName: config.rocketMQClusterName,
+      address: () => `${remotingAccessAddr}:${remotingAccessPort || this.port}`,
+      brokerNames: () => deps.brokers.names(),
+      hasConsumers: async (group) =>
+        deps.sessions.consumersOf(group).length > 0 || (await this.siblings?.haveConsumers(group)) === true,
+    });
     const options = { host: config.bindAddress, port: config.remotingListenPort };
     const { enableRemotingLocalProxyGrpc: isShared } = config;
     this.server = new RemotingServer(
@@ -59,16 +79,9 @@ export class RemotingPort implements Lifecycle {
       isShared ? { ...options, protocolDetector: grpcDetector(serveGrpc) } : options,
     );
     this.server.router.declare(deps.catalog.values());
-    this.server.handle(Requests.GetRouteInfoByTopic, ({ header }) => this.route(header.topic));
-    this.server.handleDefault((request, peer) => this.handle(request, peer));
-    if (deps.interceptor !== undefined) this.server.router.intercept(deps.interceptor);
-    this.server.onPeerClosed(({ id }) => {
-      this.relays.get(id)?.stop();
-      this.relays.delete(id);
-    });
-    deps.brokers.onNewMaster(() => {
-      for (const relay of this.relays.values()) relay.resendHeartbeat();
-    });
+    this.server.handleDefault((request, peer) => void this.serve(request, peer));
+    if (deps.access !== undefined) this.server.router.intercept(deps.access.interceptor);
+    this.server.onPeerClosed(({ id }) => this.clients.get(id)?.connection.finishIfIdle());
   }
 
   /** The TCP port, after `start`. */
@@ -81,71 +94,70 @@ export class RemotingPort implements Lifecycle {
     return this.server.start();
   }
 
-  /** Closes the port and its client connections. */
+  /** Closes the port, and each connection when its requests have been answered; after 6 s at the latest. */
   stop(): Promise<void> {
-    return this.server.stop();
+    return (this.stopping ??= this.drain());
   }
 
-  private handle(request: RemotingCommand, peer: Peer): Promise<Response> {
-    // Created now: the peer may be closed by the time that the other workers have responded.
-    const relay = this.relayOf(peer);
-    const own: Promise<Response | undefined> | undefined = (this.siblings ?? this.deps.operators).handle(request);
-    return own?.then((response) => response ?? this.forward(relay, request)) ?? this.forward(relay, request);
+  private async drain(): Promise<void> {
+    const { clients } = this;
+    this.server.stopAccepting();
+    for (const { connection } of clients.values()) connection.drain();
+    await this.untilDrained();
+    for (const { connection } of clients.values()) connection.rejectNewRequests();
+    await this.untilDrained();
+    this.groups.stop();
+    for (const { relay } of clients.values()) relay.stop();
+    await this.server.stop();
   }
 
-  private forward(relay: Relay, request: RemotingCommand): Promise<Response> {
-    const type = this.deps.catalog.get(request.code) ?? UNDECLARED;
-    if (type.servedBy === 'all-brokers') return relay.toAll(request);
-    const brokerName = type.brokerNameOf(request);
-    if (brokerName !== undefined) return relay.toBroker(brokerName, request);
-    return type.anyGroup ? relay.toAny(request) : this.toOnlyOne(relay, request);
+  private untilDrained(): Promise<void> {
+    return new Promise((resolve) => {
+      if (this.clients.size === 0) return resolve();
+      const cancel = this.host.timers.after(DRAIN_MS, resolve);
+      this.onDrained = () => {
+        cancel();
+        resolve();
+      };
+    });
   }
 
-  private relayOf(peer: Peer): Relay {
-    let relay = this.relays.get(peer.id);
-    if (relay === undefined) {
-      relay = new Relay({ ...this.deps, host: this.host }, peer);
-      this.relays.set(peer.id, relay);
-    }
-    return relay;
-  }
-
-  /** Old clients omit the broker name, so they can be served only if there is exactly one group. */
-  private async toOnlyOne(relay: Relay, request: RemotingCommand): Promise<Response> {
-    const [only, ...more] = await this.deps.brokers.names();
-    if (only !== undefined && more.length === 0) return relay.toBroker(only, request);
-    const remark = `request ${request.code} does not name its broker: clients since 4.9.5 do`;
-    return { code: ResponseCode.VERSION_NOT_SUPPORTED, remark };
-  }
-
-  /** Returns the topic's route with all broker addresses replaced by the proxy's. */
-  private async route(topic: string): Promise<Response> {
-    const response = await this.deps.nameServers.invoke(
-      Requests.GetRouteInfoByTopic.request({ topic, acceptStandardJsonOnly: true }),
+  private serve(request: RemotingCommand, peer: Peer): Promise<void> {
+    this.groups.watch();
+    const { connection, relay } = this.clients.get(peer.id) ?? this.addClient(peer);
+    const type = this.deps.catalog.get(request.code);
+    const isLongPoll = pollTimeOf(type, request.extFields) > 0;
+    const isAbandoned = (): boolean =>
+      isLongPoll ? connection.isEnding : type?.leasesMessages === true && peer.closed;
+    const forward = (): Promise<Response> => relay.forward(request, isAbandoned);
+    return connection.serve(
+      request,
+      isLongPoll,
+      () => this.answerLocally(request)?.then((own) => own ?? forward()) ?? forward(),
     );
-    const { code, remark, body } = response;
-    if (code === ResponseCode.SUCCESS && body !== undefined) {
-      const route = Requests.GetRouteInfoByTopic.response.body.of(response);
-      return this.routeOf({ ...route, brokerDatas: route.brokerDatas.map((one) => this.here(one)) });
-    }
-    const group = topic.startsWith(RETRY_PREFIX) ? topic.slice(RETRY_PREFIX.length) : '';
-    // Tools find a group's consumers through its retry topic, which groups of 5.x clients do not have.
-    if (this.deps.sessions.consumersOf(group).length > 0 || (group && (await this.siblings?.haveConsumers(group)))) {
-      const brokerNames = await this.deps.brokers.names();
-      const brokerDatas = brokerNames.map((brokerName) =>
-        this.here({ brokerName, cluster: this.config.rocketMQClusterName }),
-      );
-      return this.routeOf({ brokerDatas, queueDatas: [] });
-    }
-    return { code, ...(remark === undefined ? {} : { remark }) };
   }
 
-  private here(broker: object): object {
-    const { remotingAccessAddr = this.host.machine.address } = this.config;
-    return { ...broker, brokerAddrs: { 0: `${remotingAccessAddr}:${this.port}` } };
+  /** Returns or resolves to undefined if the request is for the brokers. */
+  private answerLocally(request: RemotingCommand): Promise<Response | undefined> | undefined {
+    if (request.code === RequestCode.GET_ROUTEINFO_BY_TOPIC) return this.routes.route(request);
+    if (request.code === RequestCode.GET_BROKER_CLUSTER_INFO) return this.routes.clusterInfo();
+    return (this.siblings ?? this.deps.operators).handle(request);
   }
 
-  private routeOf(route: object): Response {
-    return { code: ResponseCode.SUCCESS, body: writeJson(route) };
+  private addClient(peer: Peer): Client {
+    const relay = new Relay({ ...this.deps, host: this.host, groups: this.groups }, peer);
+    const connection = new ClientConnection(peer, () => {
+      relay.stop();
+      if (this.clients.get(peer.id) === client) this.clients.delete(peer.id);
+      if (this.clients.size === 0) this.onDrained();
+    });
+    const client = { connection, relay };
+    this.clients.set(peer.id, client);
+    return client;
+  }
+
+  private restoreRegistrations(): void {
+    const addresses = this.groups.addresses();
+    for (const { relay } of this.clients.values()) relay.registration.restore(addresses);
   }
 }

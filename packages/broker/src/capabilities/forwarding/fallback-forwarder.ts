@@ -15,6 +15,7 @@ import {
   RequestCode,
   RequestRouter,
   ResponseCode,
+  understandsGoAway,
   type Peer,
   type RemotingCommand,
   type Response,
@@ -22,9 +23,6 @@ import {
 import { Forwarder } from './forwarder';
 import { NameServerWatch } from './name-server-watch';
 import { ConnectionDrain } from './connection-drain';
-
-/** The first Java client version that reconnects and retries on GO_AWAY. */
-const MIN_GO_AWAY_VERSION = 476;
 
 const RESTARTING: Response = {
   code: ResponseCode.SERVICE_NOT_AVAILABLE,
@@ -92,7 +90,7 @@ export class FallbackForwarder implements Lifecycle {
   }
 
   private async handle(request: RemotingCommand, peer: Peer): Promise<Response | undefined> {
-    if (this.broker && request.language === 'JAVA' && request.version >= MIN_GO_AWAY_VERSION) {
+    if (this.broker && understandsGoAway(request)) {
       return { code: ResponseCode.GO_AWAY, remark: 'please go away' };
     }
     const isLongPoll = this.catalog.get(request.code)?.longPollField !== undefined;

@@ -1,0 +1,58 @@
+import type { NameServers } from '@batonmq/cluster-client';
+import { Requests, type BrokerData } from '@batonmq/protocol';
+import { ResponseCode, relayedResponse, writeJson, type RemotingCommand, type Response } from '@batonmq/remoting';
+
+const RETRY_PREFIX = '%RETRY%';
+
+interface AdvertisedRoutesDeps {
+  readonly nameServers: Pick<NameServers, 'invoke'>;
+  readonly clusterName: string;
+  /** The `host:port` at which clients reach the proxy. */
+  address(): string;
+  brokerNames(): Promise<readonly string[]>;
+  /** Whether 5.x consumers of this group are connected. */
+  hasConsumers(group: string): Promise<boolean>;
+}
+
+/**
+ * Answers name server requests with each broker address replaced by the proxy's. Everything else is kept, above all the
+ * broker ids: producers avoid a group that has no id 0.
+ */
+export class AdvertisedRoutes {
+  constructor(private readonly deps: AdvertisedRoutesDeps) {}
+
+  /** @throws ClientError NO_NAME_SERVER */
+  async route(request: RemotingCommand): Promise<Response> {
+    const type = Requests.GetRouteInfoByTopic;
+    const header = type.header.of(request);
+    const response = await this.deps.nameServers.invoke(type.request({ ...header, acceptStandardJsonOnly: true }));
+    if (response.code === ResponseCode.SUCCESS && response.body !== undefined) {
+      const route = type.response.body.of(response);
+      return success({ ...route, brokerDatas: route.brokerDatas.map((one) => this.here(one)) });
+    }
+    const group = header.topic.startsWith(RETRY_PREFIX) ? header.topic.slice(RETRY_PREFIX.length) : '';
+    if (group === '' || !(await this.deps.hasConsumers(group))) return relayedResponse(response);
+    // Tools find a group's consumers through its retry topic, which groups of 5.x clients do not have.
+    const { clusterName: cluster } = this.deps;
+    const brokerAddrs = { 0: this.deps.address() };
+    const brokerDatas = (await this.deps.brokerNames()).map((brokerName) => ({ brokerName, cluster, brokerAddrs }));
+    return success({ brokerDatas, queueDatas: [] });
+  }
+
+  /** @throws ClientError NO_NAME_SERVER */
+  async clusterInfo(): Promise<Response> {
+    const type = Requests.GetBrokerClusterInfo;
+    const response = await this.deps.nameServers.invoke(type.request({}));
+    if (response.code !== ResponseCode.SUCCESS) return relayedResponse(response);
+    const { brokerAddrTable, clusterAddrTable } = type.response.body.of(response);
+    const groups = Object.entries(brokerAddrTable).map(([name, one]) => [name, this.here(one)] as const);
+    return success({ brokerAddrTable: Object.fromEntries(groups), clusterAddrTable });
+  }
+
+  private here(broker: BrokerData): BrokerData {
+    const address = this.deps.address();
+    return { ...broker, brokerAddrs: Object.fromEntries(Object.keys(broker.brokerAddrs).map((id) => [id, address])) };
+  }
+}
+
+const success = (body: object): Response => ({ code: ResponseCode.SUCCESS, body: writeJson(body) });

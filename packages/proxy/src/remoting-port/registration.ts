@@ -1,0 +1,98 @@
+import { isNotMaster } from '@batonmq/cluster-client';
+import type { Clock } from '@batonmq/host';
+import { Requests } from '@batonmq/protocol';
+import {
+  RequestCode,
+  contentBytesOf,
+  relayedRequest,
+  type OutgoingRequest,
+  type RemotingClient,
+  type RemotingCommand,
+} from '@batonmq/remoting';
+
+/** Two heartbeat intervals. Brokers must be able to expire a client that hangs with its connection open. */
+const VALID_MS = 60_000;
+const CALL_MS = 3000;
+/** Far more than a client id, two group names and a signature. */
+const MAX_UNREGISTER_BYTES = 4096;
+
+interface Saved {
+  readonly heartbeatMs: number;
+  /** The last heartbeat and the unregistrations since. They may be signed, so they cannot be combined. */
+  readonly requests: OutgoingRequest[];
+  readonly producerGroups: Set<string | undefined>;
+  readonly consumerGroups: Set<string | undefined>;
+}
+
+/**
+ * Registers one client with every broker that may have lost or never had its registration. The client cannot do that:
+ * it sees neither a failover nor a closed broker connection, and its next heartbeat can take 30 s.
+ */
+export class Registration {
+  private saved: Saved | undefined;
+  /** The addresses whose current connection has carried the registration. */
+  private registeredAt = new Set<string>();
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly client: Pick<RemotingClient, 'invoke' | 'onConnected' | 'onConnectionLost'>,
+  ) {
+    // Precedes the request that opened the connection, which may be a pull that needs the subscription.
+    client.onConnected((address) => this.restoreAt(address));
+    client.onConnectionLost((address) => this.registeredAt.delete(address));
+  }
+
+  /** Saves what a request changes about the registration. @throws RemotingError if it is malformed */
+  record(request: RemotingCommand): void {
+    if (request.code === RequestCode.HEART_BEAT) this.recordHeartbeat(request);
+    if (request.code === RequestCode.UNREGISTER_CLIENT) this.recordUnregistration(request);
+  }
+
+  /** Registers the client at those of `addresses` that lack the registration. All other brokers miss its changes. */
+  restore(addresses: readonly string[]): void {
+    if (this.saved === undefined) return;
+    const before = this.registeredAt;
+    this.registeredAt = new Set(addresses.filter((address) => before.has(address)));
+    for (const address of addresses) if (!before.has(address)) this.restoreAt(address);
+  }
+
+  private recordHeartbeat(request: RemotingCommand): void {
+    const { producerDataSet, consumerDataSet, withoutSub } = Requests.Heartbeat.body.of(request);
+    const heartbeatMs = this.clock.monotonicMs();
+    // A short heartbeat only confirms the last full one.
+    if (withoutSub) this.saved &&= { ...this.saved, heartbeatMs };
+    else {
+      this.saved = {
+        heartbeatMs,
+        requests: [copyOf(request)],
+        producerGroups: new Set(producerDataSet.map(({ groupName }) => groupName)),
+        consumerGroups: new Set(consumerDataSet.map(({ groupName }) => groupName)),
+      };
+    }
+  }
+
+  private recordUnregistration(request: RemotingCommand): void {
+    const { producerGroup, consumerGroup } = Requests.UnregisterClient.header.of(request);
+    if (this.saved === undefined) return;
+    const { requests, producerGroups, consumerGroups } = this.saved;
+    const removed = [producerGroups.delete(producerGroup), consumerGroups.delete(consumerGroup)];
+    if (!removed.includes(true)) return;
+    if (producerGroups.size + consumerGroups.size === 0 || contentBytesOf(request) > MAX_UNREGISTER_BYTES)
+      this.saved = undefined;
+    else requests.push(copyOf(request));
+  }
+
+  private restoreAt(address: string): void {
+    if (this.saved === undefined || this.clock.monotonicMs() - this.saved.heartbeatMs > VALID_MS) return;
+    this.registeredAt.add(address);
+    const tryLater = (): void => void this.registeredAt.delete(address);
+    for (const request of this.saved.requests)
+      this.client
+        .invoke(address, request, CALL_MS)
+        .then(({ code }) => isNotMaster(undefined, code) && tryLater(), tryLater);
+  }
+}
+
+/** A received body is a slice of a much larger network buffer. */
+const copyOf = (request: RemotingCommand): OutgoingRequest =>
+  relayedRequest({ ...request, body: request.body && Buffer.from(request.body) });

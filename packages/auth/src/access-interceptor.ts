@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { Action, Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
+import { Action, ForwardingHeader, Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import {
   RequestCode,
   RequestSigner,
@@ -126,6 +126,15 @@ export class AccessInterceptor implements Publishers {
     return this.trusted?.trusts(username, remote) || typeof this.signerOf(request) !== 'string' ? username : undefined;
   }
 
+  /**
+   * The user for whom a request that passed `check` was sent: its signer, or the client of the node that forwarded it.
+   * Undefined if it needed no signature.
+   */
+  originOf(admitted: RemotingCommand): string | undefined {
+    const signer = this.isOpen(admitted.code) ? undefined : this.accounts.account(accessKeyOf(admitted) ?? '')?.user;
+    return (signer?.userType === 'Super' && ForwardingHeader.field(admitted, 'sentBy')) || signer?.username;
+  }
+
   /** @param admitted a request that passed `check`. It is not retained */
   principalOf(admitted: RemotingCommand, remote: string): Principal {
     const { code } = admitted;
@@ -133,11 +142,10 @@ export class AccessInterceptor implements Publishers {
     const signer = this.signerOf(admitted);
     const isTrusted = this.trusted?.trusts(claimed, remote) ?? false;
     const username = isTrusted || typeof signer !== 'string' ? claimed : undefined;
-    const isOpen = !this.requiresAuthorization(code) && this.options.authenticationWhitelist.has(code);
     return {
       username,
       isStillAllowed: (request) => {
-        if (isOpen || this.trusted?.trusts(claimed, remote)) return true;
+        if (this.isOpen(code) || this.trusted?.trusts(claimed, remote)) return true;
         if (typeof signer === 'string') return false;
         const account = this.accounts.account(signer.user.username);
         if (account === signer && !isTrusted) return true;
@@ -178,6 +186,10 @@ export class AccessInterceptor implements Publishers {
     if (typeof permissions === 'string') return true;
     const usesMessages = permissions.some(({ oneOf }) => oneOf & (Action.Pub | Action.Sub) && !(oneOf & Action.Get));
     return !usesMessages && code !== RequestCode.QUERY_MESSAGE && code !== RequestCode.GET_CONSUMER_LIST_BY_GROUP;
+  }
+
+  private isOpen(code: number): boolean {
+    return !this.requiresAuthorization(code) && this.options.authenticationWhitelist.has(code);
   }
 
   private requiresAuthorization(code: number): boolean {

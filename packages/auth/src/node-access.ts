@@ -38,7 +38,7 @@ export class NodeAccess {
   readonly publishers: Publishers;
   /** All accounts, for nodes whose clients authenticate in another way (the gRPC proxy). */
   readonly accounts: Accounts;
-  readonly authorizer: Pick<AccessInterceptor, 'checkAs' | 'allows' | 'principalOf'>;
+  readonly authorizer: Pick<AccessInterceptor, 'checkAs' | 'allows' | 'principalOf' | 'originOf'>;
   private readonly files: AclFiles | undefined;
 
   /**

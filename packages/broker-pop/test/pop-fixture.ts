@@ -106,7 +106,7 @@ export class PopFixture {
           query: (topic, group, queueId) => offsets.get(key(topic, group, queueId)),
           commit: (topic, group, queueId, offset) => offsets.set(key(topic, group, queueId), offset),
         },
-        tenants: new Tenants(),
+        tenants: new Tenants(1 << 28),
         recordStart: () => {},
         makeTopic: (name, queues) => this.makeTopic(name, queues),
         put: (message) => this.put(message),

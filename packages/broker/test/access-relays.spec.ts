@@ -39,6 +39,6 @@ describe('a relayed request under access control', () => {
     const known = { topic: 'orders', consumerGroup: 'readers', queueId: '0', lo: 'false' };
     const header = { ...known, other: 'x', AccessKey: 'shop', Signature: 'of shop' };
     await slave.forward(commandOf({ code: RequestCode.QUERY_CONSUMER_OFFSET, header }));
-    expect(sent).toEqual({ ...known, ...ForwardingHeader.encodeSome({ hop: 3 }) });
+    expect(sent).toEqual({ ...known, ...ForwardingHeader.encodeSome({ hop: 3, sentBy: 'shop' }) });
   });
 });

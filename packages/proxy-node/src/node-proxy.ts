@@ -22,7 +22,7 @@ export class NodeProxy implements Lifecycle {
     private readonly options: Pick<ProxyOptions, 'remoting' | 'local' | 'catalog' | 'siblings'> = {},
   ) {
     this.latencies = new CallLatencies(host.clock);
-    this.metrics = proxyMetrics(this.latencies, () => this.proxy?.clientCount ?? 0);
+    this.metrics = proxyMetrics(this.latencies, () => this.proxy);
   }
 
   /** The bound gRPC port; the configured one before `start`. */

@@ -1,7 +1,7 @@
 import { NameServers } from '@batonmq/cluster-client';
 import type { Host, Lifecycle } from '@batonmq/host';
 import { Requests, internalAddressFallback, standardRequests, type RequestCatalog } from '@batonmq/protocol';
-import { RemotingClient, signWith, type LocalServer } from '@batonmq/remoting';
+import { MemoryBudget, RemotingClient, signWith, type LocalServer } from '@batonmq/remoting';
 import type { ClientAuthenticator } from './access/client-authenticator';
 import { CallAuthorizer } from './access/call-authorizer';
 import { ownCredentials } from './access/own-credentials';
@@ -58,6 +58,8 @@ export class Messaging implements Lifecycle {
   readonly identity: ClientAuthenticator | undefined;
   readonly unaryHandlers: Readonly<Record<string, UnaryHandler>>;
   readonly streamingHandlers: Readonly<Record<string, StreamingHandler>>;
+  /** Limits the settings and heartbeats that are kept for clients. */
+  readonly memory: MemoryBudget;
   /** Dependencies for `RemotingPort`. */
   readonly remoting: RemotingPortDeps;
   private readonly access: ProxyAccess | undefined;
@@ -90,7 +92,8 @@ export class Messaging implements Lifecycle {
     this.identity = access?.identity;
     const routes = new Routes(host, nameServers, CACHE);
     const metadataCache = new MetadataCache(host, brokers, routes, CACHE);
-    const sessions = (this.sessions = new Sessions(host, config.channelExpiredTimeout, access?.isStillAllowed));
+    const memory = (this.memory = new MemoryBudget(config.maxClientStateBytes));
+    const sessions = (this.sessions = new Sessions(host, config.channelExpiredTimeout, memory, access?.isStillAllowed));
     const deliveries = new Deliveries(brokers);
     const receiptLookup = new ReceiptLookup(brokers);
     const renewals = (this.renewals = new Renewals(host, deliveries, receiptLookup, config));
@@ -110,7 +113,16 @@ export class Messaging implements Lifecycle {
     const offsets = new Offsets(brokers);
     const clientCommands = new ClientCommands(host);
     const operators = new OperatorRequests({ host, brokers, sessions, clientCommands, clientBodies, access });
-    this.remoting = { fallback, catalog, brokers, nameServers, sessions, operators, access };
+    this.remoting = {
+      fallback,
+      catalog,
+      brokers,
+      nameServers,
+      sessions,
+      operators,
+      access,
+      payerOf: (request, peer) => memory.payer(access?.originOf(request), peer.id),
+    };
     const poppers = { topic: topicPopper(host, brokers), lite: litePopper(deps) };
     this.receiving = new ReceiveMessage({
       ...deps,

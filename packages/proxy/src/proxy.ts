@@ -78,6 +78,11 @@ export class Proxy implements Lifecycle {
     return this.messaging.notReady();
   }
 
+  /** The use of `maxClientStateBytes`. */
+  get memory(): Messaging['memory'] {
+    return this.messaging.memory;
+  }
+
   /** Number of registered 5.x clients. */
   get clientCount(): number {
     return this.messaging.clientCount;

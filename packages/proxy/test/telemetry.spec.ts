@@ -1,4 +1,5 @@
 import { defaultsOf } from '@batonmq/config';
+import { MemoryBudget } from '@batonmq/remoting';
 import { World } from '@batonmq/simulator';
 import type { Call } from '../src/call';
 import { Sessions } from '../src/clients/sessions';
@@ -15,7 +16,7 @@ function setUp(language = 'JAVA', group: GroupSettings = DEFAULT_GROUP) {
   const world = new World({ seed: 1 });
   const host = world.machine('proxy').boot();
   const config = defaultsOf(proxyConfig) as ProxySettings;
-  const sessions = new Sessions(host, config.channelExpiredTimeout);
+  const sessions = new Sessions(host, config.channelExpiredTimeout, new MemoryBudget(config.maxClientStateBytes));
   sessions.start();
   const metadataCache = {
     group: async () => group,

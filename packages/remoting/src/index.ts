@@ -15,6 +15,7 @@ export {
 export { RemotingError, RequestRejected, type RemotingErrorCode } from './errors';
 export type { LocalServer } from './local-peer';
 export { InputBudget, type FrameHolder } from './input-budget';
+export { MemoryBudget, entryBytes, retainedBytes, type Payer, type Reservation } from './memory-budget';
 export { FrameReader, MAX_FRAME_BYTES, decodeFrame, encodeFrame, type OutgoingFrame } from './frame';
 export {
   flag,

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import { codeOf } from '@batonmq/host';
+import { codeOf, type Host } from '@batonmq/host';
 import type { Call, Messaging, ProxySettings } from '@batonmq/proxy';
 import { RemotingClient, RequestCode, signWith, writeJson, type OutgoingRequest } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
@@ -13,17 +13,24 @@ const innerClientAuthenticationCredentials = JSON.stringify(credentialsOf('clust
 
 /** A broker with access control, behind a proxy. */
 export class SecuredProxy {
-  readonly cluster = new SimulatedCluster({
-    ...{ seed: 3, brokers: 2, controllers: 1 },
-    brokerProperties: {
-      ...{ authenticationEnabled: 'true', authorizationEnabled: 'true', innerClientAuthenticationCredentials },
-      ...{ transactionCheckInterval: '1000', transactionTimeOut: '1000', transactionCheckMax: '100' },
-    },
-  });
+  readonly cluster: SimulatedCluster;
   /** Where all requests of the remoting protocol come from. */
-  readonly clientHost = this.cluster.client('office');
-  private readonly remoting = new RemotingClient(this.clientHost);
+  readonly clientHost: Host;
+  private readonly remoting: RemotingClient;
   proxy!: ReturnType<typeof createProxy>;
+
+  constructor(brokerKeys: Record<string, string> = {}) {
+    this.cluster = new SimulatedCluster({
+      ...{ seed: 3, brokers: 2, controllers: 1 },
+      brokerProperties: {
+        ...{ authenticationEnabled: 'true', authorizationEnabled: 'true', innerClientAuthenticationCredentials },
+        ...{ transactionCheckInterval: '1000', transactionTimeOut: '1000', transactionCheckMax: '100' },
+        ...brokerKeys,
+      },
+    });
+    this.clientHost = this.cluster.client('office');
+    this.remoting = new RemotingClient(this.clientHost);
+  }
 
   async start(keys: Partial<ProxySettings> = {}, plainAcl = ''): Promise<this> {
     await this.cluster.start();

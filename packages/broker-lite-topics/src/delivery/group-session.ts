@@ -1,6 +1,6 @@
 import type { Cancel, Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import type { Peer } from '@batonmq/remoting';
+import type { Payer, Peer, Reservation } from '@batonmq/remoting';
 import type { BoundGroup } from '../topics/catalog';
 import { Inbox } from './inbox';
 import type { WildcardScan } from './wildcard-scan';
@@ -18,6 +18,22 @@ export interface LiteClient {
   isComplete: boolean;
   /** The ids of its latest pops, oldest first. */
   readonly attemptIds: string[];
+  /** The sender of its first request, who is charged for the client and its subscriptions. */
+  readonly payer: Payer;
+  reservation: Reservation;
+}
+
+/** Ids and names are limited in length, so flat rates are enough. */
+const CLIENT_BYTES = 4096;
+const SUBSCRIPTION_BYTES = 512;
+
+/**
+ * Charges for the client's subscriptions and `added` more.
+ * @throws RequestRejected SYSTEM_BUSY, only if `added` is positive
+ */
+export function reserveSubscriptions(client: LiteClient, added: number): void {
+  const bytes = CLIENT_BYTES + (client.liteTopics.size + added) * SUBSCRIPTION_BYTES;
+  client.reservation = client.payer.reserve(bytes, client.reservation);
 }
 
 const MAX_ATTEMPT_IDS = 16;
@@ -69,8 +85,8 @@ export class GroupSession {
     return this.blocked.size;
   }
 
-  /** Returns the client, registering it if it is new. */
-  join(id: string, peer: Peer): LiteClient {
+  /** Returns the client, registering it if it is new. @throws RequestRejected SYSTEM_BUSY */
+  join(id: string, peer: Peer, payer: Payer): LiteClient {
     const seenMs = this.host.clock.monotonicMs();
     const known = this.clients.get(id);
     if (known !== undefined) return Object.assign(known, { peer, seenMs });
@@ -83,6 +99,8 @@ export class GroupSession {
       seenMs,
       isComplete: this.group.isWildcard,
       attemptIds: [],
+      payer,
+      reservation: payer.reserve(CLIENT_BYTES),
     };
     this.clients.set(id, client);
     this.totals.clients++;
@@ -92,6 +110,7 @@ export class GroupSession {
   leave(client: LiteClient): void {
     for (const liteTopic of client.liteTopics) this.unsubscribe(client, liteTopic);
     this.clients.delete(client.id);
+    client.reservation.release();
     this.totals.clients--;
     if (client.inbox !== this.sharedInbox) client.inbox.close();
   }
@@ -116,6 +135,7 @@ export class GroupSession {
   unsubscribe(client: LiteClient, liteTopic: string): void {
     if (!client.liteTopics.delete(liteTopic)) return;
     this.totals.subscriptions--;
+    reserveSubscriptions(client, 0);
     client.inbox.candidates.delete(liteTopic);
     const others = this.subscribers.get(liteTopic);
     others?.delete(client);

@@ -1,6 +1,6 @@
 import type { BrokerCore } from '@batonmq/broker';
 import { parseLiteQueueName } from '@batonmq/message';
-import { RequestRejected, ResponseCode, type Peer } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, type Payer, type Peer } from '@batonmq/remoting';
 import { Cursors } from '../cursors/cursors';
 import { GroupRecords, checkNameLengths } from '../cursors/group-records';
 import type { LiteSettings } from '../settings';
@@ -71,8 +71,8 @@ export class MasterState {
     return session;
   }
 
-  /** @throws RequestRejected INVALID_PARAMETER, LITE_SUBSCRIPTION_QUOTA_EXCEEDED */
-  join(session: GroupSession, clientId: string, peer: Peer): LiteClient {
+  /** @throws RequestRejected INVALID_PARAMETER, LITE_SUBSCRIPTION_QUOTA_EXCEEDED, SYSTEM_BUSY */
+  join(session: GroupSession, clientId: string, peer: Peer, payer: Payer): LiteClient {
     if (clientId === '' || clientId.length > MAX_ID_LENGTH)
       throw invalid(`a client id has 1 to ${MAX_ID_LENGTH} characters, not ${clientId.length}`);
     if (this.totals.clients >= MAX_CLIENTS && !session.clients.has(clientId))
@@ -80,7 +80,7 @@ export class MasterState {
         ResponseCode.LITE_SUBSCRIPTION_QUOTA_EXCEEDED,
         `this broker has ${MAX_CLIENTS} lite consumers`,
       );
-    return session.join(clientId, peer);
+    return session.join(clientId, peer, payer);
   }
 
   /** Call when an LMQ has a new message. */

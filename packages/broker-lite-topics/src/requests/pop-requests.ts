@@ -3,9 +3,11 @@ import { ORDERED, Requests } from '@batonmq/protocol';
 import {
   RequestRejected,
   ResponseCode,
+  entryBytes,
   type Incoming,
   type Peer,
   type RemotingCommand,
+  type Reservation,
   type Response,
 } from '@batonmq/remoting';
 import { currentAttempt } from '../delivery/group-session';
@@ -63,7 +65,7 @@ export class PopRequests {
     if (invisibleMs < 0) throw invalid(`invisibleTime must not be negative, found ${invisibleMs}`);
     if ((header.attemptId?.length ?? 0) > MAX_ID_LENGTH)
       throw invalid(`attemptId is longer than ${MAX_ID_LENGTH} characters`);
-    const attemptId = currentAttempt(this.consumer(header, peer).client, header.attemptId || undefined);
+    const attemptId = currentAttempt(this.consumer(header, request, peer).client, header.attemptId || undefined);
     const attempt = (call: PopCall): boolean => {
       if (header.hasSubscriptions && !call.client.isComplete) {
         peer.respond(request, NEEDS_SUBSCRIPTIONS);
@@ -73,7 +75,7 @@ export class PopRequests {
       if (popped.batches.length > 0) void this.respond(request, peer, call, popped);
       return popped.batches.length > 0;
     };
-    const call = (): PopCall => ({ ...this.consumer(header, peer), maxCount, invisibleMs, attemptId });
+    const call = (): PopCall => ({ ...this.consumer(header, request, peer), maxCount, invisibleMs, attemptId });
     return this.poll({
       request,
       peer,
@@ -88,7 +90,7 @@ export class PopRequests {
   readonly notify = ({ header, request, peer, reply }: Incoming<typeof Requests.Notification>): Response | undefined =>
     this.poll({
       ...{ request, peer, header },
-      call: () => ({ ...this.consumer(header, peer), maxCount: 1, invisibleMs: 0, attemptId: undefined }),
+      call: () => ({ ...this.consumer(header, request, peer), maxCount: 1, invisibleMs: 0, attemptId: undefined }),
       attempt: (call) => {
         const hasMsg = this.popper.hasMessages(call);
         if (hasMsg) peer.respond(request, reply({ hasMsg, pollingFull: false }));
@@ -98,9 +100,14 @@ export class PopRequests {
       full: reply({ hasMsg: false, pollingFull: true }),
     });
 
-  private consumer(header: { topic: string; consumerGroup: string; clientId?: string | undefined }, peer: Peer) {
+  private consumer(
+    header: { topic: string; consumerGroup: string; clientId?: string | undefined },
+    request: RemotingCommand,
+    peer: Peer,
+  ) {
     const { state, session } = this.service.requireConsumer(header.topic, header.consumerGroup);
-    return { state, session, client: state.join(session, header.clientId ?? '', peer) };
+    const payer = this.service.core.tenants.payerOf(request, peer);
+    return { state, session, client: state.join(session, header.clientId ?? '', peer, payer) };
   }
 
   private poll(poll: LongPoll): Response | undefined {
@@ -118,11 +125,18 @@ export class PopRequests {
     if (poll.attempt(call)) return undefined;
     if (waitMs <= EARLY_MS) return poll.empty;
     if (this.suspended >= settings.maxPopPollingSize) return poll.full;
-    this.suspend(poll, call, core.tenants.waitMs(waitMs - EARLY_MS));
+    const reservation = core.tenants.payerOf(poll.request, poll.peer).tryReserve(entryBytes(poll.request));
+    if (reservation === undefined) return poll.full;
+    this.suspend(poll, call, core.tenants.waitMs(waitMs - EARLY_MS), reservation);
     return undefined;
   }
 
-  private suspend(poll: LongPoll, { client: { inbox }, attemptId }: PopCall, waitMs: number): void {
+  private suspend(
+    poll: LongPoll,
+    { client: { inbox }, attemptId }: PopCall,
+    waitMs: number,
+    reservation: Reservation,
+  ): void {
     const { request, peer } = poll;
     const key = attemptId ?? request;
     let isOver = false;
@@ -130,6 +144,7 @@ export class PopRequests {
     const finish = (): boolean => {
       if (isOver) return false;
       cancel();
+      reservation.release();
       inbox.waiters.delete(key);
       this.suspended--;
       return (isOver = true);

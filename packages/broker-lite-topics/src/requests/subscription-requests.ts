@@ -1,9 +1,9 @@
 import { liteTopicProblem } from '@batonmq/message';
 import { LITE_POLICY, type LiteOffsetOption, type LiteSubscriptionChange, type Requests } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode, type Incoming, type Peer, type Response } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, type Incoming, type Payer, type Peer, type Response } from '@batonmq/remoting';
 import { committedOf, movedTo } from '../cursors/cursor';
 import type { Position } from '../cursors/cursors';
-import type { GroupSession, LiteClient } from '../delivery/group-session';
+import { reserveSubscriptions, type GroupSession, type LiteClient } from '../delivery/group-session';
 import type { MasterState } from '../delivery/master-state';
 import type { LiteService } from '../lite-service';
 import { invalid } from '../topics/catalog';
@@ -23,13 +23,19 @@ export class SubscriptionRequests {
   constructor(private readonly service: LiteService) {}
 
   /** Entries before a failing one stay in force. */
-  readonly handle = async ({ body, peer, reply }: Incoming<typeof Requests.LiteSubscriptionCtl>): Promise<Response> => {
+  readonly handle = async ({
+    body,
+    request,
+    peer,
+    reply,
+  }: Incoming<typeof Requests.LiteSubscriptionCtl>): Promise<Response> => {
     if (body.subscriptionSet.length === 0) throw illegal('the request has no subscriptions');
-    for (const change of body.subscriptionSet) await this.apply(change, peer);
+    const payer = this.service.core.tenants.payerOf(request, peer);
+    for (const change of body.subscriptionSet) await this.apply(change, peer, payer);
     return reply({});
   };
 
-  private apply(change: LiteSubscriptionChange, peer: Peer): void | Promise<void> {
+  private apply(change: LiteSubscriptionChange, peer: Peer, payer: Payer): void | Promise<void> {
     const { action, clientId, topic, group, liteTopicSet } = change;
     if (action === 'COMPLETE_REMOVE') {
       const session = this.service.requireMaster().state.sessionOf(group);
@@ -38,7 +44,7 @@ export class SubscriptionRequests {
     }
     for (const problem of liteTopicSet.map(liteTopicProblem)) if (problem !== undefined) throw invalid(problem);
     const { state, session } = this.service.requireConsumer(topic, group);
-    const subscriber = { state, session, client: state.join(session, clientId, peer) };
+    const subscriber = { state, session, client: state.join(session, clientId, peer, payer) };
     if (session.group.isWildcard) {
       if (action === 'PARTIAL_ADD')
         throw illegal(`the wildcard group ${group} gets every lite topic without subscribing`);
@@ -64,6 +70,7 @@ export class SubscriptionRequests {
       throw overQuota(`lite.sub.client.quota of ${group.name} allows ${group.quota} lite topics per consumer`);
     if (added > 0 && state.totals.subscriptions + added > max)
       throw overQuota(`maxLiteSubscriptionCount allows ${max} subscriptions`);
+    reserveSubscriptions(client, added);
     const isLogged = group.isExclusive || option !== undefined;
     const evicted: [LiteClient, string][] = [];
     for (const name of names) {
@@ -115,6 +122,7 @@ export class SubscriptionRequests {
     const added = wanted.size - client.liteTopics.size;
     if (added > 0 && state.totals.subscriptions + added > max)
       throw overQuota(`a broker restores at most ${max} subscriptions`);
+    reserveSubscriptions(client, added);
     for (const name of wanted) {
       if (client.liteTopics.has(name)) continue;
       const isTaken =

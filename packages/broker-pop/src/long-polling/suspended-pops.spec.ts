@@ -26,6 +26,7 @@ describe('suspended pops', () => {
     topic: 't',
     group: 'g',
     queueId,
+    reserve: () => ({ release: () => {} }),
     isOpen: () => true,
     matchesTags: (tagsCode) => tagsCode === 7,
     wake: () => woken.push(name),

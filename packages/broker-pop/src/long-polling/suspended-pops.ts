@@ -1,5 +1,6 @@
 import type { Cancel, Timers } from '@batonmq/host';
 import { popRetryTopic } from '@batonmq/protocol';
+import type { Reservation } from '@batonmq/remoting';
 
 /** A request that waits for a message. */
 export interface SuspendedPop {
@@ -7,6 +8,8 @@ export interface SuspendedPop {
   readonly group: string;
   /** Negative: for a message in any queue. */
   readonly queueId: number;
+  /** Charges its sender for the wait; undefined if the memory budget is exceeded. */
+  reserve(): Reservation | undefined;
   /** False once the client has disconnected. */
   isOpen(): boolean;
   /** Whether a message with this tag hash may match the request's filter. */
@@ -26,6 +29,7 @@ export interface LongPollingLimits {
 interface Waiter {
   readonly pop: SuspendedPop;
   readonly cancel: Cancel;
+  readonly reservation: Reservation;
 }
 
 /** The suspended requests of one topic and group, by queue, oldest first. */
@@ -69,9 +73,11 @@ export class SuspendedPops {
     const { popPollingSize, maxPopPollingSize } = this.limits();
     const queueId = Math.max(pop.queueId, ANY);
     if (this.count >= maxPopPollingSize || this.sizeOf(pop.topic, pop.group, queueId) >= popPollingSize) return false;
+    const reservation = pop.reserve();
+    if (reservation === undefined) return false;
     const waitList = this.waitListOf(pop);
     const cancel = this.timers.after(waitMs, () => this.expire(waitList, queueId, waiter));
-    const waiter: Waiter = { pop, cancel };
+    const waiter: Waiter = { pop, cancel, reservation };
     const waiters = waitList.queues.get(queueId);
     if (waiters === undefined) waitList.queues.set(queueId, [waiter]);
     else waiters.push(waiter);
@@ -132,6 +138,7 @@ export class SuspendedPops {
     if (at < 0) return false;
     waiters.splice(at, 1);
     waiter.cancel();
+    waiter.reservation.release();
     this.count--;
     if (waiters.length === 0) waitList.queues.delete(queueId);
     if (waitList.queues.size === 0) this.removeWaitList(waitList);

@@ -3,6 +3,7 @@ import type { Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import {
   ResponseCode,
+  entryBytes,
   type HeaderOf,
   type Incoming,
   type Peer,
@@ -68,7 +69,8 @@ export class NotificationRequests {
         peer.fail(request, error);
       }
     };
-    const pop = { topic, group, queueId, wake, isOpen: () => !peer.closed, matchesTags: () => true };
+    const reserve = () => this.deps.tenants.payerOf(request, peer).tryReserve(entryBytes(request));
+    const pop = { topic, group, queueId, wake, reserve, isOpen: () => !peer.closed, matchesTags: () => true };
     return this.deps.suspendedNotifications.suspend(pop, waitMs) ? undefined : notificationResponse(false, true);
   }
 

@@ -5,6 +5,7 @@ import { ORDERED, Requests } from '@batonmq/protocol';
 import {
   RequestRejected,
   ResponseCode,
+  entryBytes,
   type HeaderOf,
   type Incoming,
   type Peer,
@@ -137,6 +138,7 @@ export class PopRequests {
       });
     const pop = {
       ...{ topic, group, queueId, wake },
+      reserve: () => this.deps.tenants.payerOf(request, peer).tryReserve(entryBytes(request)),
       isOpen: () => !peer.closed,
       matchesTags: (tagsCode: number) => filter?.matchesTags?.(tagsCode) !== false,
     };

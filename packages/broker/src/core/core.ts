@@ -76,6 +76,8 @@ export class BrokerCore implements Lifecycle {
   readonly groups: SubscriptionGroups;
   readonly offsets: ConsumerOffsets;
   readonly offsetChanges: OffsetChanges;
+  /** Attributes what is kept for clients to their users, and budgets its memory. */
+  readonly tenants: Tenants;
   readonly clients: ClientRegistry;
   readonly locks: QueueLocks;
   /** Requests to other nodes. */
@@ -97,8 +99,6 @@ export class BrokerCore implements Lifecycle {
   readonly requests = new RequestRouter();
   /** Checks publish permission; undefined if authorization is disabled. */
   publishers: Publishers | undefined;
-  /** Attributes long polls and registrations to their senders. */
-  readonly tenants = new Tenants();
   /** The commit log offset below which all timer messages are durably delivered; Infinity without a timer. */
   oldestPendingTimer: () => number = () => Infinity;
   /** Hooks that validate or redirect a message before it is stored. */
@@ -145,6 +145,7 @@ export class BrokerCore implements Lifecycle {
     });
     this.rates = new Rates(host, this.traffic);
     this.queues = new Queues(host.timers, this.store);
+    this.tenants = new Tenants(config.maxClientStateBytes);
     this.clients = new ClientRegistry(clock, (group) => notifyGroup(this, group), this.config);
     this.locks = new QueueLocks(clock);
     const fallback = internalAddressFallback(host.timers, (address) => internalAddresses.lookup(address));

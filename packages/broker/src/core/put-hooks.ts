@@ -1,5 +1,5 @@
-import { type MessageInput } from '@batonmq/broker-store';
-import { ResponseCode, type ExtFields, type Response } from '@batonmq/remoting';
+import { type MessageInput, type PutResult } from '@batonmq/broker-store';
+import { ResponseCode, type ExtFields, type Payer, type Response } from '@batonmq/remoting';
 import { isPropertyValue, SYS_FLAG } from '@batonmq/message';
 
 /**
@@ -11,6 +11,12 @@ export interface PutMessageHook {
   readonly triggerProperties: readonly string[];
   /** @returns a replacement message, the same object to leave it unchanged, or an error response */
   place(message: MessageInput): MessageInput | Response;
+  /**
+   * Charges the sender for memory that a client's redirected message will occupy. Called just before it is stored.
+   * @returns a function that takes the result of the put; undefined for a message of another hook
+   * @throws RequestRejected SYSTEM_BUSY
+   */
+  charge?(placed: MessageInput, payer: Payer): ((result: PutResult) => void) | undefined;
 }
 
 /** @param isBatch the body is a client batch, whose messages will be stored separately */
@@ -62,6 +68,14 @@ export class PutHooks {
       if (placed !== message) return placed;
     }
     return message;
+  }
+
+  /** Stores a client's redirected message with `put`. @throws RequestRejected as `PutMessageHook.charge` */
+  storeCharged(placed: MessageInput, payer: Payer, put: (placed: MessageInput) => PutResult): PutResult {
+    const settlers = this.hooks.map((hook) => hook.charge?.(placed, payer));
+    const result = put(placed);
+    for (const settle of settlers) settle?.(result);
+    return result;
   }
 
   /** Returns the extra send response fields for a redirected message. */

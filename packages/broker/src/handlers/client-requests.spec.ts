@@ -25,7 +25,7 @@ describe('a heartbeat of a consumer', () => {
     routeClientRequests(
       router,
       {
-        tenants: new Tenants(),
+        tenants: new Tenants(1 << 20),
         clients,
         role,
         groups: { find: () => (known ? { retryQueueNums: 1 } : undefined) } as unknown as SubscriptionGroups,

@@ -13,12 +13,13 @@ export type ClientRequestDeps = Pick<BrokerCore, 'clients' | 'groups' | 'topics'
  * @source ClientManageProcessor, ConsumerManageProcessor
  */
 export function routeClientRequests(router: RequestRouter, deps: ClientRequestDeps, locks: ReplicatedLocks): void {
-  const { clients } = deps;
+  const { clients, tenants } = deps;
 
   router.handle(Requests.Heartbeat, ({ body, peer, request, reply }) => {
     const accepts = (consumer: ConsumerData): boolean => acceptConsumer(deps, consumer);
-    const principal = deps.tenants.principalOf(request, peer);
-    clients.heartbeat(body, peer, request.language, request.version, accepts, principal);
+    const { language, version } = request;
+    const [principal, payer] = [tenants.principalOf(request, peer), tenants.payerOf(request, peer)];
+    clients.heartbeat(body, { peer, language, version, principal, payer }, accepts);
     // Always report a change. Otherwise clients omit subscriptions from later heartbeats, which would clear them here.
     return reply({ supportsV2: true, subscriptionsChanged: true });
   });
@@ -58,11 +59,14 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
     return reply({}, { connectionSet: connectionList(members.values()) });
   });
 
-  router.handle(Requests.LockBatchMq, async ({ body, reply }) => {
+  router.handle(Requests.LockBatchMq, async ({ body, request, peer, reply }) => {
     if (!deps.role.isMaster)
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, '[REJECTREQUEST]system busy: only the master grants locks');
     const { consumerGroup, clientId, mqSet: queues } = body;
-    return reply({}, { lockOKMQSet: await locks.lock(consumerGroup, clientId, queues) });
+    return reply(
+      {},
+      { lockOKMQSet: await locks.lock(consumerGroup, clientId, queues, tenants.payerOf(request, peer)) },
+    );
   });
 
   router.handle(Requests.UnlockBatchMq, ({ body }) => {

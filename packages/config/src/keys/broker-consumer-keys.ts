@@ -32,6 +32,11 @@ export const brokerConsumerKeys = {
   useServerSideResetOffset: flag(true, { doc: 'resets offsets on the broker instead of in the consumers' }),
   notifyConsumerIdsChangedEnable: flag(true, { doc: 'notifies consumers when group membership changes' }),
   realTimeNotifyConsumerChange: flag(true, { doc: 'sends membership notifications immediately' }),
+  maxClientStateBytes: long(256 * 1024 * 1024, {
+    min: 65_536,
+    unit: 'B',
+    doc: 'memory for registrations, subscriptions, long polls, locks and open transactions; one user or connection gets at most half',
+  }),
   channelExpiredTimeout: long(120000, {
     min: 1,
     unit: 'ms',

@@ -96,6 +96,11 @@ export class ProxyAccess implements Lifecycle {
     );
   };
 
+  /** The user of a request that `interceptor` admitted; undefined if it needed no signature. */
+  originOf(request: RemotingCommand): string | undefined {
+    return this.node.authorizer.originOf(request);
+  }
+
   /** Credentials for broker requests made for an admitted request; undefined if it is already fully authorized. */
   signerFor(request: RemotingCommand): Credentials | undefined {
     if (this.node.settings.authorizationEnabled) return undefined;

@@ -1,5 +1,5 @@
 import type { Cancel, Host } from '@batonmq/host';
-import type { Credentials } from '@batonmq/remoting';
+import { entryBytes, type Credentials, type MemoryBudget, type Reservation } from '@batonmq/remoting';
 import type { Call } from '../call';
 import { StatusError } from '../errors';
 import type { Settings } from '../proto/messaging.gen';
@@ -26,6 +26,9 @@ export interface Session {
   readonly topics: string[];
   channel: TelemetryChannel | undefined;
   seenMs: number;
+  reservation: Reservation;
+  /** The proxy's response to the settings, for a client that needs it again. */
+  response?: object;
 }
 
 /** @param isSilent the client has timed out here, and may be connected to another proxy */
@@ -45,6 +48,7 @@ export class Sessions {
   constructor(
     private readonly host: Pick<Host, 'clock' | 'timers'>,
     private readonly idleTimeoutMs: number,
+    private readonly memory: MemoryBudget,
     /** Whether a session would still be authorized. One that is not is ended within ten seconds. */
     private readonly isAllowed: (session: Session) => boolean = () => true,
   ) {}
@@ -74,8 +78,8 @@ export class Sessions {
     });
   }
 
-  /** @throws StatusError FORBIDDEN; TOO_MANY_REQUESTS at the session limit */
-  register(call: Call, session: Omit<Session, 'clientId' | 'remote' | 'credentials' | 'seenMs'>): void {
+  /** @throws StatusError FORBIDDEN; TOO_MANY_REQUESTS at the session limit or over the memory budget */
+  register(call: Call, session: Omit<Session, 'clientId' | 'remote' | 'credentials' | 'seenMs' | 'reservation'>): void {
     this.checkOwner(call);
     const { clientId, remote, credentials } = call;
     if (!this.known.has(clientId) && this.known.size >= MAX_SESSIONS) {
@@ -84,8 +88,10 @@ export class Sessions {
       });
     }
     const before = this.known.get(clientId);
+    const described = { ...session, clientId, remote, credentials };
+    const reservation = this.reserve(described, before?.reservation);
     if (before !== undefined) this.forgetProducer(before);
-    const entered = { ...session, clientId, remote, credentials, seenMs: this.host.clock.monotonicMs() };
+    const entered = { ...described, reservation, seenMs: this.host.clock.monotonicMs() };
     this.known.set(clientId, entered);
     if (session.group === undefined) for (const topic of session.topics) this.produces(entered, topic);
   }
@@ -95,10 +101,11 @@ export class Sessions {
     return [...(this.producers.get(topic)?.values() ?? [])];
   }
 
-  /** Records a topic that the producer did not declare in its settings. */
+  /** Records a topic that the producer did not declare in its settings. @throws StatusError TOO_MANY_REQUESTS */
   addProducerTopic(clientId: string, topic: string): void {
     const session = this.known.get(clientId);
     if (session === undefined || session.topics.includes(topic)) return;
+    session.reservation = this.reserve({ ...session, topics: [...session.topics, topic] }, session.reservation);
     session.topics.push(topic);
     this.produces(session, topic);
   }
@@ -127,9 +134,22 @@ export class Sessions {
     const session = this.known.get(clientId);
     if (session === undefined) return false;
     this.known.delete(clientId);
+    session.reservation.release();
     this.forgetProducer(session);
     for (const listener of this.leaveListeners) listener(session, isSilent);
     return true;
+  }
+
+  private reserve(
+    { clientId, settings, topics, remote, credentials }: Omit<Session, 'seenMs' | 'reservation'>,
+    replaces: Reservation | undefined,
+  ): Reservation {
+    const bytes = entryBytes([clientId, settings, topics]);
+    const reservation = this.memory.payer(credentials?.accessKey, remote).tryReserve(bytes, replaces);
+    if (reservation !== undefined) return reservation;
+    throw new StatusError('TOO_MANY_REQUESTS', `there is no room for ${bytes} B of settings`, {
+      hint: 'stop other clients of this user, add another proxy, or raise maxClientStateBytes',
+    });
   }
 
   private produces(session: Session, topic: string): void {

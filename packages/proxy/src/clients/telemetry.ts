@@ -28,8 +28,19 @@ export class Telemetry {
     if (!command.settings) return this.clientCommands.take(command, call.clientId);
     const response = { status: OK, settings: await this.register(command.settings, call, channel) };
     channel.send(response);
-    if (!isNodeClient(call)) return;
-    for (const laterMs of RESEND_SETTINGS_MS) this.host.timers.after(laterMs, () => void channel.send(response));
+    const session = this.sessions.of(call.clientId);
+    if (session === undefined || !isNodeClient(call)) return;
+    session.response = response;
+    this.resendLater(call.clientId);
+  }
+
+  /** The timers retain only the id: replaced settings are no longer charged to the memory budget. */
+  private resendLater(clientId: string): void {
+    const resend = (): void => {
+      const { channel, response } = this.sessions.of(clientId) ?? {};
+      if (response !== undefined) channel?.send(response);
+    };
+    for (const laterMs of RESEND_SETTINGS_MS) this.host.timers.after(laterMs, resend);
   }
 
   private async register(settings: Settings, call: Call, channel: TelemetryChannel): Promise<object> {

@@ -4,10 +4,13 @@ import { Requests } from '@batonmq/protocol';
 import {
   RequestCode,
   contentBytesOf,
+  entryBytes,
   relayedRequest,
   type OutgoingRequest,
+  type Payer,
   type RemotingClient,
   type RemotingCommand,
+  type Reservation,
 } from '@batonmq/remoting';
 
 /** Two heartbeat intervals. Brokers must be able to expire a client that hangs with its connection open. */
@@ -18,6 +21,7 @@ const MAX_UNREGISTER_BYTES = 4096;
 
 interface Saved {
   readonly heartbeatMs: number;
+  readonly reservations: Reservation[];
   /** The last heartbeat and the unregistrations since. They may be signed, so they cannot be combined. */
   readonly requests: OutgoingRequest[];
   readonly producerGroups: Set<string | undefined>;
@@ -30,12 +34,14 @@ interface Saved {
  */
 export class Registration {
   private saved: Saved | undefined;
+  private isStopped = false;
   /** The addresses whose current connection has carried the registration. */
   private registeredAt = new Set<string>();
 
   constructor(
     private readonly clock: Clock,
     private readonly client: Pick<RemotingClient, 'invoke' | 'onConnected' | 'onConnectionLost'>,
+    private readonly payerOf: (request: RemotingCommand) => Payer,
   ) {
     // Precedes the request that opened the connection, which may be a pull that needs the subscription.
     client.onConnected((address) => this.restoreAt(address));
@@ -56,30 +62,55 @@ export class Registration {
     for (const address of addresses) if (!before.has(address)) this.restoreAt(address);
   }
 
+  /** Releases the memory of the saved requests. */
+  stop(): void {
+    this.isStopped = true;
+    this.forget();
+  }
+
   private recordHeartbeat(request: RemotingCommand): void {
     const { producerDataSet, consumerDataSet, withoutSub } = Requests.Heartbeat.body.of(request);
     const heartbeatMs = this.clock.monotonicMs();
     // A short heartbeat only confirms the last full one.
     if (withoutSub) this.saved &&= { ...this.saved, heartbeatMs };
     else {
+      this.forget();
       this.saved = {
         heartbeatMs,
-        requests: [copyOf(request)],
+        reservations: [],
+        requests: [],
         producerGroups: new Set(producerDataSet.map(({ groupName }) => groupName)),
         consumerGroups: new Set(consumerDataSet.map(({ groupName }) => groupName)),
       };
+      this.keep(this.saved, request);
     }
   }
 
   private recordUnregistration(request: RemotingCommand): void {
     const { producerGroup, consumerGroup } = Requests.UnregisterClient.header.of(request);
     if (this.saved === undefined) return;
-    const { requests, producerGroups, consumerGroups } = this.saved;
+    const { producerGroups, consumerGroups } = this.saved;
     const removed = [producerGroups.delete(producerGroup), consumerGroups.delete(consumerGroup)];
     if (!removed.includes(true)) return;
     if (producerGroups.size + consumerGroups.size === 0 || contentBytesOf(request) > MAX_UNREGISTER_BYTES)
-      this.saved = undefined;
-    else requests.push(copyOf(request));
+      this.forget();
+    else this.keep(this.saved, request);
+  }
+
+  /** Over the memory budget nothing is kept, so a new master learns of the client from its next heartbeat. */
+  private keep({ requests, reservations }: Saved, request: RemotingCommand): void {
+    const copy = copyOf(request);
+    const reservation = this.isStopped
+      ? undefined
+      : this.payerOf(request).tryReserve(entryBytes([copy.header, copy.body]));
+    if (reservation === undefined) return this.forget();
+    requests.push(copy);
+    reservations.push(reservation);
+  }
+
+  private forget(): void {
+    for (const reservation of this.saved?.reservations ?? []) reservation.release();
+    this.saved = undefined;
   }
 
   private restoreAt(address: string): void {

@@ -11,6 +11,7 @@ import {
   relayedRequest,
   relayedResponse,
   type AddressFallback,
+  type Payer,
   type Peer,
   type RemotingCommand,
   type Response,
@@ -46,6 +47,7 @@ export interface RelayDeps {
   readonly nameServers: Pick<NameServers, 'route'>;
   readonly groups: Pick<ReplicaGroups, 'names' | 'substitute' | 'failed' | 'served'>;
   readonly access: Pick<ProxyAccess, 'verifiedSignerOf'> | undefined;
+  readonly payerOf: (request: RemotingCommand, peer: Peer) => Payer;
 }
 
 /** A client's request, with one deadline for all groups that it goes to. */
@@ -70,7 +72,7 @@ export class Relay {
     private readonly peer: Peer,
   ) {
     this.client = new RemotingClient(deps.host, { fallback: deps.fallback });
-    this.registration = new Registration(deps.host.clock, this.client);
+    this.registration = new Registration(deps.host.clock, this.client, (request) => deps.payerOf(request, peer));
     for (const type of deps.catalog.values())
       if (type.servedBy === 'client')
         this.client.handle(type.code, (request, broker) => this.toClient(type, request, broker));
@@ -101,6 +103,7 @@ export class Relay {
 
   /** Closes the broker connections, which unregisters the client. */
   stop(): void {
+    this.registration.stop();
     this.isStopped = true;
     void this.client.stop();
   }

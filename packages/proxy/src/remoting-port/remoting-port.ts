@@ -18,7 +18,7 @@ import type { ProxySettings } from '../settings';
 import { AdvertisedRoutes } from './advertised-routes';
 import { ClientConnection } from './client-connection';
 import { grpcDetector } from './grpc-detector';
-import { Relay } from './relay';
+import { Relay, type RelayDeps } from './relay';
 import { ReplicaGroups } from './replica-groups';
 
 /** How long a stopping proxy waits for a connection to become idle, and then again for its last requests. */
@@ -31,6 +31,7 @@ export interface RemotingPortDeps {
   readonly nameServers: NameServers;
   readonly sessions: Pick<Sessions, 'consumersOf'>;
   readonly operators: OperatorRequests;
+  readonly payerOf: RelayDeps['payerOf'];
   readonly siblings?: SiblingProxies | undefined;
   /** Undefined without access control. */
   readonly access: Pick<ProxyAccess, 'interceptor' | 'verifiedSignerOf'> | undefined;

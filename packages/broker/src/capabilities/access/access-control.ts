@@ -47,7 +47,7 @@ export const accessControl = capability(declaration, (core, settings) => {
   group.allowPlainText(isNamed);
   if (access.settings.isOn) {
     requests.intercept(access.interceptor);
-    core.tenants.identifyWith((request, remote) => access.authorizer.principalOf(request, remote));
+    core.tenants.access = access.authorizer;
     group.trustOnly(isNamed);
   }
   if (access.settings.authorizationEnabled) core.publishers = access.publishers;

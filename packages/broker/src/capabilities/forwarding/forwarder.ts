@@ -13,7 +13,6 @@ import {
   type RequestDeclaration,
 } from '@batonmq/protocol';
 import {
-  RequestCode,
   ResponseCode,
   accessKeyOf,
   onlyDeclared,
@@ -204,7 +203,7 @@ export class Forwarder {
         : ForwardingHeader.encodeSome({
             hop: master.epoch,
             bornAt: client.remote || undefined,
-            sentBy: code === RequestCode.END_TRANSACTION ? accessKeyOf(original) : undefined,
+            sentBy: accessKeyOf(original),
             isResend: again || undefined,
           }),
     );

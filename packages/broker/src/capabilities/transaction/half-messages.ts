@@ -1,6 +1,6 @@
-import { type MessageInput } from '@batonmq/broker-store';
-import { ResponseCode, type Response } from '@batonmq/remoting';
-import { MAX_PROPERTIES_BYTES, propertyOf, SYS_FLAG } from '@batonmq/message';
+import { type MessageInput, type PutResult } from '@batonmq/broker-store';
+import { ResponseCode, entryBytes, type Payer, type Response } from '@batonmq/remoting';
+import { HALF_TOPIC, MAX_PROPERTIES_BYTES, propertyOf, SYS_FLAG } from '@batonmq/message';
 import type { PutHooks, PutMessageHook } from '../../core/put-hooks';
 import { isTransactional, toHalf } from './half-message';
 import type { TransactionService } from './transaction-service';
@@ -15,7 +15,7 @@ export class HalfMessages implements PutMessageHook {
   readonly triggerProperties = ['TRAN_MSG'];
 
   constructor(
-    private readonly service: Pick<TransactionService, 'isFull' | 'makeTopics'>,
+    private readonly service: Pick<TransactionService, 'isFull' | 'makeTopics' | 'opened'>,
     private readonly rules: HalfMessageRules,
     private readonly putHooks: Pick<PutHooks, 'place'>,
   ) {}
@@ -28,6 +28,14 @@ export class HalfMessages implements PutMessageHook {
     if (rejection !== undefined) return rejection;
     this.service.makeTopics();
     return half;
+  }
+
+  charge({ topic, properties }: MessageInput, payer: Payer): ((result: PutResult) => void) | undefined {
+    if (topic !== HALF_TOPIC) return undefined;
+    // The tracker keeps substrings of the properties, and with them the whole text.
+    const reservation = payer.reserve(entryBytes(properties));
+    return ({ status, queueOffset }) =>
+      status === 'PUT_OK' ? this.service.opened(queueOffset, reservation) : reservation.release();
   }
 
   /** Commits are one-way requests, so a producer learns only from its send that the commit would be rejected. */

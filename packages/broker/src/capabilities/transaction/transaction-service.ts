@@ -1,5 +1,6 @@
 import { textOf, type Scope } from '@batonmq/host';
 import { decodeMessage, HALF_TOPIC, OP_TOPIC, type StoredMessage } from '@batonmq/message';
+import type { Reservation } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';
 import { TRANSACTION_GROUP, halfOf, offsetsOf, opMessage } from './half-message';
@@ -35,6 +36,8 @@ export class TransactionService {
   private unsafe: { readonly end: number; readonly offset: number; readonly ended: readonly number[] }[] = [];
   /** Ended transactions whose op message could not be written yet. */
   private unwrittenOps: number[] = [];
+  /** By half queue offset. The log does not name senders, so inherited transactions have none. */
+  private readonly reservations = new Map<number, Reservation>();
   private waiting: (() => void)[] = [];
 
   constructor(private readonly deps: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'offsets'>) {}
@@ -56,6 +59,8 @@ export class TransactionService {
 
   private clear(): void {
     this.current = undefined;
+    for (const reservation of this.reservations.values()) reservation.release();
+    this.reservations.clear();
     this.unsafe = [];
     this.unwrittenOps = [];
     for (const wake of this.waiting.splice(0)) wake();
@@ -94,6 +99,12 @@ export class TransactionService {
     for (const topic of [HALF_TOPIC, OP_TOPIC]) ensureTopic(this.deps.topics, topic, 1);
   }
 
+  /** Keeps the sender's reservation until the transaction at this half queue offset ends. */
+  opened(offset: number, reservation: Reservation): void {
+    this.reservations.get(offset)?.release();
+    this.reservations.set(offset, reservation);
+  }
+
   /**
    * Records a commit, rollback or discard. Call in the same tick that stored the real message, so that the two records
    * are adjacent.
@@ -101,6 +112,8 @@ export class TransactionService {
    */
   ended(offset: number): number | undefined {
     this.current?.tracker.end(offset);
+    this.reservations.get(offset)?.release();
+    this.reservations.delete(offset);
     const end = this.putOp([offset]);
     if (end === undefined) this.unwrittenOps.push(offset);
     return end;

@@ -1,10 +1,12 @@
 import { Requests, type HeartbeatData } from '@batonmq/protocol';
-import type { Peer } from '@batonmq/remoting';
+import { MemoryBudget, type Peer } from '@batonmq/remoting';
 import { ClientRegistry } from './client-registry';
 
 const readHeartbeat = (body: Buffer): HeartbeatData => Requests.Heartbeat.body.of({ body });
 
-const anyone = { username: undefined, isStillAllowed: () => true };
+const principal = { username: undefined, isStillAllowed: () => true };
+const payer = new MemoryBudget(Infinity).payer(undefined, 1);
+const sentBy = (peer: Peer) => ({ peer, language: 'JAVA', version: 1, principal, payer });
 
 describe('ClientRegistry', () => {
   let now = 0;
@@ -19,7 +21,7 @@ describe('ClientRegistry', () => {
       consumerDataSet: [{ groupName: 'readers', subscriptionDataSet }],
       producerDataSet: [{ groupName: 'producers' }],
     };
-    registry.heartbeat(readHeartbeat(Buffer.from(JSON.stringify(data))), from, 'JAVA', 1, () => true, anyone);
+    registry.heartbeat(readHeartbeat(Buffer.from(JSON.stringify(data))), sentBy(from), () => true);
   };
 
   beforeEach(() => {
@@ -57,7 +59,7 @@ describe('ClientRegistry', () => {
   it('leaves out consumers that are not accepted', () => {
     const registry = make();
     const data = readHeartbeat(Buffer.from('{"clientID":"c","consumerDataSet":[{"groupName":"readers"}]}'));
-    registry.heartbeat(data, peer(1), 'CPP', 1, () => false, anyone);
+    registry.heartbeat(data, sentBy(peer(1)), () => false);
     expect([registry.consumerGroup('readers'), changes]).toEqual([undefined, []]);
   });
 

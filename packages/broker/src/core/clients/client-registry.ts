@@ -1,7 +1,14 @@
 import type { Principal } from '@batonmq/auth';
 import type { Clock } from '@batonmq/host';
 import { Requests, type ConsumerData, type HeartbeatData, type SubscriptionData } from '@batonmq/protocol';
-import { commandOf, type Peer, type RemotingCommand } from '@batonmq/remoting';
+import {
+  commandOf,
+  retainedBytes,
+  type Payer,
+  type Peer,
+  type RemotingCommand,
+  type Reservation,
+} from '@batonmq/remoting';
 
 export interface ClientConnection {
   readonly clientId: string;
@@ -12,8 +19,17 @@ export interface ClientConnection {
   readonly topics: readonly string[];
   readonly language: string;
   readonly version: number;
+  readonly reservation: Reservation;
   lastSeenMs: number;
 }
+
+/** The sender of a heartbeat. */
+export interface Registrant extends Pick<ClientConnection, 'peer' | 'language' | 'version' | 'principal'> {
+  readonly payer: Payer;
+}
+
+/** The objects and map entries of a member, a group or a subscription. */
+const OVERHEAD_BYTES = 512;
 
 export interface ConsumerGroupState {
   readonly group: string;
@@ -24,12 +40,18 @@ export interface ConsumerGroupState {
   readonly subscriptions: Map<string, SubscriptionData>;
 }
 
+/** A group and its subscriptions can outlast the member that reported them, so each is charged separately. */
+interface ConsumerGroup extends ConsumerGroupState {
+  readonly reservation: Reservation;
+  readonly byTopic: Map<string, Reservation>;
+}
+
 /**
  * The connected producers and consumers, by group.
  * @source ConsumerManager, ProducerManager
  */
 export class ClientRegistry {
-  private readonly consumers = new Map<string, ConsumerGroupState>();
+  private readonly consumers = new Map<string, ConsumerGroup>();
   private readonly producers = new Map<string, Map<number, ClientConnection>>();
   /** Groups by connection, so that closing a connection does not scan all groups. */
   private readonly joined = new Map<number, { readonly producers: Set<string>; readonly consumers: Set<string> }>();
@@ -42,31 +64,16 @@ export class ClientRegistry {
     private readonly settings: { readonly channelExpiredTimeout: number } = { channelExpiredTimeout: 120_000 },
   ) {}
 
-  heartbeat(
-    data: HeartbeatData,
-    peer: Peer,
-    language: string,
-    version: number,
-    accepts: (consumer: ConsumerData) => boolean,
-    principal: Principal,
-  ): void {
-    const seen = (topics: readonly string[] = []): ClientConnection => ({
-      clientId: data.clientID,
-      peer,
-      principal,
-      topics,
-      language,
-      version,
-      lastSeenMs: this.clock.monotonicMs(),
-    });
+  /** @throws RequestRejected SYSTEM_BUSY if the memory budget is exceeded. Earlier groups stay registered. */
+  heartbeat(data: HeartbeatData, from: Registrant, accepts: (consumer: ConsumerData) => boolean): void {
+    const { peer } = from;
     for (const group of data.producerDataSet.map(({ groupName }) => groupName).filter((name) => name !== '')) {
-      let members = this.producers.get(group);
-      if (members === undefined) this.producers.set(group, (members = new Map()));
-      members.set(peer.id, seen());
+      const members = this.producers.get(group) ?? new Map<number, ClientConnection>();
+      members.set(peer.id, this.member(from, data.clientID, group, [], members.get(peer.id)));
+      this.producers.set(group, members);
       this.joinedBy(peer.id).producers.add(group);
     }
-    for (const consumer of data.consumerDataSet)
-      if (accepts(consumer)) this.register(consumer, seen(consumer.subscriptionDataSet.map(({ topic }) => topic)));
+    for (const consumer of data.consumerDataSet) if (accepts(consumer)) this.register(consumer, from, data.clientID);
   }
 
   /** Whether no producer or consumer is registered. */
@@ -121,18 +128,37 @@ export class ClientRegistry {
         if (!principal.isStillAllowed(() => heartbeatOf(group, topics))) this.removeConsumer(group, peer.id);
   }
 
-  private register(data: ConsumerData, connection: ClientConnection): void {
-    let state = this.consumers.get(data.groupName);
-    if (state === undefined) {
-      const { groupName: group, consumeType, messageModel, consumeFromWhere } = data;
-      state = { group, consumeType, messageModel, consumeFromWhere, connections: new Map(), subscriptions: new Map() };
-      this.consumers.set(group, state);
+  private member(
+    { peer, language, version, principal, payer }: Registrant,
+    clientId: string,
+    group: string,
+    topics: readonly string[],
+    before: ClientConnection | undefined,
+  ): ClientConnection {
+    const reservation = payer.reserve(bytesOf([clientId, language, group, topics]), before?.reservation);
+    return { clientId, peer, principal, topics, language, version, reservation, lastSeenMs: this.clock.monotonicMs() };
+  }
+
+  private register(data: ConsumerData, from: Registrant, clientId: string): void {
+    const { peer, payer } = from;
+    const state = this.consumers.get(data.groupName) ?? newGroup(data, payer);
+    const before = state.connections.get(peer.id);
+    const topicsBefore = [...state.subscriptions.keys()];
+    try {
+      const topics = data.subscriptionDataSet.map(({ topic }) => topic);
+      updateSubscriptions(state, data.subscriptionDataSet, payer);
+      state.connections.set(peer.id, this.member(from, clientId, state.group, topics, before));
+    } catch (error) {
+      if (state.connections.size === 0) releaseGroup(state);
+      throw error;
     }
-    let changed = !state.connections.has(connection.peer.id);
-    state.connections.set(connection.peer.id, connection);
-    this.joinedBy(connection.peer.id).consumers.add(data.groupName);
-    changed = updateSubscriptions(state.subscriptions, data.subscriptionDataSet) || changed;
-    if (changed) this.onGroupChanged(state);
+    this.consumers.set(state.group, state);
+    this.joinedBy(peer.id).consumers.add(state.group);
+    // A changed expression does not count.
+    const { subscriptions } = state;
+    const hasSameTopics =
+      topicsBefore.length === subscriptions.size && topicsBefore.every((one) => subscriptions.has(one));
+    if (before === undefined || !hasSameTopics) this.onGroupChanged(state);
   }
 
   private joinedBy(peerId: number): { readonly producers: Set<string>; readonly consumers: Set<string> } {
@@ -144,14 +170,19 @@ export class ClientRegistry {
   private removeProducer(group: string, peerId: number): void {
     this.joined.get(peerId)?.producers.delete(group);
     const members = this.producers.get(group);
+    members?.get(peerId)?.reservation.release();
     if (members?.delete(peerId) === true && members.size === 0) this.producers.delete(group);
   }
 
   private removeConsumer(group: string, peerId: number): void {
     this.joined.get(peerId)?.consumers.delete(group);
     const state = this.consumers.get(group);
+    state?.connections.get(peerId)?.reservation.release();
     if (state?.connections.delete(peerId) !== true) return;
-    if (state.connections.size === 0) this.consumers.delete(group);
+    if (state.connections.size === 0) {
+      this.consumers.delete(group);
+      releaseGroup(state);
+    }
     this.onGroupChanged(state);
   }
 }
@@ -161,16 +192,38 @@ function heartbeatOf(groupName: string, topics: readonly string[]): RemotingComm
   return commandOf(Requests.Heartbeat.request({}, { consumerDataSet }));
 }
 
-/** @returns whether topics were added or removed; a changed expression does not count */
-function updateSubscriptions(known: Map<string, SubscriptionData>, reported: readonly SubscriptionData[]): boolean {
-  let changed = false;
+const bytesOf = (value: unknown): number => OVERHEAD_BYTES + retainedBytes(value);
+
+function newGroup(
+  { groupName: group, consumeType, messageModel, consumeFromWhere }: ConsumerData,
+  payer: Payer,
+): ConsumerGroup {
+  const settings = { group, consumeType, messageModel, consumeFromWhere };
+  const reservation = payer.reserve(bytesOf(settings));
+  return { ...settings, reservation, connections: new Map(), subscriptions: new Map(), byTopic: new Map() };
+}
+
+function releaseGroup({ reservation, byTopic }: ConsumerGroup): void {
+  for (const one of [reservation, ...byTopic.values()]) one.release();
+}
+
+function updateSubscriptions(
+  { subscriptions, byTopic }: ConsumerGroup,
+  reported: readonly SubscriptionData[],
+  payer: Payer,
+): void {
   for (const subscription of reported) {
-    const old = known.get(subscription.topic);
-    if (old === undefined) changed = true;
-    if (old !== undefined && subscription.subVersion <= old.subVersion) continue;
-    known.set(subscription.topic, subscription);
+    const { topic, subVersion } = subscription;
+    const old = subscriptions.get(topic);
+    if (old !== undefined && subVersion <= old.subVersion) continue;
+    byTopic.set(topic, payer.reserve(bytesOf(subscription), byTopic.get(topic)));
+    subscriptions.set(topic, subscription);
   }
   const wanted = new Set(reported.map((subscription) => subscription.topic));
-  for (const topic of [...known.keys()]) if (!wanted.has(topic)) changed = known.delete(topic) || changed;
-  return changed;
+  for (const [topic, reservation] of byTopic) {
+    if (wanted.has(topic)) continue;
+    reservation.release();
+    byTopic.delete(topic);
+    subscriptions.delete(topic);
+  }
 }

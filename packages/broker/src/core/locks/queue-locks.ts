@@ -1,5 +1,6 @@
 import type { Clock } from '@batonmq/host';
 import type { MessageQueue } from '@batonmq/protocol';
+import { retainedBytes, type Payer, type Reservation } from '@batonmq/remoting';
 
 /** Lock lifetime without renewal (rocketmq.broker.rebalance.lockMaxLiveTime). */
 const LOCK_LIVES_MS = 60_000;
@@ -12,6 +13,7 @@ interface Lock {
   readonly queue: MessageQueue;
   readonly clientId: string;
   readonly renewedMs: number;
+  readonly reservation: Reservation | undefined;
 }
 
 /** By queue, in the order of their renewal. */
@@ -30,25 +32,40 @@ export class QueueLocks {
 
   constructor(private readonly clock: Clock) {}
 
-  /** @returns those of `queues` that the client holds now */
-  lock(group: string, clientId: string, queues: readonly MessageQueue[], livesMs = LOCK_LIVES_MS): MessageQueue[] {
+  /**
+   * @param payer is charged for new locks, never for renewals. Undefined for the locks of an earlier master
+   * @returns those of `queues` that the client holds now
+   */
+  lock(
+    group: string,
+    clientId: string,
+    queues: readonly MessageQueue[],
+    payer?: Payer,
+    livesMs = LOCK_LIVES_MS,
+  ): MessageQueue[] {
     this.forgetGroups();
     const locks = this.groups.get(group) ?? new Map<string, Lock>();
     this.forgetOld(locks);
     this.groups.delete(group);
-    this.groups.set(group, locks);
     const renewedMs = this.clock.monotonicMs() - (LOCK_LIVES_MS - livesMs);
-    return queues.filter((queue) => {
+    const granted = queues.filter((queue) => {
       const key = keyOf(queue);
       const held = locks.get(key);
       if (held === undefined ? this.count >= MAX_LOCKS : held.clientId !== clientId) return false;
-      locks.delete(key);
-      locks.set(key, { group, queue, clientId, renewedMs });
-      if (held !== undefined) return true;
+      if (held !== undefined) {
+        locks.delete(key);
+        locks.set(key, { ...held, renewedMs });
+        return true;
+      }
+      const reservation = payer?.tryReserve(retainedBytes([key, group, queue, clientId]));
+      if (payer !== undefined && reservation === undefined) return false;
+      locks.set(key, { group, queue, clientId, renewedMs, reservation });
       this.count += 1;
       this.onChange(group, queue, clientId);
       return true;
     });
+    if (locks.size > 0) this.groups.set(group, locks);
+    return granted;
   }
 
   unlock(group: string, clientId: string, queues: readonly MessageQueue[]): void {
@@ -76,6 +93,7 @@ export class QueueLocks {
   }
 
   clear(): void {
+    for (const locks of this.groups.values()) for (const { reservation } of locks.values()) reservation?.release();
     this.groups.clear();
     this.count = 0;
   }
@@ -84,6 +102,7 @@ export class QueueLocks {
     const lock = locks.get(key);
     if (lock === undefined) return;
     locks.delete(key);
+    lock.reservation?.release();
     this.count -= 1;
     this.onChange(lock.group, lock.queue, undefined);
   }

@@ -1,6 +1,6 @@
 import { SYSTEM_PREFIX } from '@batonmq/message';
 import type { MessageQueue } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, type Payer } from '@batonmq/remoting';
 import type { BrokerCore } from '../core';
 import { LockJournal, type LockSnapshot } from './lock-journal';
 
@@ -70,12 +70,12 @@ export class ReplicatedLocks {
    * @returns those of `queues` that the client holds, once every possible next master knows
    * @throws RequestRejected SYSTEM_BUSY
    */
-  async lock(group: string, clientId: string, queues: readonly MessageQueue[]): Promise<MessageQueue[]> {
+  async lock(group: string, clientId: string, queues: readonly MessageQueue[], payer: Payer): Promise<MessageQueue[]> {
     const { locks, acks, config, store } = this.core;
     if (!this.restore())
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, 'the queue locks are being restored; retry');
     const endBefore = this.logEnd;
-    const held = locks.lock(group, clientId, queues);
+    const held = locks.lock(group, clientId, queues, payer);
     // A renewal needs one replicated record too, or an isolated master would renew locks that its successor gives away.
     if (config.enableControllerMode)
       for (const queue of held) if (this.logEnd === endBefore) this.log(group, queue, clientId);
@@ -99,7 +99,7 @@ export class ReplicatedLocks {
     if (this.isRestored) return true;
     if (this.inheritedEnd === Infinity || !this.journal.catchUp(this.inheritedEnd)) return false;
     for (const [key, row] of this.journal.rows) {
-      this.core.locks.lock(row.group, row.clientId, [row], INHERITED_LIVES_MS);
+      this.core.locks.lock(row.group, row.clientId, [row], undefined, INHERITED_LIVES_MS);
       this.logged.add(key);
     }
     return (this.isRestored = true);

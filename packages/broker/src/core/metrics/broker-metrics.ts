@@ -2,6 +2,7 @@ import type { Metric } from '@batonmq/metrics';
 import type { BrokerCore } from '../core';
 import { connectionMetrics } from './connections';
 import { lagMetrics } from './lag';
+import { memoryMetrics } from './memory';
 import { replicaMetrics } from './replicas';
 import { requestMetrics } from './requests';
 import { stateMetrics } from './state';
@@ -22,5 +23,6 @@ export function brokerMetrics(core: BrokerCore): readonly Metric[] {
     ...(config.enableLagAndDlqMetrics ? lagMetrics(core) : []),
     ...(config.enableMessageStoreMetrics ? storeMetrics(core) : []),
     ...replicaMetrics(core),
+    ...memoryMetrics(core),
   ];
 }

@@ -4,6 +4,7 @@ import {
   RequestCode,
   RequestRejected,
   ResponseCode,
+  entryBytes,
   type HeaderOf,
   type Incoming,
   type Peer,
@@ -133,6 +134,7 @@ export class PullProcessor {
           offset: pull.queueOffset,
           filter,
           deadlineMs,
+          reservation: this.deps.tenants.payerOf(request, peer).reserve(entryBytes(request)),
         })
       )
         return undefined;

@@ -33,6 +33,7 @@ describe('SuspendedPulls', () => {
     offset: 5,
     filter: undefined,
     deadlineMs: 1000,
+    reservation: { release: () => {} },
     ...fields,
   });
 

@@ -1,6 +1,6 @@
 import type { MessageFilter } from '@batonmq/broker-store';
 import type { Cancel, Clock, Timers } from '@batonmq/host';
-import type { Peer, RemotingCommand } from '@batonmq/remoting';
+import type { Peer, RemotingCommand, Reservation } from '@batonmq/remoting';
 
 export interface SuspendedPull {
   readonly request: RemotingCommand;
@@ -8,6 +8,8 @@ export interface SuspendedPull {
   readonly offset: number;
   readonly filter: MessageFilter | undefined;
   readonly deadlineMs: number;
+  /** Released when the pull is resumed or dropped, or cannot be suspended. */
+  readonly reservation: Reservation;
 }
 
 const SWEEP_MS = 500;
@@ -47,7 +49,10 @@ export class SuspendedPulls {
 
   /** @returns false if the limit is reached; the caller must respond immediately */
   suspend(topic: string, queueId: number, pull: SuspendedPull): boolean {
-    if (this.count >= this.limit) return false;
+    if (this.count >= this.limit) {
+      pull.reservation.release();
+      return false;
+    }
     const key = keyOf(topic, queueId);
     const waiting = this.queues.get(key);
     if (waiting === undefined) this.queues.set(key, [pull]);
@@ -87,6 +92,7 @@ export class SuspendedPulls {
   private wakeSome(): void {
     const some = this.woken.splice(0, WOKEN_PER_TICK);
     this.count -= some.length;
+    for (const { reservation } of some) reservation.release();
     this.isWaking = true;
     for (const pull of some) if (!pull.peer.closed) this.wake(pull);
     this.isWaking = this.woken.length > 0;

@@ -35,6 +35,7 @@ export type SendDeps = Pick<
   BrokerCore,
   | 'host'
   | 'config'
+  | 'tenants'
   | 'store'
   | 'role'
   | 'topics'
@@ -185,7 +186,7 @@ export class SendProcessor {
     return this.respond(
       request,
       peer,
-      store.put(placed),
+      putHooks.storeCharged(placed, this.deps.tenants.payerOf(request, peer), (one) => store.put(one)),
       reported,
       message.properties,
       putHooks.responseFieldsFor(placed),

@@ -59,7 +59,7 @@ export function runtimeInfoBody(clock: Clock, facts: RuntimeInfo): Buffer {
       diff: maxOffset - slave.ack,
       inSync,
       // BatonMQ extension; Java tools ignore it.
-      behindMs,
+      behindMs: behindMs && Math.round(behindMs),
       transferredByteInSecond: slave.rate.perSecond(),
       transferFromWhere: slave.next,
     })),

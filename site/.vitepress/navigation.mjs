@@ -137,6 +137,7 @@ export const chinese = {
         'zh/deployment/kubernetes': 'Kubernetes',
         'zh/deployment/keepalived': '浮动 IP',
         'zh/deployment/networks': 'DNS、IPv6 与 NAT',
+        'zh/deployment/remoting-proxy': 'Remoting 客户端经 Proxy 接入',
         'zh/deployment/cores': '利用多核',
         'zh/upgrade': '滚动升级与回滚',
       }),

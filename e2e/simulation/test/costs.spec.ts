@@ -97,6 +97,9 @@ async function costsAt(count: number): Promise<Record<string, number>> {
   );
   offsets.commit('name-1', 'name-1', 1, 7);
   await measure('a committed offset', () => Promise.resolve());
+  // That offset is past the end of its queue, so a new master would have to lower it on disk.
+  offsets.commit('name-1', 'name-1', 1, 0);
+  await cluster.world.run(6000);
   const producer = new Producer({ host: cluster.client('producer'), nameServers: cluster.namesrvAddress });
   const send = async (what: string): Promise<void> => {
     let sent = false;

@@ -18,18 +18,21 @@ export function withProxyMetrics(ofBroker: Iterable<Metric>, ofProxy: (name: str
       },
     };
   };
+  const ofProxyOnly = (name: string, kind: 'gauge' | 'counter', help: string): Metric => ({
+    ...{ name, kind, help },
+    read: () => {
+      const metric = ofProxy(name);
+      return metric === undefined || metric.kind === 'histogram' ? [] : metric.read();
+    },
+  });
   return [
     ...Array.from(ofBroker, joined),
     {
       ...{ name: 'rocketmq_proxy_up', kind: 'gauge', help: 'always 1' },
       read: () => [{ labels: { proxy_mode: 'local' }, value: 1 }],
     },
-    {
-      ...{ name: 'batonmq_proxy_clients', kind: 'gauge', help: '5.x clients that are connected' },
-      read: () => {
-        const clients = ofProxy('batonmq_proxy_clients');
-        return clients?.kind === 'gauge' ? clients.read() : [];
-      },
-    },
+    ofProxyOnly('batonmq_proxy_clients', 'gauge', '5.x clients that are connected'),
+    ofProxyOnly('batonmq_proxy_client_state_bytes', 'gauge', 'memory kept for clients'),
+    ofProxyOnly('batonmq_proxy_client_state_rejections_total', 'counter', 'rejections by maxClientStateBytes'),
   ];
 }

@@ -1,6 +1,6 @@
 import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { LevelStorage } from '../src/index';
 
 const BATCHES = 40;
@@ -49,12 +49,16 @@ describe('a damaged write-ahead log', () => {
     }
   }
 
-  it('is truncated after the last complete batch', async () => {
+  it('is truncated after the last complete batch, unless the rest was marked as synced', async () => {
     const all = BATCHES * PER_BATCH;
     expect(await open(() => {})).toBe(all);
     let before = all;
     for (const cut of [1, 7, 500, 5000, 5100, 20_000, 32_768, 40_000, 100_000]) {
-      const found = await open((path, bytes) => truncateSync(path, bytes - cut));
+      expect(await open((path, bytes) => truncateSync(path, bytes - cut))).toBe('CORRUPT');
+      const found = await open((path, bytes) => {
+        truncateSync(path, bytes - cut);
+        rmSync(join(dirname(path), 'DURABLE'));
+      });
       expect(found).toBeLessThanOrEqual(before);
       expect(found).toBeGreaterThanOrEqual(all - PER_BATCH * (2 + Math.floor(cut / (BYTES * PER_BATCH))));
       before = found as number;

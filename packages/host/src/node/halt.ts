@@ -1,4 +1,3 @@
-import { writeSync } from 'node:fs';
 import type { Host, Logger } from '../host';
 
 /** EX_SOFTWARE of sysexits.h. */
@@ -12,7 +11,7 @@ export const nodeHalt =
     try {
       log.error({ violation, stack }, 'invariant violated; stopping this process. This is a bug: please report it');
       // The logger may be silent, buffered or a file.
-      writeSync(2, `invariant violated: ${violation}\n`);
+      process.getBuiltinModule('node:fs').writeSync(2, `invariant violated: ${violation}\n`);
     } catch {
       // A closed terminal or a full disk must not keep the process alive.
     }

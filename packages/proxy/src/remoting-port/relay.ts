@@ -85,6 +85,7 @@ export class Relay {
    */
   async forward(request: RemotingCommand, isAbandoned = () => false): Promise<Response> {
     const type = this.deps.catalog.get(request.code) ?? UNDECLARED;
+    // eslint-disable-next-line no-restricted-syntax -- relayed requests of any code have no single declaration
     const pollMs = Math.min(LONGEST_POLL_MS, pollTimeOf(type, request.extFields));
     const waitMs = TIMEOUT_SHARE * (type.clientTimeoutMs ?? CLIENT_TIMEOUT_MS) + pollMs;
     const deadlineMs = this.deps.host.clock.monotonicMs() + waitMs;
@@ -132,6 +133,7 @@ export class Relay {
   }
 
   /** The groups that a direct client would ask. Undefined without a topic or a route, as for an LMQ. */
+  // eslint-disable-next-line no-restricted-syntax -- relayed requests of any code have no single declaration
   private async groupsOfTopic({ extFields: { topic } }: RemotingCommand): Promise<string[] | undefined> {
     const route = topic ? await this.deps.nameServers.route(String(topic)).catch(() => undefined) : undefined;
     return route && [...route.brokers.keys()];

@@ -127,6 +127,7 @@ export class RemotingPort implements Lifecycle {
     this.groups.watch();
     const { connection, relay } = this.clients.get(peer.id) ?? this.addClient(peer);
     const type = this.deps.catalog.get(request.code);
+    // eslint-disable-next-line no-restricted-syntax -- relayed requests of any code have no single declaration
     const isLongPoll = pollTimeOf(type, request.extFields) > 0;
     const isAbandoned = (): boolean =>
       isLongPoll ? connection.isEnding : type?.leasesMessages === true && peer.closed;

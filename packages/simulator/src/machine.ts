@@ -40,6 +40,8 @@ export class SimMachine implements NetworkNode {
   readonly ports = new Map<number, SimListener>();
   nextPort: number;
   powered = true;
+  /** The violation with which the latest process called `Host.halt`, if it did. */
+  haltedBy: string | undefined;
   private readonly prng: Prng;
   private readonly rate: number;
   private readonly originMs: number;
@@ -79,6 +81,7 @@ export class SimMachine implements NetworkNode {
     }
     const process = new SimProcess(this.name, 1000 + ++this.boots);
     this.process = process;
+    this.haltedBy = undefined;
     world.trace.add(this.name, `boot pid=${process.pid}`);
     const prng = this.prng.split(`process ${this.boots}`);
     const log = world.trace.logger(this.name, () => process.alive);
@@ -113,7 +116,10 @@ export class SimMachine implements NetworkNode {
       log,
       halt: (violation) => {
         log.error({ violation }, 'invariant violated; stopping this process');
-        if (process.alive) this.kill();
+        if (process.alive) {
+          this.haltedBy = violation;
+          this.kill();
+        }
         throw new Error(`invariant violated: ${violation}`);
       },
       watchdog: simWatchdog(process, timers, beginThread),

@@ -166,6 +166,9 @@ export class Harness {
 
   /** @returns false if the process crashed */
   async open(): Promise<boolean> {
+    // A halt is not one of the injected crashes: a restart would halt again, without end.
+    const { haltedBy } = this.machine;
+    if (haltedBy !== undefined) throw new InvariantViolation('the store never halts', haltedBy);
     const host: Host = this.machine.boot();
     const files = new CrashingFiles(host.files, this.strike);
     this.host = { ...host, files };

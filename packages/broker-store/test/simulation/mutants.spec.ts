@@ -126,7 +126,7 @@ const bugs: readonly Bug[] = [
     file: 'dispatch/dispatch-service.ts',
     find: 'dispatcher.run(this.confirmOffset(), DISPATCH_PER_TICK)',
     replace: 'dispatcher.run(Infinity, DISPATCH_PER_TICK)',
-    caughtBy: /reads stay below the confirm offset|consumed messages survive/,
+    caughtBy: /never halts: dispatch reached/,
   },
   {
     name: 'recovery shows everything, confirmed or not',

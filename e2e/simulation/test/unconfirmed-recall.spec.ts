@@ -91,14 +91,14 @@ it('keeps a message cancelled while the rolled copy of its marker is waiting for
   expect(await delivered()).toEqual(['kept']);
 });
 
-it('rejects a recall that `timerStopEnqueue` would leave without effect', async () => {
+it('recalls a message while `timerStopEnqueue` is set', async () => {
   await start();
-  const handle = await sendTimer('waiting', 60);
+  const [handle] = [await sendTimer('recalled', 3), await sendTimer('kept', 3)];
   await cluster.world.run(1500);
   const update = client.invoke(RequestCode.UPDATE_BROKER_CONFIG, {}, 'timerStopEnqueue=true');
   expect(await settle(cluster, update)).toMatchObject({ code: 0 });
-  const response = await settle(cluster, recall(handle));
-  expect(response.remark).toContain('timerStopEnqueue');
+  expect(await settle(cluster, recall(handle))).toMatchObject({ code: 0 });
+  expect(await delivered()).toEqual(['kept']);
 });
 
 it.each(['before', 'after'])(

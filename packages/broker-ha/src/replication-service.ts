@@ -153,6 +153,16 @@ export class ReplicationService implements ReplicaGroup {
     this.session.registration.checkIdentity();
   }
 
+  /** Makes `epochAt` work before `start`. @throws HostError */
+  loadEpochs(): void {
+    this.epochs.load();
+  }
+
+  /** The epoch of the master that wrote a commit log offset; 0 if it is unknown. */
+  epochAt(offset: number): number {
+    return this.epochs.entries.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? 0;
+  }
+
   /**
    * Listens on the HA port and obtains a role in the background.
    * @throws HostError ADDRESS_IN_USE; HaError HA_NO_LISTENER

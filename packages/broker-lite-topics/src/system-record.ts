@@ -1,9 +1,8 @@
+import { isSystemRecord, systemRecord } from '@batonmq/broker';
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Clock } from '@batonmq/host';
 import { decodeMessage } from '@batonmq/message';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
-
-const NOWHERE = { host: '127.0.0.1', port: 0 };
 
 /** A rejection that clients and proxies retry. */
 export const busy = (reason: string): RequestRejected =>
@@ -20,18 +19,7 @@ export function appendRecord(
   target: { readonly topic: string; readonly lmq?: string },
   value: unknown,
 ): number {
-  const { status, endOffset, reason } = store.put({
-    ...target,
-    queueId: 0,
-    flag: 0,
-    sysFlag: 0,
-    bornTimestamp: clock.wallMs(),
-    bornHost: NOWHERE,
-    reconsumeTimes: 0,
-    preparedTransactionOffset: 0,
-    body: Buffer.from(JSON.stringify(value)),
-    properties: '',
-  });
+  const { status, endOffset, reason } = store.put({ ...systemRecord(target.topic, value, clock.wallMs()), ...target });
   if (status !== 'PUT_OK') throw busy(reason ?? status);
   return endOffset;
 }
@@ -43,18 +31,13 @@ export interface SystemRecord<T> {
 
 /**
  * Reads what {@link appendRecord} wrote to `topic`.
- * @returns undefined if the record has expired, or is of another topic
+ * @returns undefined if the record has expired, is of another topic, or was written by the client of a Java master
  * @throws HostError
  */
 export function readRecord<T>(store: MessageStore, topic: string, logOffset: number): SystemRecord<T> | undefined {
   const bytes = logOffset === Infinity ? undefined : store.recordAtTrustedOffset(logOffset);
   if (bytes === undefined) return undefined;
   const message = decodeMessage(bytes);
-  if (message.topic !== topic) return undefined;
-  try {
-    return { value: JSON.parse(String(message.body)) as T, logEnd: logOffset + bytes.length };
-  } catch {
-    // Clients of a Java master can write to any system topic.
-    return undefined;
-  }
+  if (message.topic !== topic || !isSystemRecord(message)) return undefined;
+  return { value: JSON.parse(String(message.body)) as T, logEnd: logOffset + bytes.length };
 }

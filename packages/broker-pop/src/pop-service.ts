@@ -1,5 +1,6 @@
+import type { LeaderLog, StateHandle } from '@batonmq/broker';
 import type { MessageStore } from '@batonmq/broker-store';
-import { textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
+import type { Host, Scope } from '@batonmq/host';
 import { originalTopic } from '@batonmq/protocol';
 import type { Response } from '@batonmq/remoting';
 import { InheritedInFlight } from './in-flight/inherited-in-flight';
@@ -9,24 +10,26 @@ import { CheckpointWriter, type PutRecord } from './in-flight/checkpoint-writer'
 import { RecentCheckpoints } from './in-flight/recent-checkpoints';
 import { OrderedQueues } from './ordered/ordered-queues';
 import { SuspendedPops, type LongPollingLimits } from './long-polling/suspended-pops';
-import { POINT_TAG, reviveTopic, REVIVE_GROUP } from './records/revive-message';
+import { POINT_TAG, reviveTopic } from './records/revive-message';
 import { PopCounts } from './pop-metrics';
 import { AckRequests } from './requests/ack-requests';
 import { RequestValidator, type RequestValidatorDeps } from './requests/request-validator';
 import { NotificationRequests } from './requests/notification-requests';
 import { PopRequests, type PopRequestDeps } from './requests/pop-requests';
+import { ReviveLeader, reviveMachine, type ReviveOffsets } from './revive/revive-state';
 import { Reviver } from './revive/reviver';
 import { TopicPopper, type TopicPopperSettings, type PriorityFactor } from './read/topic-popper';
 import { QueuePopper, type QueuePopperDeps, type QueuePopperSettings } from './read/queue-popper';
 import type { Affected, GroupQueue } from './history';
-import { OrderInfo } from './ordered/order-info';
+import { OrderInfo, type OrderInfoDeps } from './ordered/order-info';
 import { MessageReader } from './read/message-reader';
 import { FutureCheckpoints } from './revive/future-checkpoints';
 import { Redelivery, type RedeliveryDeps, type RedeliverySettings } from './revive/redelivery';
 import { RetryTopics, type RetryTopicDeps, type RetryTopicSettings } from './revive/retry-topics';
 
 /** The broker services that pop depends on. */
-export interface PopDeps extends Pick<PopRequestDeps, 'compile' | 'traffic' | 'whenConfirmed'> {
+export interface PopDeps
+  extends Pick<PopRequestDeps, 'compile' | 'traffic' | 'whenConfirmed'>, Pick<OrderInfoDeps, 'state' | 'orderFile'> {
   readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'log' | 'checksums'>;
   readonly store: MessageStore;
   /** The consumer read path. */
@@ -89,12 +92,10 @@ export class PopService {
   private readonly out: InheritedInFlight;
   private readonly points: CheckpointWriter;
   private readonly redelivery: Redelivery;
-  private future: FutureCheckpoints | undefined;
-  private revivers: Reviver[] = [];
+  private readonly revival: StateHandle<ReviveOffsets, ReviveLeader>;
   private isSyncing = false;
   /** Set while this broker is master. */
   private scope: Scope | undefined;
-  private cancelRevival: Cancel = () => {};
 
   constructor(
     private readonly deps: PopDeps,
@@ -103,7 +104,7 @@ export class PopService {
     const { host, store, topics, groups, role, offsets, compile, traffic, tenants, whenSafe, whenConfirmed } = deps;
     const queues = new MessageReader(deps.queues, host.checksums);
     const put: PutRecord = (message) => {
-      this.future?.observe(message.bornTimestamp);
+      this.revival.leader?.future.observe(message.bornTimestamp);
       return deps.put(message);
     };
     const { clock, timers, random } = host;
@@ -112,7 +113,7 @@ export class PopService {
     this.inFlightBatches = new InFlightBatches(offsets, () => settings().popCkOffsetMaxQueueSize);
     this.buffer = new CheckpointBuffer(settings);
     this.points = new CheckpointWriter(clock, this.reviveTopic, this.inFlightBatches, this.buffer, put, this.counts);
-    this.orderInfo = new OrderInfo(deps);
+    this.orderInfo = new OrderInfo(deps, () => this.ordered.restore());
     this.ordered = new OrderedQueues(offsets, this.orderInfo);
     this.retryTopics = new RetryTopics(deps, settings);
     this.recent = new RecentCheckpoints(store, this.reviveTopic, deps);
@@ -121,7 +122,10 @@ export class PopService {
     this.suspendedNotifications = new SuspendedPops(timers, settings);
     const { inFlightBatches, out, points, ordered, suspended, suspendedNotifications, retryTopics, counts } = this;
     const readers = [queues, new MessageReader(store, host.checksums)];
-    const onLoaded = (): void => this.reviveSoon();
+    const onLoaded = (): void => this.revival.wake();
+    this.revival = deps.state.add(
+      reviveMachine(deps, this.reviveTopic, (log, progress) => this.leadRevival(log, progress)),
+    );
     this.redelivery = new Redelivery({ ...deps, readers, retryTopics, points, counts, onLoaded }, settings);
     const validator = new RequestValidator({ topics, groups, role, store, queues }, this.reviveTopic, settings);
     const queuePopper = new QueuePopper(
@@ -205,21 +209,25 @@ export class PopService {
   }
 
   lead(scope: Scope): void {
-    const { makeTopic, host, store, topics, offsets, compile } = this.deps;
-    const { points, counts, redelivery } = this;
     this.clear();
     this.scope = scope;
-    this.orderInfo.lead();
-    this.future = new FutureCheckpoints({ clock: host.clock, store, points, redelivery }, this.reviveTopic);
-    this.out.learn(this.recent.read(compile('TAG', POINT_TAG)));
-    const { reviveQueueNum, reviveInterval } = this.settings();
-    makeTopic(this.reviveTopic, reviveQueueNum);
-    const safeEnd = (): number => this.safeEnd();
-    const reviver = { host, store, offsets, safeEnd, points, counts, redelivery };
-    const queues = topics.get(this.reviveTopic)?.readQueueNums ?? reviveQueueNum;
-    this.revivers = Array.from({ length: queues }, (_, queueId) => new Reviver(reviver, this.reviveTopic, queueId));
+    this.out.learn(this.recent.read(this.deps.compile('TAG', POINT_TAG)));
+    this.deps.makeTopic(this.reviveTopic, this.settings().reviveQueueNum);
     scope.timers.every(SETTLE_MS, () => this.settle());
-    this.cancelRevival = scope.timers.after(reviveInterval, () => this.revive(scope));
+  }
+
+  private leadRevival(log: LeaderLog, progress: ReviveOffsets | undefined): ReviveLeader {
+    const { host, store, topics } = this.deps;
+    const { points, counts, redelivery, reviveTopic: topic, settings } = this;
+    const length = topics.get(topic)?.readQueueNums ?? settings().reviveQueueNum;
+    const revivers = Array.from({ length }, (_, queueId) => {
+      // A queue that has expired and lost its files restarts at 0.
+      const from = Math.min(progress?.[queueId] ?? 0, store.queueOffsetAt(topic, queueId, log.inheritedEnd));
+      return new Reviver({ host, store, points, counts, redelivery }, topic, queueId, from);
+    });
+    const future = new FutureCheckpoints({ clock: host.clock, store, points, redelivery }, topic);
+    const options = { intervalMs: () => settings().reviveInterval, revivedCount: () => redelivery.count };
+    return new ReviveLeader(host.log, revivers, future, options, progress);
   }
 
   /** Drops all master state. The next master redelivers the messages that have no durable checkpoint. */
@@ -230,9 +238,6 @@ export class PopService {
 
   private clear(): void {
     this.scope = undefined;
-    this.revivers = [];
-    this.future = undefined;
-    this.orderInfo.follow();
     this.inFlightBatches.clear();
     this.out.clear();
     this.buffer.clear();
@@ -241,28 +246,14 @@ export class PopService {
     this.suspendedNotifications.wakeAll();
   }
 
-  /**
-   * The commit log offset of the oldest checkpoint that is not processed yet. Acks do not count: a Java master commits
-   * only up to its last checkpoint, so they would hold the log of its slaves until the next pop.
-   */
+  /** The commit log offset of the oldest checkpoint that is not durably processed. */
   oldestUnprocessed(): number {
-    const { store, topics, offsets, compile } = this.deps;
-    const { reviveTopic: topic } = this;
-    const onlyPoints = compile('TAG', POINT_TAG);
-    const next = (queueId: number): number => {
-      for (let at = (offsets.query(topic, REVIVE_GROUP, queueId) ?? -1) + 1; ;) {
-        const { count, nextBeginOffset } = store.getMessages(topic, queueId, at, 1, 1, onlyPoints);
-        if (count > 0 || nextBeginOffset <= at) return at;
-        at = nextBeginOffset;
-      }
-    };
-    const length = topics.get(topic)?.readQueueNums ?? 0;
-    return Math.min(...Array.from({ length }, (_, queueId) => store.logOffsetOf(topic, queueId, next(queueId))));
+    return this.revival.neededFrom();
   }
 
   /** One for each revive queue, while this broker is master. */
   get queues(): readonly Reviver[] {
-    return this.revivers;
+    return this.revival.leader?.revivers ?? [];
   }
 
   get uncommittedBatches(): number {
@@ -275,7 +266,7 @@ export class PopService {
 
   /** The largest revive delay across all revive queues. */
   get reviveLagMs(): number {
-    return Math.max(0, ...this.revivers.map((reviver) => reviver.lagMs()));
+    return Math.max(0, ...this.queues.map((reviver) => reviver.lagMs()));
   }
 
   get revivedCount(): number {
@@ -301,7 +292,7 @@ export class PopService {
     this.counts.scans.record(clock.monotonicMs() - startMs);
     this.inFlightBatches.settle(this.safeEnd());
     // With ASYNC_FLUSH an idle log can stay unflushed for ten seconds, which would show as consumer lag.
-    if (this.inFlightBatches.openCount > 0 || this.revivers.some((one) => one.isUncommitted)) this.sync();
+    if (this.inFlightBatches.openCount > 0) this.sync();
   }
 
   /** Runs one flush at a time, followed by a pause. */
@@ -311,27 +302,5 @@ export class PopService {
     const { store, host } = this.deps;
     const done = (): void => void host.timers.after(SYNC_MS, () => (this.isSyncing = false));
     store.log.sync().then(done, done);
-  }
-
-  private reviveSoon(): void {
-    const { scope } = this;
-    if (scope === undefined) return;
-    this.cancelRevival();
-    this.cancelRevival = scope.timers.after(0, () => this.revive(scope));
-  }
-
-  private revive(scope: Scope): void {
-    const { log } = this.deps.host;
-    let more = false;
-    // Restoring the FIFO locks also brings their consumer offsets up to date, so it does not wait for a pop.
-    const restorer = { run: () => void this.ordered.restore() };
-    for (const task of [restorer, ...this.revivers, this.future]) {
-      try {
-        more = task?.run() || more;
-      } catch (error) {
-        log.error({ error: textOf(error) }, 'failed to revive messages; retrying');
-      }
-    }
-    this.cancelRevival = scope.timers.after(more ? 0 : this.settings().reviveInterval, () => this.revive(scope));
   }
 }

@@ -4,7 +4,6 @@ import { brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { RequestModes } from './modes/request-modes';
-import { ORDER_INFO_TOPIC } from './ordered/order-info';
 import { popMetrics } from './pop-metrics';
 import { PopService, type PopDeps } from './pop-service';
 import { ModeRequests } from './requests/mode-requests';
@@ -70,10 +69,9 @@ const declaration = {
 export const pop = capability(declaration, (core, settings) => {
   const deps = partsOf(core);
   const service = new PopService(deps, () => settings);
-  const { pops, acks, notifications, orderInfo, reviveTopic } = service;
+  const { pops, acks, notifications, reviveTopic } = service;
   if (settings.enablePopMetrics) core.metrics.add(...popMetrics(service.counts, service));
   const modes = new RequestModes(core);
-  const orderFile = core.file('consumerOrderInfo.json');
   const routes = new Routes(core.host, new NameServers(core.remoting, settings.namesrvAddr ?? '', { timeoutMs: 3000 }));
   const modeRequests = new ModeRequests(
     {
@@ -101,24 +99,18 @@ export const pop = capability(declaration, (core, settings) => {
   core.topics.reserve({ topicName: reviveTopic, queues: settings.reviveQueueNum, closed: true });
   core.metadataSync.onOffsetsCopied(() => service.recent.copied());
   core.store.onArrival((topic, queueId, maxOffset, tagsCode) => service.arrived(topic, queueId, maxOffset, tagsCode));
-  core.topics.reserve({ topicName: ORDER_INFO_TOPIC, closed: true });
-  core.store.retention.hold({ name: 'pop revive', offset: () => service.oldestUnprocessed(), yieldsToFullDisk: true });
   const retention = new PoppedRetention(deps, service, core, core.config.cleanResourceInterval);
   core.store.retention.hold(retention);
   core.topics.addDependents((topic) => service.retryTopics.dependentsOf(topic));
   core.topics.onDeleted((topic) => service.topicDeleted(topic));
   core.groups.onDeleted((group) => service.groupDeleted(group));
   core.offsets.onReset((reset) => service.offsetReset(reset));
-  core.checkpointer.add((safeEnd) => orderInfo.save(safeEnd));
   core.runtimeInfo.add(() => ({
     popParked: String(service.suspended.size),
     popReviveLagMs: String(service.reviveLagMs),
     popRevived: String(service.revivedCount),
   }));
   return {
-    start: () => {
-      orderInfo.start(orderFile.read(), (json) => orderFile.write(json));
-    },
     lead: (_epoch, scope) => {
       retention.reset();
       service.lead(scope);
@@ -127,10 +119,7 @@ export const pop = capability(declaration, (core, settings) => {
       retention.reset();
       service.follow();
     },
-    stop: () => {
-      retention.reset();
-      orderInfo.stop();
-    },
+    stop: () => retention.reset(),
   };
 });
 
@@ -138,6 +127,8 @@ function partsOf(core: BrokerCore): PopDeps {
   const { host, store, queues, role, topics, groups, offsets, acks, putHooks, filters, traffic, tenants } = core;
   return {
     ...{ host, store, queues, role, topics, groups, offsets, traffic, tenants },
+    state: core.state,
+    orderFile: core.file('consumerOrderInfo.json'),
     compile: (expressionType, expression) => filters.compile(expressionType, expression),
     priorityFactor: (topic, group) =>
       topics.get(topic)?.attributes['message.type'] === 'PRIORITY'

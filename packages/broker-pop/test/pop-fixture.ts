@@ -1,4 +1,5 @@
 import { Tenants } from '@batonmq/broker';
+import { StateRuntime } from '@batonmq/broker/internals';
 import { MessageStore, type MessageInput } from '@batonmq/broker-store';
 import { Scope, type Host } from '@batonmq/host';
 import { Requests, markedTopic, parsePopHandle, withHandles, type PoppedMessage } from '@batonmq/protocol';
@@ -53,6 +54,7 @@ export class PopFixture {
   /** Makes checkpoint and ack writes fail. */
   rejects = false;
   private host!: Host;
+  private state!: StateRuntime;
   /** Scheduled messages. Each has a record in the log. */
   private timed: { readonly message: MessageInput; readonly dueMs: number; readonly logEnd: number }[] = [];
 
@@ -77,9 +79,30 @@ export class PopFixture {
     });
     await this.until(this.store.load());
     await this.until(this.store.start());
+    this.state = this.makeRuntime();
     this.pop = this.makeService();
     this.store.onArrival((...arrival) => this.pop.arrived(...arrival));
-    this.pop.lead((this.scope = new Scope(this.host, 'master')));
+    await this.until(this.state.start());
+    this.lead();
+  }
+
+  private lead(): void {
+    this.scope = new Scope(this.host, 'master');
+    this.state.lead(this.scope);
+    this.pop.lead(this.scope);
+  }
+
+  private makeRuntime(): StateRuntime {
+    const { host, store } = this;
+    const deps = {
+      ...{ host, store, replication: undefined, metadata: { isForeign: false } },
+      acks: { rejection: () => undefined },
+      topics: { reserve: () => {} },
+      admission: { addReader: () => {} },
+      metadataSync: { pollJavaMaster: () => {}, forgetProgress: () => {} },
+      checkpointer: { add: (save: (safeEnd: number) => unknown) => void host.timers.every(5000, () => void save(0)) },
+    };
+    return new StateRuntime(deps, '/store/config/state');
   }
 
   /** Simulates a failover: a new master with the same log and only the persisted state. */
@@ -88,8 +111,7 @@ export class PopFixture {
     this.scope?.end();
     this.pop.follow();
     this.role.isMaster = true;
-    this.pop = this.makeService();
-    this.pop.lead((this.scope = new Scope(this.host, 'master')));
+    this.lead();
   }
 
   private makeService(): PopService {
@@ -97,7 +119,8 @@ export class PopFixture {
     const key = (topic: string, group: string, queueId: number): string => `${topic}@${group}@${queueId}`;
     return new PopService(
       {
-        ...{ host, store, queues: store, role },
+        ...{ host, store, queues: store, role, state: this.state },
+        orderFile: { read: () => undefined, save: () => Promise.resolve() },
         topics: { get: (name) => topics.get(name), deletedAt: () => undefined },
         groups: { find: () => ({ consumeEnable: true }), get: () => ({}), deletedAt: () => undefined },
         offsets: {

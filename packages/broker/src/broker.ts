@@ -39,6 +39,7 @@ export class Broker implements Lifecycle {
     this.components = [
       this.core,
       ...lifecycleHooks.map(lifecycleOf),
+      this.core.state,
       this.core.metadataApplier,
       this.listeners,
       new RoleSwitch(this.core, lifecycleHooks),

@@ -4,8 +4,11 @@
 export { Forwarder } from './capabilities/forwarding/forwarder';
 export { hopRule, type IncomingRequest, type RoleState } from './capabilities/forwarding/hop-rule';
 export { TimerStore } from './capabilities/timer/files/timer-store';
-export { TimerTracker } from './capabilities/timer/timer-tracker';
-export { TimerOutput } from './capabilities/timer/timer-output';
-export { EndTransaction } from './capabilities/transaction/end-transaction';
 export { TransactionCheck } from './capabilities/transaction/transaction-check';
-export { TransactionTracker } from './capabilities/transaction/transaction-tracker';
+export { TransactionLeader } from './capabilities/transaction/transaction-leader';
+export { encodeTimerCheckpoint } from './capabilities/timer/files/timer-checkpoint';
+export { TimerLeader } from './capabilities/timer/timer-leader';
+export { LogApplier } from './state/log-applier';
+export { Leadership } from './state/leadership';
+export { StateRuntime } from './state/state-runtime';
+export { Snapshots } from './state/snapshots';

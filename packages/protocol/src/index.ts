@@ -49,6 +49,6 @@ export {
 export { ORDERED, ackKey, formatPopHandle, renewalKey, parsePopHandle, type PopHandle } from './pop/handle';
 export { OffsetInfo, withHandles, type PopResponse, type PoppedMessage } from './pop/offset-info';
 export { batchAcksOf, decodeBatchAcks, encodeBatchAcks, type BatchAck, type BatchAckBody } from './pop/batch-ack';
-export { ProgressHeader, StaticTopicHeader } from './shared-fields';
+export { StaticTopicHeader } from './shared-fields';
 export { internalAddressFallback, internalAddressOf } from './internal-address';
 export { controllerMembers, type ControllerMember } from './controller-members';

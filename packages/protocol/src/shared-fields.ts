@@ -1,11 +1,8 @@
 import type { UntrustedOffset } from '@batonmq/message';
-import { type Field, flag, header, int64, optional, sentAs } from '@batonmq/remoting';
+import { type Field, flag, header, int64, sentAs } from '@batonmq/remoting';
 
 /** `logical: false` addresses a physical queue of a static topic. @source TopicRequestHeader */
 export const StaticTopicHeader = header('static topic', { logical: sentAs('lo', flag(true)) });
-
-/** On responses that slaves copy progress from: the master's commit log offset that the progress corresponds to. */
-export const ProgressHeader = header('progress', { logEnd: sentAs('batonLogEnd', optional(int64())) });
 
 /** A commit log offset in a client's request. Its type keeps it from reads that do not check it against an index. */
 export const logOffset = (): Field<UntrustedOffset> => int64();

@@ -4,6 +4,8 @@ export type { LiveNode } from './live/live-node';
 export type { LiveClusterOptions } from './live/options';
 export { SimulatedCluster, type GroupState } from './cluster/simulated-cluster';
 export { SimulatedNode, type NodeKind } from './cluster/simulated-node';
+export { stateConformance, type ConformanceCheck, type StateSubject } from './conformance/state-conformance';
+export type { TestBroker } from './conformance/test-broker';
 export { TestingError, type TestingErrorCode } from './errors';
 export type { SimulatedClusterOptions } from './cluster/options';
 export { onErrorLog } from './error-logs';

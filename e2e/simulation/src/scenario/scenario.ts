@@ -3,6 +3,7 @@ import type { SimulatedCluster } from '@batonmq/testing';
 import { allChecks, masterChecks } from '../checks/all-checks';
 import { firstFew, type Check } from '../checks/check';
 import { controllersConverged, watchControllers } from '../checks/controllers-agree';
+import { watchDerivedState } from '../checks/derived-state-agrees';
 import { readReplica } from '../checks/final-state';
 import { observeBrokerAcks } from '../checks/observe-broker-acks';
 import { watchElections } from '../checks/watch-elections';
@@ -56,6 +57,7 @@ export async function runScenario(
   observeBrokerAcks(cluster, history);
   watchElections(environment);
   if (cluster.controllers.length > 1) watchControllers(cluster, history);
+  watchDerivedState(cluster, history);
 
   const scenario = new Scenario(plan, environment, selected);
   const crashed = (error: Error): void => environment.fail(`uncaught exception: ${error.stack}`);

@@ -17,9 +17,12 @@ it('delivers new messages at the queue offsets of those that a power loss took',
   for (let seed = 1; seed <= 8; seed++) {
     const one = await started(seed);
     await sendTimer(one, 'flushed', 3600);
-    await one.world.run(11_000);
+    await one.world.run(10_000);
+    // After this flush, small records wait ten seconds for the next one.
+    await one.send('U', 'flushed', '');
+    await one.world.run(1000);
     for (let i = 0; i < 3; i++) await sendTimer(one, 'unflushed', 3600);
-    // The timer's checkpoint is saved sooner than a few small records are flushed.
+    // The timer log is written sooner than a few small records are flushed.
     await one.world.run(2500);
     one.crash();
     await one.start();
@@ -32,44 +35,51 @@ it('delivers new messages at the queue offsets of those that a power loss took',
   expect(losses).toBeGreaterThan(0);
 });
 
-it('repeats a lost delivery although the first attempt to reload the wheel fails', async () => {
-  allowErrorLogs(/unreadable wheel/);
+it('repeats a delivery whose write has failed', async () => {
+  allowErrorLogs(/writing the commit log failed|failed to save progress/);
   const one = await started(1);
   await sendTimer(one, 'due', 3);
   await one.world.run(2000);
-  const rewindTo = TimerStore.prototype.rewindTo;
-  let failures = 0;
-  jest.spyOn(TimerStore.prototype, 'rewindTo').mockImplementation(function (this: TimerStore, timeMs) {
-    if (this.wheel.liveCount === 0 && failures++ === 0) throw new Error('unreadable wheel');
-    rewindTo.call(this, timeMs);
-  });
-  const dropSlot = TimerStore.prototype.dropSlot;
   const { disk } = one.world.machine('broker');
-  // The copy is still buffered when its slot is dropped.
-  jest.spyOn(TimerStore.prototype, 'dropSlot').mockImplementationOnce(function (this: TimerStore, slotMs) {
-    disk.failWrites('DISK_FULL', (path) => path.includes('commitlog'));
-    dropSlot.call(this, slotMs);
-  });
+  disk.failWrites('DISK_FULL', (path) => path.includes('commitlog'));
   await one.world.run(2500);
+  expect(one.broker?.store.writable).toBe(false);
   disk.heal();
   await one.world.run(30_000);
-  expect(failures).toBeGreaterThan(0);
   expect(bodies(one.messages('T'))).toEqual(['due']);
   await one.stop();
 });
 
-it('does not queue checkpoints behind a slow disk', async () => {
+it.each(['running', 'stopped'])('rebuilds a timer log that is damaged while the broker is %s', async (when) => {
+  allowErrorLogs(/failed to update derived state.*timer log/);
+  const one = await started(1);
+  for (const body of ['a', 'b']) await sendTimer(one, body, 20);
+  await one.world.run(6000);
+  const file = one.broker!.core.host.files.open(`/store/timerlog/${'0'.repeat(20)}`, 'write');
+  // The low byte of the first node's commit log offset.
+  file.writeSync(Buffer.of(0xff), 0, 1, 35);
+  file.close();
+  if (when === 'stopped') await one.start();
+  await one.world.run(20_000);
+  expect(bodies(one.messages('T'))).toEqual(['a', 'b']);
+  await one.stop();
+});
+
+it('does not queue snapshots behind a slow disk', async () => {
   const one = await started(1);
   await sendTimer(one, 'pending', 3600);
-  const save = TimerStore.prototype.save;
+  const save = TimerStore.prototype.sync;
   let [running, most] = [0, 0];
-  jest.spyOn(TimerStore.prototype, 'save').mockImplementation(function (this: TimerStore, ...args) {
+  jest.spyOn(TimerStore.prototype, 'sync').mockImplementation(function (this: TimerStore, ...args) {
     most = Math.max(most, ++running);
     return save.apply(this, args).finally(() => running--);
   });
   const { disk } = one.world.machine('broker');
   disk.slow(3000);
-  await one.world.run(30_000);
+  for (let i = 0; i < 6; i++) {
+    await sendTimer(one, 'pending', 3600);
+    await one.world.run(5000);
+  }
   expect(most).toBe(1);
   disk.heal();
   await one.stop();

@@ -1,4 +1,3 @@
-import { TimerStore } from '@batonmq/broker/internals';
 import { RequestCode } from '@batonmq/remoting';
 import { OneBroker, bodies, pair } from './timed-runs';
 
@@ -55,10 +54,12 @@ describe.each([
   });
 });
 
-it('keeps the log if the rewound timer progress cannot be saved', async () => {
+it('keeps the log if a snapshot that reflects it cannot be removed', async () => {
   const { one, offset } = await withProgress(pair('TIMER_DELAY_SEC', '3600'));
   const end = logOf(one).maxOffset();
-  jest.spyOn(TimerStore.prototype, 'save').mockRejectedValueOnce(new Error('no space'));
+  jest.spyOn(one.broker!.core.host.files, 'remove').mockImplementationOnce(() => {
+    throw new Error('no space');
+  });
   await expect(one.wait(logOf(one).truncate(offset))).rejects.toThrow('no space');
   expect(logOf(one).maxOffset()).toBe(end);
   await one.stop();
@@ -72,9 +73,9 @@ it('discards a saved lock table before the records that it reflects are truncate
   const lock = { consumerGroup: 'g', clientId: 'c', mqSet: [{ topic: 'T', brokerName: 'broker-a', queueId: 0 }] };
   await one.invoke(RequestCode.LOCK_BATCH_MQ, {}, Buffer.from(JSON.stringify(lock)));
   await one.world.run(21_000);
-  const saved = () => one.broker!.core.file('queueLocks.json').read();
-  expect(saved()).toMatchObject({ position: 1 });
+  const saved = () => one.broker!.core.host.files.stat('/store/config/state/queue-locks.snapshot');
+  expect(saved()).toBeDefined();
   await one.wait(logOf(one).truncate(offset));
-  expect(saved()).toEqual({ position: 0, rows: [] });
+  expect(saved()).toBeUndefined();
   await one.stop();
 });

@@ -1,16 +1,15 @@
-import { EndTransaction, TransactionTracker } from '@batonmq/broker/internals';
+import { Leadership, TransactionLeader } from '@batonmq/broker/internals';
 import { runHalfWrittenCommit, runTransactions, verdictOf } from './transactional-run';
 
 // Mutants: a broker that ignores the previous master's commits in the log, and one that ends a transaction twice.
 afterEach(() => jest.restoreAllMocks());
 
 it('detects a commit that is applied twice', async () => {
-  jest.spyOn(TransactionTracker.prototype, 'hasEnded').mockReturnValue(false);
+  jest.spyOn(TransactionLeader.prototype, 'hasEnded').mockReturnValue(false);
   expect(verdictOf(await runTransactions(1, 'kill')).twice.length).toBeGreaterThan(0);
 });
 
 it("detects a new master that repeats the previous master's commit", async () => {
-  const end = EndTransaction.prototype as unknown as { isCommitted(): boolean };
-  jest.spyOn(end, 'isCommitted').mockReturnValue(false);
+  jest.spyOn(Leadership.prototype, 'isInherited').mockReturnValue(false);
   expect(await runHalfWrittenCommit()).toEqual(['paid', 'paid']);
 });

@@ -1,91 +1,70 @@
-import { LockJournal } from '@batonmq/broker';
-import type { MessageStore } from '@batonmq/broker-store';
-import type { Host } from '@batonmq/host';
+import { LockJournal, type BrokerCore, type Now } from '@batonmq/broker';
 import { SYSTEM_PREFIX } from '@batonmq/message';
 import { generationOf, type GroupQueue, type History } from '../history';
 import { keyOf, type GroupOffsets } from '../in-flight/in-flight-batches';
-import { nonNegativeInteger } from '../records/check-point';
 import { OrderedBatch, type OrderedBatchJson } from './ordered-batch';
 import type { BatchLog, LockedQueue } from './ordered-queues';
 
-export const ORDER_INFO_TOPIC = `${SYSTEM_PREFIX}POP_ORDER_INFO`;
+const ORDER_INFO_TOPIC = `${SYSTEM_PREFIX}POP_ORDER_INFO`;
 
 /** @source ConsumerOrderInfoManager.CLEAN_SPAN_FROM_LAST */
 const KEEP_MS = 24 * 3600 * 1000;
 /** Consumer offsets catch up with a batch within this time. One that is still behind was moved back. */
 const OFFSET_LAG_MS = 60_000;
+const MAX_REMOVALS = 1000;
 
 /** `g` is the queue's generation; see {@link generationOf}. */
 type Row = OrderedBatchJson & { readonly g?: number };
 
-/** consumerOrderInfo.json: by `topic@group`, then by queue. Java brokers ignore `batonPosition`. */
-export interface OrderInfoJson {
-  readonly table: Record<string, Record<string, Row>>;
-  readonly batonPosition: number;
-}
+/** consumerOrderInfo.json: by `topic@group`, then by queue. */
+type OrderInfoTable = Record<string, Record<string, Row>>;
 
-interface Deps extends History {
-  readonly host: Pick<Host, 'clock' | 'timers' | 'log'>;
-  readonly store: MessageStore;
+export interface OrderInfoDeps extends History, Pick<BrokerCore, 'store' | 'state'> {
+  readonly host: Pick<BrokerCore['host'], 'clock'>;
   readonly offsets: GroupOffsets & History['offsets'];
+  /** consumerOrderInfo.json. */
+  readonly orderFile: Pick<ReturnType<BrokerCore['file']>, 'read' | 'save'>;
 }
 
-/** The replicated copy of the FIFO locks, on every replica. consumerOrderInfo.json is its snapshot. */
+/** The replicated copy of the FIFO locks, on every replica. */
 export class OrderInfo implements BatchLog {
   private readonly journal: LockJournal<Row>;
-  /** The log end when this broker became master; Infinity on a slave. */
-  private inheritedEnd = Infinity;
+  /** The log end offsets of this master's recent records, by key. Their rows may be newer than the journal's. */
+  private readonly appended = new Map<string, number>();
 
-  constructor(private readonly deps: Deps) {
-    this.journal = new LockJournal(
-      deps.host,
-      deps.store,
-      ORDER_INFO_TOPIC,
-      (json) => OrderedBatch.fromJson(json ?? {}) && (json as Row),
-    );
-  }
-
-  /**
-   * @param json the content of the snapshot file; malformed rows are ignored
-   * @param write durably replaces that content
-   */
-  start(json: unknown, write: (json: OrderInfoJson) => void): void {
-    const { table, batonPosition } = (json ?? {}) as Partial<OrderInfoJson>;
-    const rows = Object.entries(table ?? {}).flatMap(([key, queues]) =>
-      Object.entries(queues ?? {}).map(([queueId, row]) => [`${key}@${queueId}`, row] as const),
-    );
-    this.journal.start({ position: nonNegativeInteger(batonPosition) ?? 0, rows }, (snapshot) => {
-      const table: OrderInfoJson['table'] = {};
-      for (const [key, row] of snapshot.rows) {
-        const { topic, group, queueId } = queueOf(key);
-        (table[`${topic}@${group}`] ??= {})[queueId] = row;
-      }
-      write({ table, batonPosition: snapshot.position });
+  /** @param restore `OrderedQueues.restore` */
+  constructor(
+    private readonly deps: OrderInfoDeps,
+    restore: () => boolean,
+  ) {
+    const file = deps.orderFile;
+    this.journal = new LockJournal<Row>(deps, {
+      name: 'fifo-locks',
+      topic: ORDER_INFO_TOPIC,
+      // Restoring brings the consumer offsets up to date with the rows, so it comes first and waits for no pop.
+      maintain: (now) => restore() && this.removeObsolete(now),
+      file: {
+        read: () => rowsOf(file.read()?.['table'] as OrderInfoTable | undefined),
+        write: (rows) => file.save({ table: tableOf(rows) }),
+      },
     });
-  }
-
-  stop(): void {
-    this.journal.stop();
-    this.journal.catchUp();
-  }
-
-  lead(): void {
-    this.inheritedEnd = this.deps.store.log.maxOffset();
-  }
-
-  follow(): void {
-    this.inheritedEnd = Infinity;
   }
 
   append(queue: GroupQueue, batch: OrderedBatch | undefined): number | string {
     const row = batch === undefined ? null : { ...batch.toJson(), g: generationOf(this.deps, queue) };
-    return this.journal.append(keyOf(queue.topic, queue.group, queue.queueId), row);
+    const key = keyOf(queue.topic, queue.group, queue.queueId);
+    const end = this.journal.append(key, row);
+    if (typeof end === 'number') this.appended.set(key, end);
+    return end;
   }
 
   inherited(): LockedQueue[] | undefined {
-    if (!this.journal.catchUp(this.inheritedEnd)) return undefined;
-    return this.prune(true).filter(
-      ({ topic, queueId, batch }) => batch.end <= this.deps.store.maxOffsetInQueue(topic, queueId),
+    if (!this.journal.isLeading) return undefined;
+    const nowMs = this.deps.host.clock.wallMs();
+    return this.current().filter(
+      (queue) =>
+        !this.isExpired(queue, nowMs) &&
+        queue.batch.end <= this.deps.store.maxOffsetInQueue(queue.topic, queue.queueId),
     );
   }
 
@@ -94,7 +73,7 @@ export class OrderInfo implements BatchLog {
     const { host, store, offsets } = this.deps;
     if (!this.journal.catchUp()) return 0;
     let lowest = Infinity;
-    for (const { topic, group, queueId, batch } of this.prune(false)) {
+    for (const { topic, group, queueId, batch } of this.current()) {
       const next = Math.max(
         batch.next,
         offsets.query(topic, group, queueId) ?? 0,
@@ -106,31 +85,55 @@ export class OrderInfo implements BatchLog {
     return lowest;
   }
 
-  save(safeEnd: number): void {
-    this.prune(false);
-    this.journal.save(safeEnd);
+  /** The rows that no deletion or offset reset has invalidated. */
+  private current(): LockedQueue[] {
+    return [...this.journal.rows].flatMap(([key, row]) => {
+      const queue = queueOf(key);
+      const isValid = (row.g ?? -1) >= generationOf(this.deps, queue);
+      return isValid ? [{ ...queue, batch: OrderedBatch.fromJson(row) as OrderedBatch }] : [];
+    });
   }
 
-  /**
-   * Removes the rows that are obsolete.
-   * @param byAge only at a takeover, so that a wrong clock on a slave drops no lock
-   * @returns the others
-   */
-  private prune(byAge: boolean): LockedQueue[] {
-    const { host, offsets } = this.deps;
-    const now = host.clock.wallMs();
-    const kept: LockedQueue[] = [];
-    for (const [key, row] of this.journal.rows) {
-      const queue = queueOf(key);
-      const batch = OrderedBatch.fromJson(row) as OrderedBatch;
-      const committed = offsets.query(queue.topic, queue.group, queue.queueId) ?? -1;
-      const isExpired = byAge && now - batch.expiresMs > (committed < batch.next ? OFFSET_LAG_MS : KEEP_MS);
-      const isDone = batch.next === batch.end && committed >= batch.end;
-      if (isExpired || isDone || (row.g ?? -1) < generationOf(this.deps, queue)) this.journal.rows.delete(key);
-      else kept.push({ ...queue, batch });
-    }
-    return kept;
+  private isExpired({ topic, group, queueId, batch }: LockedQueue, nowMs: number): boolean {
+    const isBehind = (this.deps.offsets.query(topic, group, queueId) ?? -1) < batch.next;
+    return nowMs - batch.expiresMs > (isBehind || batch.next === batch.end ? OFFSET_LAG_MS : KEEP_MS);
   }
+
+  /** Only the master removes rows, so that a wrong clock on a slave drops no lock. */
+  private removeObsolete({ wallMs }: Now): void {
+    const { store, offsets } = this.deps;
+    const { journal, appended } = this;
+    if (!journal.catchUp()) return;
+    for (const [key, end] of appended)
+      if (end <= store.dispatchedOffset() || end > store.log.maxOffset()) appended.delete(key);
+    // A finished batch only carries the consumer offset until the slaves have copied it.
+    const isObsolete = (queue: LockedQueue): boolean =>
+      queue.batch.next < queue.batch.end
+        ? wallMs - queue.batch.expiresMs > KEEP_MS
+        : wallMs - queue.batch.expiresMs > OFFSET_LAG_MS ||
+          (offsets.query(queue.topic, queue.group, queue.queueId) ?? -1) < queue.batch.next;
+    const kept = this.current().filter((queue) => !isObsolete(queue));
+    const keys = new Set(kept.map(({ topic, group, queueId }) => keyOf(topic, group, queueId)));
+    for (const key of [...journal.rows.keys()]
+      .filter((one) => !keys.has(one) && !appended.has(one))
+      .slice(0, MAX_REMOVALS))
+      this.append(queueOf(key), undefined);
+  }
+}
+
+/** Malformed rows are ignored. */
+const rowsOf = (table: OrderInfoTable = {}): [string, Row][] =>
+  Object.entries(table)
+    .flatMap(([key, queues]) => Object.entries(queues ?? {}).map(([id, row]): [string, Row] => [`${key}@${id}`, row]))
+    .filter(([, row]) => OrderedBatch.fromJson(row ?? {}) !== undefined);
+
+function tableOf(rows: Iterable<readonly [string, Row]>): OrderInfoTable {
+  const table: OrderInfoTable = {};
+  for (const [key, row] of rows) {
+    const { topic, group, queueId } = queueOf(key);
+    (table[`${topic}@${group}`] ??= {})[queueId] = row;
+  }
+  return table;
 }
 
 function queueOf(key: string): GroupQueue {

@@ -1,27 +1,22 @@
+import { readQueue } from '@batonmq/broker';
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
-import { decodeMessage, numberOf, type StoredMessage } from '@batonmq/message';
+import { numberOf, type StoredMessage } from '@batonmq/message';
 import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
-import type { GroupOffsets } from '../in-flight/in-flight-batches';
 import type { PopCounts } from '../pop-metrics';
 import { MAX_CLOCK_SKEW_MS } from '../records/check-point';
-import { REVIVE_GROUP, decodeReviveRecord } from '../records/revive-message';
+import { decodeReviveRecord } from '../records/revive-message';
 import type { Redelivery } from './redelivery';
 import { ReviveTracker } from './revive-tracker';
 
 export interface ReviverDeps {
   readonly host: Pick<Host, 'clock' | 'timers' | 'log'>;
-  readonly store: Pick<MessageStore, 'scan' | 'maxOffsetInQueue' | 'minOffsetInQueue'>;
-  readonly offsets: GroupOffsets;
+  readonly store: Pick<MessageStore, 'scan' | 'maxOffsetInQueue'>;
   readonly points: CheckpointWriter;
   readonly counts: PopCounts;
   readonly redelivery: Redelivery;
-  /** The offset up to which the commit log is both flushed and replicated. */
-  readonly safeEnd: () => number;
 }
 
-const BATCH = 32;
-const BATCH_BYTES = 4 << 20;
 /**
  * The timer delivers a second's worth of acks at once, and reading them in one tick would block the event loop. Each
  * tick reads a fraction of the backlog, so batches are large only when the reviver is falling behind.
@@ -35,25 +30,17 @@ const LOST_MS = 60_000;
 /** Consumes one revive queue on the master and copies unacked messages to their retry topic. */
 export class Reviver {
   private readonly tracker: ReviveTracker;
-  /** Offsets to commit once the log is durable up to `logEnd`. */
-  private unsafe: { readonly logEnd: number; readonly progress: number }[] = [];
-  private committed: number;
   /** Delivery time of the pending marker; 0 if there is none. */
   private markedMs = 0;
-  /** Log end offset of the messages revived so far. */
-  private logEnd = 0;
 
+  /** @param from the queue offset below which all checkpoints are processed */
   constructor(
     private readonly deps: ReviverDeps,
     private readonly topic: string,
     private readonly queueId: number,
+    from: number,
   ) {
-    const saved = deps.offsets.query(topic, REVIVE_GROUP, queueId) ?? -1;
-    // The offset is inclusive. Clamped to the end of a queue that has lost records, it would skip the next one.
-    this.committed = Math.min(saved, deps.store.maxOffsetInQueue(topic, queueId) - 1);
-    if (this.committed < saved && this.committed >= 0)
-      deps.offsets.commit(topic, REVIVE_GROUP, queueId, this.committed);
-    this.tracker = new ReviveTracker(this.committed);
+    this.tracker = new ReviveTracker(from - 1);
   }
 
   /** How overdue the oldest open checkpoint is; 0 if there is none. */
@@ -62,9 +49,9 @@ export class Reviver {
     return due === undefined ? 0 : Math.max(0, this.deps.host.clock.wallMs() - due);
   }
 
-  /** Whether progress is waiting for a flush or for replicas. */
-  get isUncommitted(): boolean {
-    return this.unsafe.length > 0;
+  /** The queue offset below which all checkpoints are processed. */
+  get progress(): number {
+    return this.tracker.progress + 1;
   }
 
   /** Number of unread checkpoints and acks. */
@@ -77,7 +64,6 @@ export class Reviver {
     const read = this.read();
     this.dropFutureTimes();
     if (read === 'all') this.mark();
-    this.settle();
     return read === 'more';
   }
 
@@ -109,17 +95,14 @@ export class Reviver {
     for (let count = 0; count < most;) {
       const from = tracker.next;
       if (from >= store.maxOffsetInQueue(topic, queueId)) return 'all';
-      const found = store.scan(topic, queueId, from, Math.min(BATCH, most - count), BATCH_BYTES);
-      for (const bytes of found.messages) {
-        for (let at = 0; at < bytes.length; count++) {
-          const message = decodeMessage(bytes, at);
-          at += message.totalSize;
-          this.take(message);
-          if (!this.reviveDue()) return 'stuck';
-        }
+      const { records, next } = readQueue(store, topic, queueId, from, most - count);
+      for (const message of records) {
+        this.take(message);
+        if (!this.reviveDue()) return 'stuck';
       }
-      if (found.count === 0 && found.nextBeginOffset <= from) return 'all';
-      tracker.skipTo(found.nextBeginOffset - 1);
+      if (next <= from) return 'all';
+      count += records.length;
+      tracker.skipTo(next - 1);
     }
     return 'more';
   }
@@ -143,27 +126,11 @@ export class Reviver {
   private reviveDue(): boolean {
     for (let due = this.tracker.due(); due !== undefined; due = this.tracker.due()) {
       for (const offset of due.left) {
-        const end = this.deps.redelivery.revive(due, offset, this.queueId);
-        if (end === undefined) return false;
+        if (this.deps.redelivery.revive(due, offset, this.queueId) === undefined) return false;
         due.left.delete(offset);
-        this.logEnd = Math.max(this.logEnd, end);
       }
       this.tracker.close(due);
     }
     return true;
-  }
-
-  /** Commits the revive offset once the revived messages are durable. */
-  private settle(): void {
-    const { offsets, safeEnd } = this.deps;
-    const { progress } = this.tracker;
-    const last = this.unsafe.at(-1);
-    if (progress > (last?.progress ?? this.committed)) this.unsafe.push({ logEnd: this.logEnd, progress });
-    const safe = safeEnd();
-    const open = this.unsafe.findIndex((mark) => mark.logEnd > safe);
-    const settled = this.unsafe.splice(0, open < 0 ? this.unsafe.length : open).at(-1);
-    if (settled === undefined) return;
-    this.committed = settled.progress;
-    offsets.commit(this.topic, REVIVE_GROUP, this.queueId, settled.progress);
   }
 }

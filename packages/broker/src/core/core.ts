@@ -14,6 +14,7 @@ import type { Cancel, Host, Lifecycle } from '@batonmq/host';
 import { MetricRegistry } from '@batonmq/metrics';
 import { internalAddressFallback, standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import { RemotingClient, RequestRouter } from '@batonmq/remoting';
+import { StateRuntime } from '../state/state-runtime';
 import { ClientRegistry } from './clients/client-registry';
 import { notifyGroup } from './clients/notify-group';
 import { SubscriptionGroups } from './groups/subscription-groups';
@@ -111,6 +112,8 @@ export class BrokerCore implements Lifecycle {
   readonly queues: Queues;
   /** Periodically saves state that must not get ahead of the durable log. */
   readonly checkpointer: Checkpointer;
+  /** Runs the state machines of the features that derive their state from the log. */
+  readonly state: StateRuntime;
   /** Filter compilers, by expression type. */
   readonly filters = new MessageFilters();
   /** The metrics registry. */
@@ -203,6 +206,7 @@ export class BrokerCore implements Lifecycle {
     });
     this.metadataSync = new MetadataSync(this);
     this.checkpointer = new Checkpointer(host, this.store);
+    this.state = new StateRuntime(this, `${storePaths(config).config}/state`);
   }
 
   /** Returns a live view of a capability's keys, with defaults for those not configured. */
@@ -236,6 +240,7 @@ export class BrokerCore implements Lifecycle {
     // A crash may have left the queue files of deleted topics.
     for (const [topic, logOffset] of deletions)
       if (logOffset > log.minOffset()) this.store.forgetTopic(topic, logOffset);
+    this.replication?.loadEpochs();
     this.groups.load();
     this.offsets.load();
     this.tables.start();

@@ -1,18 +1,17 @@
-import { ProgressHeader } from '@batonmq/protocol';
-import { RequestCode, type RemotingCommand } from '@batonmq/remoting';
+import { RequestCode } from '@batonmq/remoting';
 import type { BrokerCore } from './core';
 import { bodyOf } from './replicated-table';
 import { copyOffsets } from './sync/offset-sync';
 import { SyncSession } from './sync/sync-session';
 import { TableSync, type TableSyncDeps } from './sync/table-sync';
 
-/** Progress changes constantly, so it is polled. */
+/** Consumer offsets change constantly, so they are polled. So is the progress of a Java master. */
 const PROGRESS_EVERY_MS = 1000;
 /** The interval while the first copy, which admission to the SyncStateSet needs, waits for the log. */
 const FIRST_COPY_RETRY_MS = 100;
 
-/** @param logEnd the commit log offset that this progress depends on */
-type TakeProgress = (response: RemotingCommand, logEnd: number) => void;
+/** @param logEnd the master's commit log end after the poll */
+type TakeProgress = (body: Buffer | undefined, logEnd: number) => void;
 
 type MetadataSyncDeps = TableSyncDeps & Pick<BrokerCore, 'remoting' | 'offsetChanges'>;
 
@@ -23,15 +22,18 @@ type MetadataSyncDeps = TableSyncDeps & Pick<BrokerCore, 'remoting' | 'offsetCha
 export class MetadataSync {
   /** Whether this process has had all progress, as master or from a master. */
   hasProgress = false;
-  private readonly progress = new Map<number, TakeProgress>();
+  private readonly javaPolls: { readonly code: number | undefined; readonly take: TakeProgress }[] = [];
   private readonly offsetListeners: (() => void)[] = [];
   private following: { readonly session: SyncSession; readonly tables: TableSync } | undefined;
 
   constructor(private readonly deps: MetadataSyncDeps) {}
 
-  /** Registers progress that is fetched every second. */
-  addProgress(code: number, take: TakeProgress): void {
-    this.progress.set(code, take);
+  /**
+   * Registers progress that is fetched from a Java master every second.
+   * @param code the request; undefined if the progress is among the consumer offsets
+   */
+  pollJavaMaster(code: number | undefined, take: TakeProgress): void {
+    this.javaPolls.push({ code, take });
   }
 
   /** Calls `listener` after each complete copy of the consumer offsets. */
@@ -59,7 +61,9 @@ export class MetadataSync {
         const delayMs = await tables.check(session);
         if (this.hasProgress) resolve();
         // Starts only after the peer has responded as master: its sync tokens change when it assumes that role.
-        session.repeat('progress', () => this.copyProgress(session).finally(() => session.isClosed || resolve()));
+        session.repeat('progress', () =>
+          this.copyProgress(session, tables).finally(() => session.isClosed || resolve()),
+        );
         return delayMs;
       });
     });
@@ -80,11 +84,9 @@ export class MetadataSync {
   }
 
   /** @returns the milliseconds until the next copy */
-  private async copyProgress(session: SyncSession): Promise<number> {
-    const others = [...this.progress].map(([code, take]) => fetchProgress(session, code, take));
-    const offsets = this.copyOffsets(session);
-    await Promise.allSettled([offsets, ...others]);
-    const [isComplete] = await Promise.all([offsets, ...others]);
+  private async copyProgress(session: SyncSession, tables: TableSync): Promise<number> {
+    const isComplete = await this.copyOffsets(session);
+    if (tables.isJavaMaster) await this.copyJavaProgress(session);
     if (isComplete && !this.hasProgress) {
       // Once in the SyncStateSet, this replica can be elected after a restart, with only what it has saved.
       await this.deps.offsets.saveAll();
@@ -95,17 +97,22 @@ export class MetadataSync {
     return this.hasProgress ? PROGRESS_EVERY_MS : FIRST_COPY_RETRY_MS;
   }
 
+  private async copyJavaProgress(session: SyncSession): Promise<void> {
+    const bodies = await Promise.all(
+      this.javaPolls.map(async ({ code }) =>
+        code === undefined ? undefined : (await session.fetchOptional(code))?.body,
+      ),
+    );
+    const logEnd = Number(await logEndOf(session));
+    for (const [index, { take }] of this.javaPolls.entries()) take(bodies[index], logEnd);
+  }
+
   private async copyOffsets(session: SyncSession): Promise<boolean> {
     const { offsets, offsetChanges } = this.deps;
     const isComplete = await copyOffsets(session, offsets, () => offsetChanges.generation);
     if (isComplete) for (const listener of this.offsetListeners) listener();
     return isComplete;
   }
-}
-
-export async function fetchProgress(session: SyncSession, code: number, take: TakeProgress): Promise<void> {
-  const response = await session.fetchOptional(code);
-  if (response !== undefined) take(response, ProgressHeader.of(response).logEnd ?? Number(await logEndOf(session)));
 }
 
 /** A Java master does not report the log offset that its progress depends on. Its current end is an upper bound. */

@@ -181,6 +181,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     const { epoch } = this.core.role;
     this.scope?.end();
     this.scope = mastership.child(`master of epoch ${epoch}`);
+    this.core.state.lead(this.scope);
     for (const one of this.lifecycleHooks) one.lead?.(epoch, this.scope);
   }
 
@@ -195,6 +196,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     this.scope?.end();
     this.core.metadataLog.stepDown();
     this.core.snapshots.stop();
+    this.core.state.follow();
     for (const one of this.lifecycleHooks) one.follow?.();
   }
 }

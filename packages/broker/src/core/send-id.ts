@@ -3,7 +3,7 @@ import type { Host } from '@batonmq/host';
 import { appendProperties, pair, propertyOf, withoutProperty, type StoredMessage } from '@batonmq/message';
 import { ForwardingHeader, SEND_ID_PROPERTY, sendRequests, variantOf } from '@batonmq/protocol';
 import type { RemotingCommand } from '@batonmq/remoting';
-import { messagesWithKey } from './copies-in-the-log';
+import { messagesWithKey } from './messages-with-key';
 
 const VALID_ID = /^[\w-]{1,32}$/;
 /** The id must not push a message over the limit of 32,767 bytes; without it a retry is stored twice. */

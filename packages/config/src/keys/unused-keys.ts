@@ -116,6 +116,7 @@ export const UNUSED: Readonly<Record<string, readonly string[]>> = {
     'timerCheckMetricsWhen',
     'timerEnableCheckMetrics',
     'timerMetricSmallThreshold',
+    'timerFlushIntervalMs',
     'timerProgressLogIntervalMs',
     'transactionMetricFlushInterval',
     'travelCqFileNumWhenGetMessage',

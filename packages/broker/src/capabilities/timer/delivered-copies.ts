@@ -1,10 +1,20 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import { numberOf, type StoredMessage, propertyOf } from '@batonmq/message';
-import { copiesInTheLog, messagesWithKey, originMarkOf } from '../../core/copies-in-the-log';
+import { messagesWithKey } from '../../core/messages-with-key';
 import { DELETE_BODY_CRC, deleteKey } from '../../core/timed-properties';
+import { originMarkOf } from '../../state/system-record';
+
+/** The key index rounds times to seconds. */
+const ROUNDING_MS = 2000;
+
+/** Later messages of `topic` with the unique key of `original`. Producers may reuse a key, so these are only candidates. */
+function copiesInTheLog(store: MessageStore, original: StoredMessage, topic: string): StoredMessage[] {
+  const key = propertyOf(original.properties, 'UNIQ_KEY');
+  return key === undefined ? [] : messagesWithKey(store, topic, key, original.storeTimestamp - ROUNDING_MS);
+}
 
 /**
- * Whether the log already has the copy of a timed message that a former master, or this broker before a crash, may have delivered.
+ * Whether the log has a copy of a timed message that progress does not cover: a Java master's, or one ahead of its slot.
  * False when in doubt, for example without the key index: the message is then delivered again.
  */
 export function isDelivered(store: MessageStore, original: StoredMessage, topic: string, roll: boolean): boolean {
@@ -23,7 +33,7 @@ export function isDelivered(store: MessageStore, original: StoredMessage, topic:
   return candidates.length === 1 && candidates[0]?.physicalOffset === original.physicalOffset;
 }
 
-/** Whether the log has a delete marker for a message. For overdue messages, which bypass their slot and its markers. */
+/** Whether the log has a delete marker for a message. For messages that bypass their slot and its markers. */
 export function isRecalled(store: MessageStore, message: StoredMessage): boolean {
   // The marker can be older than a rolled copy of the message.
   const key = propertyOf(message.properties, 'UNIQ_KEY') ?? '';

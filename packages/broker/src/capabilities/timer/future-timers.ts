@@ -1,14 +1,16 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import type { Clock } from '@batonmq/host';
 import { TIMER_TOPIC, decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
 import { isForDeletedTopic, type TopicDeletions } from '../../core/destination';
+import { readQueue } from '../../state/log-reader';
+import type { Now } from '../../state/state-machine';
 import { deleteKeyOf, deletes, isDelivered } from './delivered-copies';
 import { timedRecordOf } from './timer-copy';
-import { LINK_BATCH_BYTES, MAX_CLOCK_SKEW_MS, MESSAGES_PER_TICK } from './timer-limits';
 import type { TimerOutput } from './timer-output';
 
 /** Further messages are read as earlier ones are delivered. */
 const MAX_WAITING = 100_000;
+/** After a smaller jump, a message is simply that much late. */
+const MIN_JUMP_MS = 60_000;
 
 /**
  * Delivers messages with a relative delay that were stored while the master's clock was ahead. Their slot is as wrong as that
@@ -19,75 +21,60 @@ export class FutureTimers {
   private readonly waiting = new Map<number, { readonly dueMs: number; readonly key: string }>();
   /** The offsets in `waiting` by delete key. Recalls cannot rely on the key index, which may have failed or be disabled. */
   private readonly offsetsByKey = new Map<string, Set<number>>();
-  /** The range of the timer topic that is still to be read. */
-  private position = 0;
-  private end = 0;
+  /** The next offset to read of the timer topic; undefined while its timestamps are not ahead of the clock. */
+  private position: number | undefined;
 
   constructor(
-    private readonly clock: Clock,
     private readonly store: MessageStore,
     private readonly output: TimerOutput,
     private readonly topics: TopicDeletions,
   ) {}
 
-  /** Call whenever delivery starts: on a new master, and after the clock stepped back. */
+  /** Call after the clock stepped back. */
   rescan(): void {
     this.waiting.clear();
     this.offsetsByKey.clear();
-    this.position = this.store.offsetByTime(TIMER_TOPIC, 0, this.futureMs, 'LOWER');
-    this.end = this.store.maxOffsetInQueue(TIMER_TOPIC, 0);
+    this.position = undefined;
   }
 
-  /** Call for each newly linked message, so that a jump between two ticks is noticed. */
-  observe(queueOffset: number, putMs: number): void {
-    const mayBeRecall = this.waiting.size > 0 || this.position < this.end;
-    if (queueOffset < this.end || (putMs <= this.futureMs && !mayBeRecall)) return;
-    if (this.position >= this.end) this.position = queueOffset;
-    this.end = queueOffset + 1;
-  }
-
-  /** @returns whether more work is ready */
-  run(): boolean {
-    const hasRead = this.position < this.end && this.waiting.size < MAX_WAITING && this.read();
+  /** @returns 0 if more work is ready; otherwise Infinity */
+  run(now: Now): number {
+    const { store } = this;
+    const futureMs = now.wallMs + MIN_JUMP_MS;
+    const end = store.maxOffsetInQueue(TIMER_TOPIC, 0);
+    if (this.waiting.size === 0 && (end === 0 || store.timeAt(TIMER_TOPIC, 0, end - 1) <= futureMs)) {
+      this.position = undefined;
+      return Infinity;
+    }
+    const from = (this.position ??= store.offsetByTime(TIMER_TOPIC, 0, futureMs, 'LOWER'));
+    if (from < end && this.waiting.size < MAX_WAITING) this.position = this.read(from, now);
     // The rest may have a delete marker.
-    if (hasRead && this.position < this.end) return true;
-    const nowMs = this.clock.monotonicMs();
-    let count = 0;
+    if (this.position > from && this.position < end) return 0;
     for (const [offset, { dueMs }] of this.waiting) {
-      if (dueMs > nowMs) continue;
-      if (!this.deliver(offset)) return false;
+      if (dueMs > now.monotonicMs) continue;
+      if (!this.output.hasBudget) return 0;
+      if (!this.deliver(offset, futureMs)) break;
       this.remove(offset);
-      if (++count === MESSAGES_PER_TICK) return true;
     }
-    return hasRead;
+    return Infinity;
   }
 
-  private get futureMs(): number {
-    return this.clock.wallMs() + MAX_CLOCK_SKEW_MS;
-  }
-
-  private read(): boolean {
-    const { position, futureMs } = this;
-    const count = Math.min(MESSAGES_PER_TICK, this.end - position);
-    const found = this.store.scan(TIMER_TOPIC, 0, position, count, LINK_BATCH_BYTES);
-    for (const bytes of found.messages) {
-      for (let at = 0; at < bytes.length;) {
-        const message = decodeMessage(bytes, at);
-        at += message.totalSize;
-        const record = timedRecordOf(message);
-        const delayMs = relativeDelayOf(message);
-        if (record?.remove === true) this.recall(message);
-        else if (delayMs !== undefined && record !== undefined && record.storeTimestamp > futureMs)
-          this.add(message, delayMs);
-      }
+  /** @returns the next offset */
+  private read(from: number, now: Now): number {
+    const { records, next } = readQueue(this.store, TIMER_TOPIC, 0, from);
+    for (const message of records) {
+      const record = timedRecordOf(message);
+      const delayMs = relativeDelayOf(message);
+      if (record?.remove === true) this.recall(message);
+      else if (delayMs !== undefined && record !== undefined && record.storeTimestamp > now.wallMs + MIN_JUMP_MS)
+        this.add(message, now.monotonicMs + delayMs);
     }
-    this.position = Math.max(position, found.nextBeginOffset);
-    return this.position > position;
+    return Math.max(from, next);
   }
 
-  private add(message: StoredMessage, delayMs: number): void {
+  private add(message: StoredMessage, dueMs: number): void {
     const key = deleteKeyOf(message);
-    this.waiting.set(message.physicalOffset, { dueMs: this.clock.monotonicMs() + delayMs, key });
+    this.waiting.set(message.physicalOffset, { dueMs, key });
     this.offsetsByKey.set(key, (this.offsetsByKey.get(key) ?? new Set<number>()).add(message.physicalOffset));
   }
 
@@ -107,15 +94,15 @@ export class FutureTimers {
   }
 
   /** @returns false if the store is rejecting writes */
-  private deliver(offset: number): boolean {
+  private deliver(offset: number, futureMs: number): boolean {
     const bytes = this.store.recordAtTrustedOffset(offset);
     const message = bytes && decodeMessage(bytes);
     const record = message && timedRecordOf(message);
     // If the clock has moved ahead again, the wheel delivers the message.
-    if (message === undefined || record === undefined || record.dueMs <= this.futureMs) return true;
+    if (message === undefined || record === undefined || record.dueMs <= futureMs) return true;
     if (isForDeletedTopic(this.topics, record.topic, offset) || isDelivered(this.store, message, record.topic, false))
       return true;
-    return this.output.deliverAtOnce(message, false, record.dueMs);
+    return this.output.deliverAtOnce(message);
   }
 }
 

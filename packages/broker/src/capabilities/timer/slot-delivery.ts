@@ -1,79 +1,95 @@
-import type { SlotReader, TimerEntry } from './files/slot-reader';
 import { pair, propertyOf, type StoredMessage } from '@batonmq/message';
 import { DELETE_BODY_CRC, deleteKey } from '../../core/timed-properties';
+import type { SlotReader } from './files/slot-reader';
+import { NODE_BIT, isMarker, type TimerNode } from './files/timer-node';
 
 /** Nodes read in one step. */
 const NODES_PER_STEP = 2000;
-/** Bytes delivered in one step. */
-const BYTES_PER_STEP = 4 << 20;
+
+/** A message in a slot: its commit log offset and size in bytes, and whether it is rolled to a later slot. */
+export interface TimerEntry {
+  readonly phy: number;
+  readonly size: number;
+  readonly roll: boolean;
+}
+
+/** The messages of a slot with a commit log offset from `from` up to, but not including, `below`. */
+export interface SlotRange {
+  readonly slotMs: number;
+  readonly from: number;
+  readonly below: number;
+}
 
 /** The operations that slot delivery depends on. */
 export interface SlotPorts {
-  /** Reads an entry's message; undefined if it was deleted or overwritten. */
+  readonly hasBudget: boolean;
+  /** Reads an entry's message; undefined if it has expired or its topic was deleted. */
   message(entry: TimerEntry, slotMs: number): StoredMessage | undefined;
   /** @returns false if the store is rejecting writes */
-  deliver(message: StoredMessage, entry: TimerEntry, slotMs: number): boolean;
-  deleted(message: StoredMessage): void;
+  deliver(message: StoredMessage, roll: boolean): boolean;
+  deleted(): void;
 }
 
-/** Delivers one slot in resumable steps: reads its entries, then its delete markers, then delivers the messages. */
+/** Delivers one slot in resumable steps: reads its list, then its delete markers, then delivers the messages. */
 export class SlotDelivery {
-  private phase: 'list' | 'markers' | 'messages' = 'list';
+  /** The messages below this commit log offset are done. */
+  doneBelow: number;
+  hasRolled = false;
+  private isListed = false;
+  /** Both newest first. */
+  private readonly markers: TimerEntry[] = [];
+  private readonly messages: TimerEntry[] = [];
   /** Scoped by the marker's topic, so that permission on one topic cannot recall messages in another. */
   private readonly deleteKeys = new Set<string>();
-  private entries: readonly TimerEntry[] = [];
-  private next = 0;
 
   constructor(
     private readonly reader: SlotReader,
+    readonly range: SlotRange,
     private readonly ports: SlotPorts,
-  ) {}
-
-  get slotMs(): number {
-    return this.reader.slotMs;
+  ) {
+    this.doneBelow = range.from;
   }
 
   /**
-   * @param maxMessages limit for this step
-   * @returns `rejected` if the store is rejecting writes (retry later); `broken` if part of the slot's list is missing
+   * @returns `blocked` if the store is rejecting writes, or the next message must be rolled and may not
+   * @throws StoreError STORE_CORRUPT; HostError
    */
-  step(maxMessages: number): 'done' | 'more' | 'rejected' | 'broken' {
-    switch (this.phase) {
-      case 'list':
-        if (!this.reader.read(NODES_PER_STEP)) return 'more';
-        if (this.reader.broken) return 'broken';
-        this.entries = this.reader.entries();
-        this.phase = 'markers';
-        return this.step(maxMessages);
-      case 'markers':
-        for (const marker of this.reader.markers) {
-          const properties = this.ports.message(marker, this.slotMs)?.properties ?? '';
-          const key = propertyOf(properties, 'TIMER_DEL_UNIQKEY');
-          const bodyCrc = propertyOf(properties, DELETE_BODY_CRC) ?? '';
-          if (key !== undefined) this.deleteKeys.add(pair(propertyOf(properties, 'REAL_TOPIC') ?? '', key) + bodyCrc);
-        }
-        this.phase = 'messages';
-        return this.step(maxMessages);
-      case 'messages':
-        return this.deliver(maxMessages);
-      default:
-        return this.phase satisfies never;
+  step(maxMessages: number, mayRoll: boolean): 'done' | 'more' | 'blocked' {
+    const { markers, messages, ports, range } = this;
+    this.isListed ||= this.reader.read((node) => this.list(node), NODES_PER_STEP);
+    if (!this.isListed) return 'more';
+    for (let count = 0; count < maxMessages && ports.hasBudget; count++) {
+      const list = markers.length > 0 ? markers : messages;
+      const entry = list.at(-1);
+      if (entry === undefined) break;
+      if (entry.roll && !mayRoll) return 'blocked';
+      const message = ports.message(entry, range.slotMs);
+      if (list === markers) this.addMarker(message);
+      else if (message === undefined || this.deliver(message, entry)) this.doneBelow = entry.phy + 1;
+      else return 'blocked';
+      list.pop();
     }
+    return messages.length > 0 ? 'more' : 'done';
   }
 
-  private deliver(maxMessages: number): 'done' | 'more' | 'rejected' {
-    for (let i = 0, bytes = 0; i < maxMessages && bytes < BYTES_PER_STEP; i++) {
-      const entry = this.entries[this.next];
-      if (entry === undefined) return 'done';
-      const message = this.ports.message(entry, this.slotMs);
-      if (message !== undefined) {
-        bytes += message.totalSize;
-        if (this.isDeleted(message)) this.ports.deleted(message);
-        else if (!this.ports.deliver(message, entry, this.slotMs)) return 'rejected';
-      }
-      this.next++;
-    }
-    return this.next < this.entries.length ? 'more' : 'done';
+  private list(node: TimerNode): void {
+    const { phy, size } = node;
+    const entry = { phy, size, roll: (node.bits & NODE_BIT.roll) !== 0 };
+    if (isMarker(node)) this.markers.push(entry);
+    else if (phy >= this.range.from && phy < this.range.below) this.messages.push(entry);
+  }
+
+  private addMarker(marker: StoredMessage | undefined): void {
+    const own = (name: string): string => propertyOf(marker?.properties ?? '', name) ?? '';
+    if (marker !== undefined)
+      this.deleteKeys.add(pair(own('REAL_TOPIC'), own('TIMER_DEL_UNIQKEY')) + own(DELETE_BODY_CRC));
+  }
+
+  private deliver(message: StoredMessage, { roll }: TimerEntry): boolean {
+    this.hasRolled ||= roll;
+    if (!this.isDeleted(message)) return this.ports.deliver(message, roll);
+    this.ports.deleted();
+    return true;
   }
 
   private isDeleted({ properties, bodyCrc }: StoredMessage): boolean {

@@ -24,7 +24,7 @@ export class TimerDelays {
 }
 
 export interface TimerView {
-  readonly status: TimerStatus;
+  status(): TimerStatus;
   readonly metrics: TimerMetrics;
 }
 
@@ -53,9 +53,9 @@ export function timerInstruments(
   });
   const { metrics } = timer;
   return [
-    one('rocketmq_timer_enqueue_lag', 'timer messages not yet in the wheel', () => timer.status.offsetBehind),
+    one('rocketmq_timer_enqueue_lag', 'timer messages not yet in the wheel', () => timer.status().offsetBehind),
     one('rocketmq_timer_enqueue_latency', 'age of the oldest message not yet in the wheel', () => {
-      const { offsetBehind } = timer.status;
+      const { offsetBehind } = timer.status();
       const first = store.maxOffsetInQueue(TIMER_TOPIC, 0) - offsetBehind;
       return offsetBehind === 0 ? 0 : Math.max(0, clock.wallMs() - store.timeAt(TIMER_TOPIC, 0, first));
     }),
@@ -64,7 +64,11 @@ export function timerInstruments(
       'timer messages due but not delivered',
       () => wheel.countByDistance(clock.wallMs(), [0])[0] ?? 0,
     ),
-    one('rocketmq_timer_dequeue_latency', 'delivery delay of the oldest due message', () => timer.status.readBehindMs),
+    one(
+      'rocketmq_timer_dequeue_latency',
+      'delivery delay of the oldest due message',
+      () => timer.status().readBehindMs,
+    ),
     byTopic('rocketmq_timing_messages', 'gauge', 'pending timer messages', {
       [Symbol.iterator]: () => metrics.waiting(),
     }),

@@ -1,86 +1,79 @@
 import type { Clock } from '@batonmq/host';
-import { type DataVersion, javaHash, nextVersion, NO_VERSION, toVersion } from '@batonmq/message';
+import { NO_VERSION, javaHash, nextVersion } from '@batonmq/message';
 import type { JsonFile } from '../../core/metadata/json-file';
 
-interface TopicCount {
-  readonly count: number;
-  readonly timeStamp: number;
-}
-
 /**
- * Pending messages per topic, for config/timermetrics and GET_TIMER_METRICS. Informational only.
+ * Timer messages by topic, for metrics, config/timermetrics and GET_TIMER_METRICS. Informational only.
  * @source TimerMetrics
  */
 export class TimerMetrics {
-  private readonly counts = new Map<string, TopicCount>();
   /** Since the start. */
   readonly enqueued = new Map<string, number>();
   readonly dequeued = new Map<string, number>();
-  private version: DataVersion = NO_VERSION;
-  private dirty = false;
+  /** By hash, which is all that the timer log has. Undefined for a topic that no longer exists. */
+  private readonly names = new Map<number, string | undefined>();
+  private version = NO_VERSION;
 
+  /** @param pending the number of pending messages by topic hash */
   constructor(
-    private readonly clock: Pick<Clock, 'wallMs'>,
+    private readonly clock: Clock,
     private readonly file: JsonFile,
+    private readonly pending: ReadonlyMap<number, number>,
+    private readonly topicNames: () => Iterable<string>,
   ) {}
 
-  load(): void {
-    const saved = this.file.read();
-    this.version = toVersion(saved?.['dataVersion']);
-    for (const [topic, value] of Object.entries((saved?.['timingCount'] ?? {}) as Record<string, unknown>)) {
-      const { count, timeStamp } = (value ?? {}) as Partial<TopicCount>;
-      if (typeof count === 'number') this.counts.set(topic, { count, timeStamp: Number(timeStamp ?? 0) });
-    }
+  linked(topic: string, isDeleteMarker: boolean): void {
+    if (!this.enqueued.has(topic)) this.names.set(javaHash(topic), topic);
+    add(this.enqueued, topic, isDeleteMarker ? 0 : 1);
+    if (isDeleteMarker) add(this.dequeued, topic, 1);
   }
 
-  add(topic: string, change: number): void {
-    this.set(topic, (this.counts.get(topic)?.count ?? 0) + change);
-    const total = change > 0 ? this.enqueued : this.dequeued;
-    total.set(topic, (total.get(topic) ?? 0) + Math.abs(change));
+  /** @param counts by topic hash */
+  dropped(counts: ReadonlyMap<number, number>): void {
+    for (const [hash, count] of counts) {
+      const topic = this.nameOf(hash);
+      if (topic !== undefined && count > 0) add(this.dequeued, topic, count);
+    }
   }
 
   /** Topics with the number of their waiting messages. */
   *waiting(): Generator<[string, number], void> {
-    for (const [topic, { count }] of this.counts) yield [topic, count];
-  }
-
-  get(topic: string): number {
-    return this.counts.get(topic)?.count ?? 0;
+    for (const hash of new Set([...this.pending.keys(), ...this.names.keys()])) {
+      const topic = this.nameOf(hash);
+      if (topic !== undefined) yield [topic, Math.max(0, this.pending.get(hash) ?? 0)];
+    }
   }
 
   removeTopic(topic: string): void {
-    if (this.counts.delete(topic)) this.dirty = true;
+    const hash = javaHash(topic);
+    if (this.pending.has(hash)) this.names.set(hash, undefined);
+    else this.names.delete(hash);
     for (const total of [this.enqueued, this.dequeued]) total.delete(topic);
   }
 
-  /** Corrects the counts from the timer log, which has only topic hashes. Hashes of unknown topics are ignored. */
-  revise(byHash: ReadonlyMap<number, number>, topics: Iterable<string>): void {
-    for (const topic of new Set([...this.counts.keys(), ...topics])) {
-      const count = byHash.get(javaHash(topic)) ?? 0;
-      if (count !== 0 || this.counts.has(topic)) this.set(topic, count);
-    }
-  }
-
-  private set(topic: string, count: number): void {
-    if (this.get(topic) === count && this.counts.has(topic)) return;
-    this.counts.set(topic, { count, timeStamp: this.clock.wallMs() });
-    this.dirty = true;
-  }
-
   /** @throws HostError */
-  async saveIfChanged(): Promise<void> {
-    if (!this.dirty) return;
-    this.version = nextVersion(this.version, 0, this.clock as Clock);
-    this.dirty = false;
-    try {
-      await this.file.save(this.toJson());
-    } catch (error) {
-      this.dirty = true;
-      throw error;
-    }
+  save(): Promise<void> {
+    this.version = nextVersion(this.version, 0, this.clock);
+    return this.file.save(this.toJson());
   }
 
   toJson(): Record<string, unknown> {
-    return { dataVersion: this.version, timingCount: Object.fromEntries(this.counts) };
+    const timeStamp = this.clock.wallMs();
+    const counts = [...this.waiting()].map(([topic, count]) => [topic, { count, timeStamp }] as const);
+    return { dataVersion: this.version, timingCount: Object.fromEntries(counts) };
   }
+
+  /** After a restart, one pass over the topics resolves all hashes. */
+  private nameOf(hash: number): string | undefined {
+    const { names, pending } = this;
+    if (names.has(hash)) return names.get(hash);
+    const unknown = new Set([hash, ...pending.keys()].filter((one) => !names.has(one)));
+    for (const one of unknown) names.set(one, undefined);
+    for (const topic of this.topicNames()) if (unknown.has(javaHash(topic))) names.set(javaHash(topic), topic);
+    return names.get(hash);
+  }
+}
+
+function add(totals: Map<string, number>, topic: string, count: number): void {
+  totals.set(topic, (totals.get(topic) ?? 0) + count);
 }

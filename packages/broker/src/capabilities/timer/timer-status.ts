@@ -6,13 +6,11 @@ export class TimerCounts {
   delivered = 0;
   rolled = 0;
   deleted = 0;
-  /** Messages skipped because they were delivered before a failover or restart. */
-  alreadyDelivered = 0;
   /** Missing or undeliverable messages. */
   dropped = 0;
 }
 
-export interface TimerStatus extends Readonly<TimerCounts> {
+export interface TimerStatus {
   /** Messages in the wheel. */
   readonly pending: number;
   /** Delivery lag. */

@@ -8,14 +8,14 @@ import {
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
-import { decodeMessage, propertyOf, SYS_FLAG, type StoredMessage } from '@batonmq/message';
-import { copiesInTheLog } from '../../core/copies-in-the-log';
+import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
 import { sendersMayPublish } from '../../core/sent-by';
 import { rejectionOf } from '../../core/put-rejection';
 import { halfOf, toReal, type Half } from './half-message';
 import type { TransactionCounts } from './transaction-metrics';
-import type { MasterState, TransactionService } from './transaction-service';
+import type { TransactionLeader } from './transaction-leader';
+import type { TransactionService } from './transaction-service';
 import { isForDeletedTopic } from '../../core/destination';
 
 type End = HeaderOf<typeof Requests.EndTransaction.header>;
@@ -51,13 +51,13 @@ export class EndTransaction {
     // Only the half queue can confirm that the offset is that of a half message.
     await this.deps.queues.untilDispatched(end.commitLogOffset, request);
     await transactions.whenReady();
-    const { masterState } = transactions;
-    if (masterState === undefined)
+    const { leader } = transactions;
+    if (!this.deps.role.isMaster)
       throw new RequestRejected(
         ResponseCode.SERVICE_NOT_AVAILABLE,
         'service not available now: this broker is not master',
       );
-    if (!transactions.ready)
+    if (leader === undefined)
       throw new RequestRejected(
         ResponseCode.SYSTEM_BUSY,
         '[TRANSACTIONS]broker busy: too many requests are waiting for transaction recovery',
@@ -73,8 +73,8 @@ export class EndTransaction {
         `the topic ${half.realTopic} was deleted during the transaction`,
       );
     // The first attempt may not be replicated yet.
-    if (masterState.tracker.hasEnded(half.offset)) return this.whenSafe(this.deps.store.log.maxOffset(), message);
-    return this.end(masterState, half, message, end.commitOrRollback === COMMIT);
+    if (leader.hasEnded(half)) return this.whenSafe(this.deps.store.log.maxOffset(), message);
+    return this.end(leader, half, message, end.commitOrRollback === COMMIT);
   };
 
   private messageOf({ commitLogOffset }: End): StoredMessage {
@@ -119,22 +119,21 @@ export class EndTransaction {
   }
 
   private end(
-    masterState: MasterState,
+    leader: TransactionLeader,
     half: Half,
     message: StoredMessage,
     commit: boolean,
   ): Response | Promise<Response> {
     const { store, acks, putHooks } = this.deps;
     const unready = acks.rejection();
-    if (unready !== undefined) return this.deferEnd(masterState, half, unready);
+    if (unready !== undefined) return this.deferEnd(leader, half, unready);
     let end = 0;
     if (commit) {
       const placed = putHooks.place(toReal(message));
-      if ('code' in placed) return this.deferEnd(masterState, half, placed);
-      if (half.physicalOffset >= masterState.logEnd || !this.isCommitted(message, placed.topic)) {
+      if ('code' in placed) return this.deferEnd(leader, half, placed);
+      if (!leader.log.isInherited(placed)) {
         const result = store.put(placed);
-        if (result.status !== 'PUT_OK')
-          return this.deferEnd(masterState, half, rejectionOf(result.status, result.reason));
+        if (result.status !== 'PUT_OK') return this.deferEnd(leader, half, rejectionOf(result.status, result.reason));
         end = result.endOffset;
       }
     }
@@ -156,19 +155,8 @@ export class EndTransaction {
   /**
    * Resets the check count: a broker-side failure must not discard a decided transaction (known loss `half-dropped`).
    */
-  private deferEnd({ tracker }: MasterState, { offset }: Half, rejection: Response): Response {
-    tracker.decided(offset);
+  private deferEnd(leader: TransactionLeader, half: Half, rejection: Response): Response {
+    leader.checksOf(half).count = 0;
     return rejection;
-  }
-
-  /** Whether the real message is already in the log. Always false if the key index is disabled. */
-  private isCommitted(half: StoredMessage, topic: string): boolean {
-    const copies = copiesInTheLog(this.deps.store, half, topic);
-    // Plain messages have 0 in that field, which is also the offset of a half message at the start of the log.
-    return copies.some(
-      ({ preparedTransactionOffset, sysFlag }) =>
-        preparedTransactionOffset === half.physicalOffset &&
-        (half.physicalOffset > 0 || (sysFlag & SYS_FLAG.transactionMask) === COMMIT),
-    );
   }
 }

@@ -32,7 +32,7 @@ export class HalfMessages implements PutMessageHook {
 
   charge({ topic, properties }: MessageInput, payer: Payer): ((result: PutResult) => void) | undefined {
     if (topic !== HALF_TOPIC) return undefined;
-    // The tracker keeps substrings of the properties, and with them the whole text.
+    // An open transaction keeps substrings of the properties, and with them the whole text.
     const reservation = payer.reserve(entryBytes(properties));
     return ({ status, queueOffset }) =>
       status === 'PUT_OK' ? this.service.opened(queueOffset, reservation) : reservation.release();

@@ -11,8 +11,8 @@ import {
 } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';
-import { toDiscarded } from './half-message';
-import type { OpenHalf } from './transaction-tracker';
+import { toDiscarded, type Half } from './half-message';
+import type { Checks, TransactionLeader } from './transaction-leader';
 import type { TransactionService } from './transaction-service';
 import { isForDeletedTopic } from '../../core/destination';
 import { offsetIdOf } from '../../core/offset-id';
@@ -53,58 +53,59 @@ export class TransactionCheck {
     // Not `every`: the interval can change at runtime.
     scope.timers.after(this.options.transactionCheckInterval, () => {
       this.lead(scope);
-      this.round(scope);
+      this.round();
     });
   }
 
-  private round(scope: Scope): void {
-    const { masterState, ready } = this.transactions;
-    if (masterState === undefined || !ready || this.deps.acks.rejection() !== undefined) return;
+  private round(): void {
+    const { leader } = this.transactions;
+    if (leader === undefined || this.deps.acks.rejection() !== undefined) return;
     this.cancelTick();
     this.bytesLeft = BYTES_PER_ROUND;
-    this.scan(masterState.tracker.open(), scope);
+    this.scan(leader, leader.open());
   }
 
   /** Transactions that start during the round come last and are not yet due. */
-  private scan(halves: IterableIterator<OpenHalf>, scope: Scope): void {
+  private scan(leader: TransactionLeader, halves: IterableIterator<Half>): void {
     let checked = 0;
     for (let looked = 0; looked < SCANNED_PER_TICK && checked < CHECKS_PER_TICK; looked++) {
       const next = halves.next();
       if (next.done === true || this.bytesLeft <= 0) return;
       try {
-        checked += this.examine(next.value);
+        checked += this.examine(next.value, leader.checksOf(next.value));
       } catch (error) {
         this.deps.host.log.error({ error: textOf(error) }, 'transaction check failed; retrying next round');
       }
     }
-    this.cancelTick = scope.timers.after(1, () => this.scan(halves, scope));
+    this.cancelTick = leader.log.scope.timers.after(1, () => this.scan(leader, halves));
   }
 
   /** Store timestamps stay in the future after a clock was ahead, so the time observed by this master counts too. */
-  private ageOf({ storeTimestamp, seenMs }: OpenHalf): number {
+  private ageOf({ storeTimestamp }: Half, { seenMs }: Checks): number {
     const { clock } = this.deps.host;
     return Math.max(clock.wallMs() - storeTimestamp, clock.monotonicMs() - seenMs);
   }
 
   /** Older than the retention. The time for all checks must have passed too, or a clock step would discard it. */
-  private isExpired(half: OpenHalf): boolean {
+  private isExpired(half: Half, checks: Checks): boolean {
     const { fileReservedTime, transactionCheckMax, transactionCheckInterval } = this.options;
-    const observedMs = this.deps.host.clock.monotonicMs() - half.seenMs;
+    const observedMs = this.deps.host.clock.monotonicMs() - checks.seenMs;
     return (
-      this.ageOf(half) > fileReservedTime * 3_600_000 && observedMs > transactionCheckMax * transactionCheckInterval
+      this.ageOf(half, checks) > fileReservedTime * 3_600_000 &&
+      observedMs > transactionCheckMax * transactionCheckInterval
     );
   }
 
   /** @returns 1 if it read the log or checked permissions, which counts against the tick's budget; otherwise 0 */
-  private examine(half: OpenHalf): number {
+  private examine(half: Half, checks: Checks): number {
     const { store, host, clients, topics } = this.deps;
     if (isForDeletedTopic(topics, half.realTopic, half.physicalOffset)) {
       this.transactions.ended(half.offset);
       return 1;
     }
-    const tooOld = this.isExpired(half);
-    if (!tooOld && this.ageOf(half) < (half.immunityMs ?? this.options.transactionTimeOut)) return 0;
-    const shouldDiscard = tooOld || half.checks >= this.options.transactionCheckMax;
+    const tooOld = this.isExpired(half, checks);
+    if (!tooOld && this.ageOf(half, checks) < (half.immunityMs ?? this.options.transactionTimeOut)) return 0;
+    const shouldDiscard = tooOld || checks.count >= this.options.transactionCheckMax;
     const producer = shouldDiscard ? undefined : this.producerOf(half);
     if (!shouldDiscard && producer === undefined)
       return clients.producerGroup(half.producerGroup) === undefined ? 0 : 1;
@@ -120,13 +121,13 @@ export class TransactionCheck {
       this.discard(half, message);
       return 1;
     }
-    half.checks++;
+    checks.count++;
     this.bytesLeft -= record.length;
     producer.oneway(this.checkRequest(half, message, record));
     return 1;
   }
 
-  private discard(half: OpenHalf, message: StoredMessage): void {
+  private discard(half: Half, message: StoredMessage): void {
     const { store, topics, host } = this.deps;
     ensureTopic(topics, TRANS_CHECK_MAX_TIME_TOPIC, 1);
     const { status } = store.put(toDiscarded(message));
@@ -139,7 +140,7 @@ export class TransactionCheck {
   }
 
   /** A check reveals the message and any client can join a producer group, so only authorized publishers are chosen. */
-  private producerOf({ producerGroup, realTopic }: OpenHalf): Peer | undefined {
+  private producerOf({ producerGroup, realTopic }: Half): Peer | undefined {
     const { clients, publishers } = this.deps;
     const fit = [...(clients.producerGroup(producerGroup)?.values() ?? [])].filter(
       ({ peer, principal }) =>
@@ -149,7 +150,7 @@ export class TransactionCheck {
   }
 
   /** Builds CHECK_TRANSACTION_STATE (39). The producer responds with END_TRANSACTION. */
-  private checkRequest(half: OpenHalf, message: StoredMessage, record: Buffer): OutgoingRequest {
+  private checkRequest(half: Half, message: StoredMessage, record: Buffer): OutgoingRequest {
     const uniqueKey = propertyOf(message.properties, 'UNIQ_KEY');
     const topic = propertyOf(message.properties, 'REAL_TOPIC') ?? '';
     return Requests.CheckTransactionState.request(

@@ -39,7 +39,9 @@ export function transactionMetrics(service: TransactionService, counts: Transact
     {
       ...{ name: 'rocketmq_half_messages', kind: 'gauge', help: 'unresolved half messages' },
       *read() {
-        for (const [topic, value] of service.masterState?.tracker.openByTopic ?? []) yield { labels: { topic }, value };
+        const open = new Map<string, number>();
+        for (const { realTopic } of service.leader?.open() ?? []) open.set(realTopic, (open.get(realTopic) ?? 0) + 1);
+        for (const [topic, value] of open) yield { labels: { topic }, value };
       },
     },
     byTopic('rocketmq_commit_messages_total', 'half messages that were committed', counts.committed),

@@ -23,11 +23,6 @@ const declaration = { keys, requests: [Requests.EndTransaction] };
 /** Adds transactional messages, which are delivered only after the producer commits them (broker.md 13). */
 export const transactions = capability(declaration, (core, settings) => {
   const service = new TransactionService(core);
-  core.store.retention.hold({
-    name: 'open transactions',
-    offset: () => service.lowestNeededOffset(),
-    yieldsToFullDisk: true,
-  });
   const counts = new TransactionCounts();
   if (settings.enableTransactionMetrics) core.metrics.add(...transactionMetrics(service, counts));
   core.topics.onDeleted((topic) => counts.forget(topic));

@@ -2,7 +2,7 @@ import { SYSTEM_PREFIX } from '@batonmq/message';
 import type { MessageQueue } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type Payer } from '@batonmq/remoting';
 import type { BrokerCore } from '../core';
-import { LockJournal, type LockSnapshot } from './lock-journal';
+import { LockJournal } from './lock-journal';
 
 const TOPIC = `${SYSTEM_PREFIX}QUEUE_LOCKS`;
 /** Clients trust a lock for 30 s after its last renewal (rocketmq.client.rebalance.lockMaxLiveTime). */
@@ -20,48 +20,26 @@ interface Row extends MessageQueue {
 /** Carries the queue locks of ordered pull consumers across restarts and failovers. */
 export class ReplicatedLocks {
   private readonly journal: LockJournal<Row>;
-  private readonly file;
   /** Keys whose last record names a holder. */
   private readonly logged = new Set<string>();
-  /** The log end when this broker became master; Infinity on a slave. */
-  private inheritedEnd = Infinity;
   private isRestored = false;
   private logEnd = 0;
 
   constructor(private readonly core: BrokerCore) {
-    this.journal = new LockJournal(core.host, core.store, TOPIC, (json) =>
-      typeof (json as Partial<Row>).clientId === 'string' ? (json as Row) : undefined,
-    );
-    this.file = core.file('queueLocks.json');
-    core.topics.reserve({ topicName: TOPIC, closed: true });
+    const maintain = (): void => void (this.restore() && core.locks.expire());
+    this.journal = new LockJournal(core, { name: 'queue-locks', topic: TOPIC, maintain });
     core.locks.onChange = (group, queue, clientId) => this.log(group, queue, clientId);
     // Deferred, because a release is logged and deletion listeners must not write.
     core.topics.onDeleted((topic) => void core.host.timers.after(0, () => core.locks.removeTopic(topic)));
-    core.checkpointer.add((safeEnd) => {
-      if (this.restore()) core.locks.expire();
-      this.journal.save(safeEnd);
-    });
-  }
-
-  start(): void {
-    this.journal.start(this.file.read() as LockSnapshot<unknown> | undefined, (snapshot) =>
-      this.file.write({ ...snapshot }),
-    );
-  }
-
-  stop(): void {
-    this.journal.stop();
   }
 
   lead(): void {
     this.follow();
-    this.inheritedEnd = this.core.store.log.maxOffset();
   }
 
   follow(): void {
     this.core.locks.clear();
     this.logged.clear();
-    this.inheritedEnd = Infinity;
     this.isRestored = false;
     this.logEnd = 0;
   }
@@ -97,7 +75,7 @@ export class ReplicatedLocks {
   /** @returns whether this broker is master and has taken over the locks of earlier masters */
   private restore(): boolean {
     if (this.isRestored) return true;
-    if (this.inheritedEnd === Infinity || !this.journal.catchUp(this.inheritedEnd)) return false;
+    if (!this.journal.isLeading) return false;
     for (const [key, row] of this.journal.rows) {
       this.core.locks.lock(row.group, row.clientId, [row], undefined, INHERITED_LIVES_MS);
       this.logged.add(key);

@@ -38,6 +38,8 @@ export class Metadata {
   readonly tables = new Map<string, MetadataTable<unknown>>();
   /** The lowest log offset that a restart would need to replay; Infinity if the snapshot on disk is current. */
   replayFrom = Infinity;
+  /** Whether the store was new, or last used by a Java broker, when this process loaded it. */
+  isForeign = false;
   private savedMark: SnapshotMark | undefined;
   private readonly markFile: TableFile;
   private readonly keyFile: KeyFile;
@@ -100,6 +102,7 @@ export class Metadata {
   load(): void {
     for (const table of this.tables.values()) table.load();
     const mark = this.markFile.read()?.[MARK_FIELD] as SnapshotMark | undefined;
+    this.isForeign = mark === undefined;
     if (typeof mark?.position !== 'number') return this.dropKey();
     this.savedMark = mark;
     this.position = mark.position;

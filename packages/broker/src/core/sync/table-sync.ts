@@ -17,6 +17,8 @@ export type TableSyncDeps = Pick<BrokerCore, 'host' | 'store' | 'metadata' | 'me
 
 /** Gives a slave the tables that its log cannot: a snapshot from a master that writes records, or polled tables. */
 export class TableSync {
+  /** Whether the master writes no metadata or progress records. False until the first check. */
+  isJavaMaster = false;
   private readonly poller: TablePoller;
   /** Whether this master has sent a snapshot. */
   private hasSnapshot = false;
@@ -33,7 +35,8 @@ export class TableSync {
       RequestCode.GET_ALL_TOPIC_CONFIG,
       Topics.header.encode({ metadataQuery: 'status' }),
     );
-    if (Topics.response.header.field(response, 'metadataQuery') === undefined) {
+    this.isJavaMaster = Topics.response.header.field(response, 'metadataQuery') === undefined;
+    if (this.isJavaMaster) {
       await this.poller.poll(session, response, logEnd);
       return CHECK_MS;
     }

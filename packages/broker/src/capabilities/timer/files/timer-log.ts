@@ -13,7 +13,7 @@ const WINDOW_BYTES = 8192;
 export class TimerLog {
   /** Position after the last node. */
   end = 0;
-  readonly series: FileSeries;
+  private series: FileSeries;
   private readonly open: OpenFiles;
   private readonly group = Buffer.alloc(GROUP_NODES * NODE_BYTES);
   private groupStart = 0;
@@ -25,24 +25,29 @@ export class TimerLog {
 
   constructor(
     private readonly files: Files,
-    directory: string,
-    fileSize: number,
+    private readonly directory: string,
+    private readonly fileSize: number,
   ) {
     this.open = new OpenFiles(files, MAX_OPEN_FILES);
     this.series = new FileSeries(files, this.open, directory, fileSize);
   }
 
-  /** Lists the files. @throws StoreError STORE_CORRUPT */
+  /** Lists the files, and forgets what is buffered. Call `truncate` next. @throws StoreError STORE_CORRUPT; HostError */
   load(log: Logger): void {
-    // Always load as after a crash: nodes missing from a short file are detected and relinked.
+    this.reopen();
     this.series.load(false, log);
-    this.end = this.series.first ?? 0;
   }
 
-  /** Whether a file is missing between the first and the last. */
-  get hasGap(): boolean {
-    const { starts, fileSize } = this.series;
-    return starts.some((start, i) => i > 0 && start !== (starts[i - 1] as number) + fileSize);
+  /** Deletes all files. @throws HostError */
+  removeAll(): void {
+    this.reopen();
+    if (this.files.stat(this.directory) !== undefined) this.files.removeTree(this.directory);
+  }
+
+  private reopen(): void {
+    this.open.closeAll();
+    this.series = new FileSeries(this.files, this.open, this.directory, this.fileSize);
+    this.end = this.groupBytes = this.windowEnd = 0;
   }
 
   /**

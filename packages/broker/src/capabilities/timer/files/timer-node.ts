@@ -18,10 +18,36 @@ const BLANK_MAGIC = 0xcbd43194 | 0;
 export const NODE_BIT = { always: 1, roll: 2, remove: 4 } as const;
 const KNOWN_BITS = 0xf;
 
+/** A message in a slot. `phy` and `size` locate it in the commit log. */
+export interface TimerNode {
+  readonly bits: number;
+  readonly slotMs: number;
+  readonly phy: number;
+  readonly size: number;
+  /** `javaHash` of its real topic. */
+  readonly topicHash: number;
+}
+
+/** Whether it is a delete marker for its slot. One that is rolled is treated like a message. */
+export const isMarker = ({ bits }: TimerNode): boolean =>
+  (bits & (NODE_BIT.remove | NODE_BIT.roll)) === NODE_BIT.remove;
+
+/** What a node adds to the count of its slot. */
+export const changeOf = ({ bits }: TimerNode): number => ((bits & NODE_BIT.remove) === 0 ? 1 : -1);
+
+/** The largest prime below 2^32, so that every flipped bit changes a hash. */
+const MODULUS = 4_294_967_291;
+
+export const sumOf = (a: number, b: number): number => (a + b) % MODULUS;
+
+/** Nodes are hashed as a set, by `sumOf`. */
+export const hashOf = ({ bits, slotMs, phy, size, topicHash }: TimerNode): number =>
+  ((phy % MODULUS) * 8191 + (slotMs % MODULUS) * 127 + size * 31 + (topicHash >>> 0) * 7 + bits) % MODULUS;
+
 export type NodeKind = 'node' | 'blank' | 'bad';
 
 /** Decodes nodes without allocating. An instance is reused across nodes. */
-export class NodeView {
+export class NodeView implements TimerNode {
   previous = -1;
   bits = 0;
   /** Time of the slot, in milliseconds. */

@@ -1,5 +1,6 @@
-import { readInt64, writeInt64 } from '@batonmq/message';
+import { writeInt64 } from '@batonmq/message';
 import type { WheelShape } from './slot-assignment';
+import { changeOf, hashOf, sumOf, type TimerNode } from './timer-node';
 
 /**
  * A slot in the wheel file. `tick` is the slot time divided by the precision; a slot with a different tick is stale.
@@ -11,24 +12,36 @@ import type { WheelShape } from './slot-assignment';
  */
 export const SLOT_BYTES = 32;
 
-/** Messages that are due in one slot. */
+/** The list of the nodes that are due at one time, in commit log order. */
 export interface Slot {
-  readonly tick: number;
-  first: number;
+  readonly timeMs: number;
+  /** Positions in the timer log. */
+  readonly first: number;
   last: number;
-  /** Messages minus delete markers. Informational; may be inaccurate after a crash. */
+  /** Commit log offsets of those two nodes. */
+  readonly firstPhy: number;
+  lastPhy: number;
+  /** Messages minus delete markers. */
   count: number;
+  /** The sum of `hashOf` over the nodes. */
+  hash: number;
 }
 
-/**
- * The non-empty pending slots, in memory. Does no I/O: the caller writes the result of `takeChanged` to the file. Every
- * slot satisfies `0 <= first <= last`.
- */
+/** Bytes for a position in the wheel file. */
+export interface SlotRun {
+  readonly at: number;
+  readonly bytes: Buffer;
+}
+
+/** The slots with pending messages, in memory. Pure. */
 export class TimerWheel {
+  /** In the order of `first`. */
   private readonly live = new Map<number, Slot>();
-  private readonly changed = new Map<number, Slot>();
-  /** Taken for a save that has not succeeded yet, so the file may lack them. */
-  private readonly saving = new Map<number, Slot>();
+  /** In the order of `timeMs`. */
+  private byTime: Slot[] = [];
+  /** The times of the slots that the wheel file may lack. */
+  private readonly changed = new Set<number>();
+  private readonly saving = new Set<number>();
 
   constructor(readonly shape: WheelShape) {}
 
@@ -36,123 +49,80 @@ export class TimerWheel {
     return this.shape.slots * 2 * SLOT_BYTES;
   }
 
-  /** Number of non-empty slots. */
-  get liveCount(): number {
-    return this.live.size;
+  /** Earliest first. */
+  get slots(): readonly Slot[] {
+    return this.byTime;
   }
 
   slot(timeMs: number): Slot | undefined {
-    return this.live.get(this.tick(timeMs));
+    return this.live.get(timeMs);
+  }
+
+  /** The slot whose first node is the oldest. */
+  get oldest(): Slot | undefined {
+    return this.live.values().next().value;
   }
 
   /** Number of messages in pending slots. */
   get pendingCount(): number {
-    let count = 0;
-    for (const slot of this.live.values()) count += slot.count;
-    return count;
+    return this.byTime.reduce((sum, { count }) => sum + count, 0);
   }
 
   /** Histogram of pending messages by time until due. `bordersMs` are ascending, exclusive upper bounds. */
   countByDistance(nowMs: number, bordersMs: readonly number[]): number[] {
     const counts = bordersMs.map(() => 0);
-    for (const slot of this.live.values()) {
-      const distance = slot.tick * this.shape.precisionMs - nowMs;
-      const at = bordersMs.findIndex((border) => distance < border);
-      if (at >= 0) counts[at] = (counts[at] as number) + slot.count;
+    for (const { timeMs, count } of this.byTime) {
+      const at = bordersMs.findIndex((border) => timeMs - nowMs < border);
+      if (at >= 0) counts[at] = (counts[at] as number) + count;
     }
     return counts;
   }
 
   /** Makes the timer log node at `position` the newest of its slot. */
-  link(timeMs: number, position: number, change: 1 | -1): void {
-    const tick = this.tick(timeMs);
-    let slot = this.live.get(tick);
-    if (slot === undefined) this.live.set(tick, (slot = { tick, first: position, last: position, count: 0 }));
-    slot.last = position;
-    slot.count += change;
-    this.changed.set(tick, slot);
-  }
-
-  /** Links a node found by recovery, unless it is already linked. */
-  revise(timeMs: number, position: number, change: 1 | -1): void {
-    const slot = this.live.get(this.tick(timeMs));
-    if (slot === undefined || position > slot.last) this.link(timeMs, position, change);
-  }
-
-  /** Removes a delivered or discarded slot. Its pending changes are still written to the file. */
-  drop(timeMs: number): void {
-    this.live.delete(this.tick(timeMs));
-  }
-
-  dropBelow(timeMs: number): void {
-    const tick = Math.ceil(timeMs / this.shape.precisionMs);
-    for (const one of this.live.keys()) if (one < tick) this.live.delete(one);
-  }
-
-  /** Time of the first non-empty slot at or after `timeMs`. */
-  nextTime(timeMs: number): number | undefined {
-    const from = this.tick(timeMs);
-    let next = Infinity;
-    for (const tick of this.live.keys()) if (tick >= from && tick < next) next = tick;
-    return next === Infinity ? undefined : next * this.shape.precisionMs;
-  }
-
-  /** Slots that refer to the timer log at or above `end`. */
-  beyond(end: number): Slot[] {
-    return [...this.live.values()].filter((slot) => slot.last >= end);
-  }
-
-  /** The lowest timer log position referenced by a live slot, if any. */
-  lowestPosition(): number | undefined {
-    let lowest: number | undefined;
-    for (const { first } of this.live.values()) if (lowest === undefined || first < lowest) lowest = first;
-    return lowest;
-  }
-
-  /** Brings back the dropped slots at or after `timeMs` whose changes are not saved. */
-  restoreUnsaved(timeMs: number): void {
-    const from = Math.ceil(timeMs / this.shape.precisionMs);
-    for (const [tick, slot] of [...this.changed, ...this.saving])
-      if (tick >= from && !this.live.has(tick)) this.live.set(tick, slot);
-  }
-
-  /** Loads the slots at or after `timeMs` from a file chunk that starts at slot `index`. Those in memory are newer. */
-  readSlots(bytes: Buffer, index: number, timeMs: number): void {
-    const from = Math.ceil(timeMs / this.shape.precisionMs);
-    const ring = this.shape.slots * 2;
-    for (let at = 0; at + SLOT_BYTES <= bytes.length; at += SLOT_BYTES) {
-      const tick = readInt64(bytes, at);
-      if (tick === 0 || tick < from || tick % ring !== index + at / SLOT_BYTES) continue;
-      const first = readInt64(bytes, at + 8);
-      const last = readInt64(bytes, at + 16);
-      if (first < 0 || last < first || this.live.has(tick)) continue;
-      this.live.set(tick, { tick, first, last, count: bytes.readInt32BE(at + 24) });
+  link(node: TimerNode, position: number): void {
+    const { slotMs: timeMs, phy } = node;
+    let slot = this.live.get(timeMs);
+    if (slot === undefined) {
+      slot = { timeMs, first: position, last: position, firstPhy: phy, lastPhy: phy, count: 0, hash: 0 };
+      this.live.set(timeMs, slot);
+      this.byTime.splice(this.indexOf(timeMs), 0, slot);
     }
+    slot.last = position;
+    slot.lastPhy = phy;
+    slot.count += changeOf(node);
+    slot.hash = sumOf(slot.hash, hashOf(node));
+    this.changed.add(timeMs);
+  }
+
+  drop({ timeMs }: Slot): void {
+    if (this.live.delete(timeMs)) this.byTime.splice(this.indexOf(timeMs), 1);
   }
 
   clear(): void {
     this.live.clear();
+    this.byTime = [];
     this.changed.clear();
     this.saving.clear();
   }
 
-  /** Returns the changes that no `markSaved` has covered, as byte ranges ordered by file position. */
-  takeChanged(): { readonly at: number; readonly bytes: Buffer }[] {
-    const ring = this.shape.slots * 2;
-    for (const [tick, slot] of this.changed) this.saving.set(tick, slot);
+  /** The slots that have changed since the last `markSaved`, or all of them, ordered by file position. */
+  takeChanged(all = false): SlotRun[] {
+    const { precisionMs, slots: half } = this.shape;
+    for (const timeMs of all ? this.live.keys() : this.changed) this.saving.add(timeMs);
     this.changed.clear();
-    const slots = [...this.saving.values()].sort((a, b) => (a.tick % ring) - (b.tick % ring));
-    const runs: { at: number; bytes: Buffer }[] = [];
-    for (let i = 0; i < slots.length;) {
-      const start = (slots[i] as Slot).tick % ring;
-      let count = 1;
-      while (i + count < slots.length && (slots[i + count] as Slot).tick % ring === start + count) count++;
-      const bytes = Buffer.alloc(count * SLOT_BYTES);
-      for (let k = 0; k < count; k++) writeSlot(bytes, k * SLOT_BYTES, slots[i + k] as Slot);
-      runs.push({ at: start * SLOT_BYTES, bytes });
-      i += count;
+    const indexOf = ({ timeMs }: Slot): number => Math.floor(timeMs / precisionMs) % (half * 2);
+    const slots = [...this.saving].flatMap((timeMs) => this.live.get(timeMs) ?? []);
+    const runs: Slot[][] = [];
+    for (const slot of slots.sort((a, b) => indexOf(a) - indexOf(b))) {
+      const run = runs.at(-1);
+      if (run !== undefined && indexOf(run[0] as Slot) + run.length === indexOf(slot)) run.push(slot);
+      else runs.push([slot]);
     }
-    return runs;
+    return runs.map((run) => {
+      const bytes = Buffer.alloc(run.length * SLOT_BYTES);
+      for (const [i, slot] of run.entries()) writeSlot(bytes, i * SLOT_BYTES, slot, precisionMs);
+      return { at: indexOf(run[0] as Slot) * SLOT_BYTES, bytes };
+    });
   }
 
   /** Call when the result of the last `takeChanged` is synced. */
@@ -160,13 +130,20 @@ export class TimerWheel {
     this.saving.clear();
   }
 
-  private tick(timeMs: number): number {
-    return Math.floor(timeMs / this.shape.precisionMs);
+  /** The index in `byTime` of the first slot at or after the time. */
+  private indexOf(timeMs: number): number {
+    let [low, high] = [0, this.byTime.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.byTime[middle] as Slot).timeMs < timeMs) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 }
 
-function writeSlot(target: Buffer, at: number, slot: Slot): void {
-  writeInt64(target, slot.tick, at);
+function writeSlot(target: Buffer, at: number, slot: Slot, precisionMs: number): void {
+  writeInt64(target, Math.floor(slot.timeMs / precisionMs), at);
   writeInt64(target, slot.first, at + 8);
   writeInt64(target, slot.last, at + 16);
   target.writeInt32BE(slot.count, at + 24);

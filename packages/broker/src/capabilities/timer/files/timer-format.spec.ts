@@ -1,4 +1,3 @@
-import * as fc from 'fast-check';
 import { javaHash } from '@batonmq/message';
 import { decodeTimerCheckpoint, encodeTimerCheckpoint } from './timer-checkpoint';
 import { NODE_BIT, NodeView, blankNode, lastNodePosition, writeNode } from './timer-node';
@@ -73,13 +72,14 @@ describe('slot assignment', () => {
 
 describe('the wheel', () => {
   const shape = wheelShape(1000, 172_800);
+  const nodeAt = (slotMs: number, bits = 0) => ({ slotMs, bits, phy: 0, size: 1, topicHash: 0 });
 
   it('matches the file size and slot layout of RocketMQ', () => {
     const wheel = new TimerWheel(shape);
     expect(wheel.fileBytes).toBe(38_707_200);
-    wheel.link(1_700_000_010_000, 52, 1);
-    wheel.link(1_700_000_010_000, 156, 1);
-    wheel.link(1_700_000_011_000, 208, -1);
+    wheel.link(nodeAt(1_700_000_010_000), 52);
+    wheel.link(nodeAt(1_700_000_010_000), 156);
+    wheel.link(nodeAt(1_700_000_011_000, NODE_BIT.remove), 208);
     const index = 1_700_000_010 % (2 * WHEEL_SLOTS);
     expect(wheel.takeChanged()).toEqual([
       {
@@ -92,45 +92,17 @@ describe('the wheel', () => {
     wheel.markSaved();
     expect(wheel.takeChanged()).toEqual([]);
   });
-
-  it('reads back its slots, skipping past and misplaced ones', () => {
-    fc.assert(
-      fc.property(fc.array(fc.tuple(fc.nat(900), fc.nat(100_000)), { maxLength: 60 }), fc.nat(900), (links, from) => {
-        const small = { precisionMs: 1000, slots: 500, windowSlots: 400 };
-        const [wheel, again] = [new TimerWheel(small), new TimerWheel(small)];
-        let position = 0;
-        for (const [tick, step] of links) wheel.link(1_700_000_000_000 + tick * 1000, (position += step), 1);
-        const file = Buffer.alloc(wheel.fileBytes);
-        for (const { at, bytes } of wheel.takeChanged()) bytes.copy(file, at);
-        file.copy(file, 0, 0, 0);
-        again.readSlots(file, 0, 1_700_000_000_000 + from * 1000);
-        for (let tick = 0; tick < 900; tick++) {
-          const timeMs = 1_700_000_000_000 + tick * 1000;
-          expect(again.slot(timeMs)).toEqual(tick < from ? undefined : wheel.slot(timeMs));
-        }
-        const misplaced = new TimerWheel(small);
-        misplaced.readSlots(file, 7, 0);
-        expect(misplaced.liveCount).toBe(0);
-      }),
-      { numRuns: 30 },
-    );
-  });
 });
 
-it('timercheck has the RocketMQ fields; extensions are valid only if the read times match', () => {
+it('timercheck has the RocketMQ fields', () => {
   const version = { stateVersion: 3, timestamp: 1_700_000_000_000, counter: 9 };
-  const check = { readTimeMs: 1_700_000_010_000, timerLogEnd: 104, position: 5, handled: 7, version, logEnd: -1 };
+  const check = { readTimeMs: 1_700_000_010_000, timerLogEnd: 104, position: 5, handled: 7, version };
   const bytes = encodeTimerCheckpoint(check);
   expect(bytes).toEqual(
     hex(`0000018bcfe58f10 0000000000000068 0000000000000005 0000000000000007
          0000000000000003 0000018bcfe56800 0000000000000009`),
   );
   expect(decodeTimerCheckpoint(bytes)).toEqual(check);
-  const own = Buffer.concat([bytes, hex('0000000000001000'), hex('0000018bcfe58f10')]);
-  expect(decodeTimerCheckpoint(own)).toEqual({ ...check, logEnd: 4096 });
-  expect(decodeTimerCheckpoint(Buffer.concat([bytes, hex('0000000000001000'), hex('0000018bcfe58f11')]))).toEqual(
-    check,
-  );
   expect(decodeTimerCheckpoint(bytes.subarray(0, 32))).toMatchObject({ handled: 7, version: { counter: 0 } });
   expect(decodeTimerCheckpoint(bytes.subarray(0, 31))).toBeUndefined();
 });

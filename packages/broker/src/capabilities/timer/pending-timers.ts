@@ -1,0 +1,73 @@
+import type { MessageStore } from '@batonmq/broker-store';
+import type { Logger } from '@batonmq/host';
+import { TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
+import type { LeaderLog, StateFiles, StateMachine } from '../../state/state-machine';
+import type { TimerLogRange, TimerStore } from './files/timer-store';
+import { timedRecordOf } from './timer-copy';
+import type { TimerJava } from './timer-java';
+import type { TimerLeader } from './timer-leader';
+import type { TimerMetrics } from './timer-metrics';
+import { ALL_SLOTS, doneBelow, type TimerProgress } from './timer-progress';
+import type { TimerCounts } from './timer-status';
+
+export interface PendingTimersDeps {
+  readonly log: Logger;
+  readonly store: Pick<MessageStore, 'log'>;
+  readonly timers: TimerStore;
+  readonly metrics: TimerMetrics;
+  readonly counts: TimerCounts;
+}
+
+/** Links the messages of the timer topic into the wheel, and drops the slots that the master has finished. */
+export class PendingTimers implements StateMachine<TimerProgress, TimerLogRange, TimerLeader> {
+  readonly name = 'timer-messages';
+  readonly inputs = [{ topic: TIMER_TOPIC }];
+  readonly files: StateFiles<TimerProgress>;
+
+  constructor(
+    private readonly deps: PendingTimersDeps,
+    readonly java: TimerJava,
+    readonly lead: (log: LeaderLog, progress: TimerProgress | undefined) => TimerLeader,
+  ) {
+    const { timers, store } = deps;
+    this.files = {
+      sync: () => timers.sync(store.log.minOffset()),
+      digest: (progress) => timers.digest(progress),
+      close: () => timers.log.close(),
+    };
+  }
+
+  apply(message: StoredMessage, progress: TimerProgress | undefined): void {
+    const { timers, metrics, counts, log } = this.deps;
+    const record = timedRecordOf(message);
+    if (record === undefined) {
+      if (counts.dropped++ === 0)
+        log.error({ queueOffset: message.queueOffset }, 'dropping malformed message in the timer topic');
+    } else if (timers.link(record, progress)) {
+      counts.enqueued++;
+      metrics.linked(record.topic, record.remove);
+    }
+  }
+
+  advance(progress: TimerProgress, previous: TimerProgress | undefined): void {
+    this.deps.metrics.dropped(this.deps.timers.dropDone(progress, previous));
+  }
+
+  snapshot(): TimerLogRange {
+    return this.deps.timers.range;
+  }
+
+  restore(range: TimerLogRange | undefined, progress: TimerProgress | undefined): void {
+    if (range !== undefined) return this.deps.timers.restore(range, progress);
+    this.java.forgetLinks();
+    this.deps.timers.reset();
+  }
+
+  replayFrom(progress: TimerProgress): number {
+    return doneBelow(progress, ALL_SLOTS - 1);
+  }
+
+  neededFrom(): number {
+    return this.deps.timers.wheel.oldest?.firstPhy ?? Infinity;
+  }
+}

@@ -1,0 +1,94 @@
+import type { MessageStore } from '@batonmq/broker-store';
+import type { Host } from '@batonmq/host';
+import { TIMER_TOPIC } from '@batonmq/message';
+import { RequestCode } from '@batonmq/remoting';
+import type { BrokerRole } from '../../core/role';
+import type { JavaAdapter } from '../../state/state-machine';
+import { slotTime } from './files/slot-assignment';
+import { TimerCheckpointFile, decodeTimerCheckpoint, type TimerCheckpoint } from './files/timer-checkpoint';
+import type { TimerStore } from './files/timer-store';
+import { WheelFile } from './files/wheel-file';
+import type { TimerMetrics } from './timer-metrics';
+import { withRange, type TimerProgress } from './timer-progress';
+
+/** How far a Java broker's checkpoint may be ahead of its deliveries. */
+const CHECKPOINT_LEAD_MS = 10_000;
+
+export interface TimerJavaDeps {
+  readonly host: Pick<Host, 'files' | 'clock'>;
+  readonly store: MessageStore;
+  readonly role: BrokerRole;
+  readonly timers: TimerStore;
+  readonly metrics: TimerMetrics;
+}
+
+/** `config/timercheck`, `timerwheel`, `config/timermetrics` and GET_TIMER_CHECK_POINT. */
+export class TimerJava implements JavaAdapter<TimerProgress> {
+  readonly requestCode = RequestCode.GET_TIMER_CHECK_POINT;
+  private readonly checkFile: TimerCheckpointFile;
+  private readonly wheelFile: WheelFile;
+  private counter = 0;
+
+  /** @param root `storePathRootDir` */
+  constructor(
+    private readonly deps: TimerJavaDeps,
+    root: string,
+  ) {
+    const { files } = deps.host;
+    this.checkFile = new TimerCheckpointFile(files, `${root}/config/timercheck`);
+    this.wheelFile = new WheelFile(files, `${root}/timerwheel`, deps.timers.wheel.fileBytes);
+  }
+
+  importPolled(body: Buffer | undefined, current: TimerProgress | undefined): TimerProgress | undefined {
+    return this.import(decodeTimerCheckpoint(body), current);
+  }
+
+  importFiles(): TimerProgress | undefined {
+    return this.import(this.checkFile.read(), undefined);
+  }
+
+  /** Every message below the commit log offset `appliedOffset` is linked, and no pending one is before the read time. */
+  checkpoint(appliedOffset: number): TimerCheckpoint {
+    const { host, store, role, timers } = this.deps;
+    const timestamp = host.clock.wallMs();
+    const position = store.queueOffsetAt(TIMER_TOPIC, 0, appliedOffset);
+    return {
+      readTimeMs: Math.min(slotTime(timestamp, timers.shape.precisionMs), timers.wheel.slots[0]?.timeMs ?? Infinity),
+      timerLogEnd: timers.log.end,
+      position,
+      handled: position,
+      version: { stateVersion: role.epoch, timestamp, counter: this.counter },
+    };
+  }
+
+  prepareExport(_progress: TimerProgress | undefined, appliedOffset: number): () => Promise<void> {
+    const { timers, metrics } = this.deps;
+    this.counter++;
+    const check = this.checkpoint(appliedOffset);
+    const isComplete = !this.wheelFile.exists;
+    const runs = timers.wheel.takeChanged(isComplete);
+    return async () => {
+      if (runs.length > 0) await this.wheelFile.write(runs, isComplete);
+      timers.wheel.markSaved();
+      await this.checkFile.save(check);
+      await metrics.save();
+    };
+  }
+
+  /** Call before the timer log is deleted. @throws HostError */
+  forgetLinks(): void {
+    this.checkFile.forgetLinks();
+    this.wheelFile.remove();
+  }
+
+  private import(check: TimerCheckpoint | undefined, current: TimerProgress | undefined): TimerProgress | undefined {
+    if (check === undefined || check.readTimeMs <= 0) return undefined;
+    const { store } = this.deps;
+    const beforeMs = check.readTimeMs - CHECKPOINT_LEAD_MS;
+    // A message that is stored after its slot is delivered at once, so later ones are in doubt whatever their slot.
+    const next = Math.min(check.handled, store.offsetByTime(TIMER_TOPIC, 0, beforeMs, 'LOWER'));
+    if (next <= store.minOffsetInQueue(TIMER_TOPIC, 0)) return check.handled > 0 ? (current ?? []) : undefined;
+    const last = Math.min(next, store.maxOffsetInQueue(TIMER_TOPIC, 0)) - 1;
+    return withRange(current, [beforeMs, store.logOffsetOf(TIMER_TOPIC, 0, last) + 1]);
+  }
+}

@@ -1,0 +1,126 @@
+import { CLOCK_TOLERANCE_MS } from '@batonmq/broker-store';
+import type { Leader, LeaderLog, Now } from '../../state/state-machine';
+import type { Slot } from './files/timer-wheel';
+import { FutureTimers } from './future-timers';
+import { SlotDelivery } from './slot-delivery';
+import { TimerOutput, type TimerOutputDeps } from './timer-output';
+import { ALL_SLOTS, doneBelow, partOfSlot, wholeSlot, withRange, type TimerProgress } from './timer-progress';
+
+/** The longest waits, with and without pending messages, so that a clock step or a changed setting is noticed. */
+const POLL_MS = 100;
+const IDLE_MS = 1000;
+const RETRY_MS = 500;
+/** While delivery is less than this late, small steps keep request latency low: a request spans several ticks. */
+const IN_TIME_MS = 250;
+const MESSAGES_IN_TIME = 32;
+const MESSAGES_WHEN_LATE = 256;
+
+export interface TimerSwitches {
+  readonly timerStopEnqueue: boolean;
+  readonly timerStopDequeue: boolean;
+}
+
+/**
+ * The delivery of what was in the log, and due, at one moment. It starts once that log is applied, so that no message or
+ * delete marker for these slots is still waiting for replication.
+ */
+interface Round extends Now {
+  readonly logEnd: number;
+}
+
+/**
+ * Delivers the due slots, earliest first.
+ * @source TimerMessageStore
+ */
+export class TimerLeader implements Leader<TimerProgress> {
+  /** With `timerStopEnqueue`: the commit log offset from which messages wait. Otherwise Infinity. */
+  enqueuedBelow = Infinity;
+  private readonly output: TimerOutput;
+  private readonly future: FutureTimers;
+  private round: Round | undefined;
+  private delivery: SlotDelivery | undefined;
+  private lastWallMs = 0;
+
+  constructor(
+    private readonly deps: TimerOutputDeps,
+    private readonly switches: TimerSwitches,
+    private readonly log: LeaderLog,
+    public progress: TimerProgress | undefined,
+  ) {
+    this.output = new TimerOutput(deps, log);
+    this.future = new FutureTimers(deps.store, this.output, deps.topics);
+  }
+
+  /** Whether it is too late for a delete marker to reach this slot. */
+  hasBegun(slotMs: number): boolean {
+    return this.round !== undefined && this.dueMs(slotMs) <= this.round.wallMs;
+  }
+
+  step(now: Now): number {
+    const { timerStopEnqueue, timerStopDequeue } = this.switches;
+    this.enqueuedBelow = timerStopEnqueue ? Math.min(this.enqueuedBelow, this.log.appliedOffset) : Infinity;
+    if (now.wallMs < this.lastWallMs - CLOCK_TOLERANCE_MS) {
+      this.deps.host.log.warn({ backMs: this.lastWallMs - now.wallMs }, 'the clock stepped back');
+      this.future.rescan();
+    }
+    this.lastWallMs = now.wallMs;
+    if (timerStopDequeue) return POLL_MS;
+    const pollMs = this.deps.timers.wheel.slots.length > 0 ? POLL_MS : IDLE_MS;
+    return Math.min(pollMs, this.deliverDue(now), this.future.run(now));
+  }
+
+  private dueMs(slotMs: number): number {
+    return slotMs + this.deps.timers.shape.precisionMs;
+  }
+
+  /** @returns the milliseconds until there may be more to do */
+  private deliverDue(now: Now): number {
+    if (this.round === undefined) {
+      const slot = this.nextSlot(this.enqueuedBelow);
+      if (slot === undefined) return Infinity;
+      if (this.dueMs(slot.timeMs) > now.wallMs) return this.dueMs(slot.timeMs) - now.wallMs;
+      this.round = { wallMs: now.wallMs, monotonicMs: now.monotonicMs, logEnd: this.log.end };
+    }
+    const { round } = this;
+    if (this.log.appliedOffset < round.logEnd) return Math.min(100, 1 + (now.monotonicMs - round.monotonicMs) / 4);
+    this.delivery ??= this.beginSlot(round, now);
+    if (this.delivery !== undefined) return this.continueSlot(this.delivery, now);
+    this.round = undefined;
+    return 1;
+  }
+
+  /** The earliest slot with a pending node below a commit log offset. */
+  private nextSlot(below: number): Slot | undefined {
+    return this.deps.timers.wheel.slots.find(({ timeMs, firstPhy, lastPhy }) => {
+      const from = doneBelow(this.progress, timeMs, true);
+      return lastPhy >= from && Math.max(from, firstPhy) < below;
+    });
+  }
+
+  private beginSlot(round: Round, now: Now): SlotDelivery | undefined {
+    const below = Math.min(round.logEnd, this.enqueuedBelow);
+    const slot = this.nextSlot(below);
+    if (slot === undefined || this.dueMs(slot.timeMs) > Math.min(round.wallMs, now.wallMs)) return undefined;
+    const range = { slotMs: slot.timeMs, from: doneBelow(this.progress, slot.timeMs), below };
+    return new SlotDelivery(this.deps.timers.readSlot(slot), range, this.output);
+  }
+
+  private continueSlot(delivery: SlotDelivery, now: Now): number {
+    const { slotMs, below } = delivery.range;
+    const isInTime = now.wallMs - this.dueMs(slotMs) < IN_TIME_MS;
+    // Rolling is enqueuing: the copy would wait, while its delete marker is consumed.
+    const mayRoll = this.enqueuedBelow === Infinity;
+    const outcome = delivery.step(isInTime ? MESSAGES_IN_TIME : MESSAGES_WHEN_LATE, mayRoll);
+    if (outcome !== 'done') {
+      if (delivery.doneBelow > delivery.range.from)
+        this.progress = withRange(this.progress, partOfSlot(slotMs, delivery.doneBelow));
+      return outcome === 'more' ? 0 : RETRY_MS;
+    }
+    const oldest = Math.min(this.deps.timers.wheel.oldest?.firstPhy ?? Infinity, this.log.appliedOffset);
+    this.progress = withRange(withRange(this.progress, wholeSlot(slotMs, below)), [ALL_SLOTS, oldest]);
+    this.delivery = undefined;
+    // A rolled copy can belong to one of the next slots.
+    if (delivery.hasRolled) this.round = undefined;
+    return 0;
+  }
+}

@@ -1,0 +1,263 @@
+import { codeOf, textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
+import { Leadership, type LeadershipDeps } from './leadership';
+import { LogApplier } from './log-applier';
+import { Snapshots, type SnapshotsDeps } from './snapshots';
+import type { Leader, StateMachine } from './state-machine';
+
+/** Records that arrive within this time are applied together. */
+const BATCH_MS = 5;
+const RETRY_MS = 500;
+/** About a tenth of a second of `apply`. */
+const MAX_BACKLOG_AT_JOIN = 10_000;
+
+export interface DerivedStateDeps extends LeadershipDeps, SnapshotsDeps {
+  readonly host: Host;
+}
+
+/** What a feature can ask about its state machine. */
+export interface StateHandle<Progress, L> {
+  /** The confirmed progress. */
+  readonly progress: Progress | undefined;
+  /** Undefined unless this broker is master and has applied the log of all earlier masters. */
+  readonly leader: L | undefined;
+  /** All inputs below this commit log offset are applied. */
+  readonly appliedOffset: number;
+  /** The commit log offset from which retention keeps the log for this state. */
+  neededFrom(): number;
+  /** Applies a bounded number of records at once. @returns whether all dispatched ones are applied */
+  catchUp(): boolean;
+  /** Runs the leader's next step without further delay. */
+  wake(): void;
+}
+
+/** Runs one state machine. */
+export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implements StateHandle<Progress, L> {
+  private readonly applier: LogApplier<Progress, Snapshot>;
+  private readonly snapshots: Snapshots<Progress, Snapshot>;
+  private role: { readonly scope: Scope; leadership?: Leadership<Progress, Snapshot, L> | undefined } | undefined;
+  /** False while the state in memory is not true of the log. */
+  private isLoaded = false;
+  private isRunning = false;
+  /** An error is logged once, until a round of `work` has none. */
+  private isFailing = false;
+  private lastError: unknown;
+  private hasArrival = false;
+  /** Monotonic times. */
+  private stepAtMs = 0;
+  private workAtMs = Infinity;
+  private cancelWork: Cancel = () => {};
+
+  constructor(
+    private readonly deps: DerivedStateDeps,
+    readonly machine: StateMachine<Progress, Snapshot, L>,
+  ) {
+    this.applier = new LogApplier(deps, machine, (offset) => this.snapshots.beforeChange(offset));
+    this.snapshots = new Snapshots(deps, machine, this.applier);
+  }
+
+  get topics(): readonly string[] {
+    return this.applier.topics;
+  }
+
+  get systemTopics(): Iterable<string> {
+    return this.applier.systemTopics;
+  }
+
+  get progress(): Progress | undefined {
+    return this.applier.progress;
+  }
+
+  get leader(): L | undefined {
+    // A request right after a promotion need not wait for the timer.
+    if (this.role !== undefined && this.role.leadership?.leader === undefined) this.catchUp();
+    return this.role?.leadership?.leader;
+  }
+
+  get appliedOffset(): number {
+    return this.isCurrent ? this.applier.appliedOffset : 0;
+  }
+
+  /** Whether a takeover would have to wait noticeably. */
+  get isBehind(): boolean {
+    return this.isCurrent && this.applier.reader.backlog > MAX_BACKLOG_AT_JOIN;
+  }
+
+  neededFrom(): number {
+    const { machine, applier, snapshots } = this;
+    if (!this.isCurrent) return 0;
+    try {
+      const outstanding = machine.neededFrom?.(applier.progress) ?? Infinity;
+      return Math.min(outstanding, applier.reader.nextOffset, snapshots.neededFrom);
+    } catch (error) {
+      this.report(error);
+      return 0;
+    }
+  }
+
+  /** Equal on replicas that have dispatched the same log. Undefined while it is behind, or follows a Java master. */
+  digest(): number | undefined {
+    const { applier } = this;
+    const isComparable = this.isCurrent && !applier.isImported && applier.reader.nextOffset === Infinity;
+    return isComparable ? applier.digest() : undefined;
+  }
+
+  // ---- lifecycle ----
+
+  /** @param imported the progress in the files of a Java broker that used the store last @throws HostError */
+  async start(imported: Progress | undefined): Promise<void> {
+    if (imported !== undefined) {
+      this.snapshots.discard();
+      this.applier.setProgress(imported, this.deps.store.log.maxOffset(), true);
+    }
+    this.load();
+    if (imported !== undefined) await this.snapshots.save();
+    this.isRunning = true;
+    this.schedule(0);
+  }
+
+  /** Does nothing while an earlier save is running, so that a slow disk accumulates none. @throws HostError */
+  async save(): Promise<void> {
+    if (this.isCurrent && !this.snapshots.isSaving) await this.snapshots.save();
+  }
+
+  async stop(): Promise<void> {
+    this.catchUp();
+    const maySave = this.isCurrent;
+    this.isRunning = false;
+    this.cancelWork();
+    if (maySave) await this.snapshots.save().catch((error: unknown) => this.report(error));
+    this.machine.files?.close();
+  }
+
+  lead(scope: Scope): void {
+    const role = (this.role = { scope });
+    scope.onEnd(() => this.role === role && (this.role = undefined));
+    this.beginLeadership();
+  }
+
+  /** @returns whether it loses progress that came from a Java master @throws HostError */
+  beforeTruncate(offset: number): boolean {
+    const { applier } = this;
+    const losesImport = applier.isImported && applier.progressAt > offset;
+    if (applier.dependsOn > offset) this.unload();
+    if (!this.isLoaded) this.snapshots.invalidateAbove(offset);
+    applier.truncate(offset);
+    this.schedule(BATCH_MS);
+    return losesImport;
+  }
+
+  /** Takes a Java master's progress, which is true of the log up to `logEnd`. */
+  import(progress: Progress, logEnd: number): void {
+    this.guarded(() => this.isCurrent && this.applier.import(progress, logEnd));
+  }
+
+  // ---- work ----
+
+  /** Call when a record of `topics` is dispatched. */
+  arrived(topic: string): void {
+    if (topic !== this.applier.progressTopic) this.stepAtMs = 0;
+    if (!this.hasArrival) this.schedule(BATCH_MS);
+    this.hasArrival = this.isRunning;
+  }
+
+  wake(): void {
+    this.stepAtMs = 0;
+    this.schedule(0);
+  }
+
+  catchUp(): boolean {
+    return (
+      this.guarded(() => {
+        if (!this.isRunning || this.deps.store.isTruncating) return false;
+        if (!this.isLoaded) this.load();
+        const hasMore = this.applier.catchUp();
+        if (this.applier.hasDiverged) this.discard();
+        else this.role?.leadership?.begin();
+        return !hasMore;
+      }) === true
+    );
+  }
+
+  private get isCurrent(): boolean {
+    return this.isRunning && this.isLoaded && !this.deps.store.isTruncating;
+  }
+
+  private work(): void {
+    this.lastError = undefined;
+    const applyInMs = this.catchUp() ? Infinity : this.deps.store.isTruncating ? BATCH_MS : 0;
+    const stepInMs = this.guarded(() => this.step()) ?? RETRY_MS;
+    this.isFailing = this.lastError !== undefined;
+    this.schedule(this.isFailing ? RETRY_MS : Math.min(applyInMs, stepInMs));
+  }
+
+  /** @returns the milliseconds until the next step */
+  private step(): number {
+    const leadership = this.isCurrent ? this.role?.leadership : undefined;
+    if (leadership === undefined) return Infinity;
+    if (leadership.leader === undefined) return RETRY_MS;
+    const nowMs = this.deps.host.clock.monotonicMs();
+    if (nowMs >= this.stepAtMs) this.stepAtMs = nowMs + leadership.step();
+    return Math.ceil(this.stepAtMs - nowMs);
+  }
+
+  /** Runs `work` within `delayMs`. */
+  private schedule(delayMs: number): void {
+    const { clock, timers } = this.deps.host;
+    const atMs = clock.monotonicMs() + delayMs;
+    if (!this.isRunning || atMs >= this.workAtMs) return;
+    this.cancelWork();
+    this.workAtMs = atMs;
+    this.cancelWork = timers.after(delayMs, () => {
+      this.workAtMs = Infinity;
+      this.hasArrival = false;
+      this.work();
+    });
+  }
+
+  private beginLeadership(): void {
+    const { role, deps, machine, applier } = this;
+    if (role === undefined || !this.isLoaded || machine.lead === undefined) return;
+    const scope = role.scope.child(`the leader of ${machine.name}`);
+    const { inheritedEnd } = (role.leadership = new Leadership(deps, machine, applier, scope));
+    scope.spawn('wait for the inherited log', () =>
+      scope.wait(deps.store.whenDispatched(inheritedEnd)).then(() => this.wake()),
+    );
+  }
+
+  private load(): void {
+    this.snapshots.load();
+    this.isLoaded = true;
+    this.beginLeadership();
+  }
+
+  private unload(): void {
+    this.isLoaded = false;
+    this.role?.leadership?.scope.end();
+    if (this.role !== undefined) this.role.leadership = undefined;
+  }
+
+  /** Makes the next `catchUp` rebuild the state from the log. */
+  private discard(): void {
+    this.unload();
+    this.schedule(0);
+    this.snapshots.discard();
+  }
+
+  /** @returns undefined after an error */
+  private guarded<T>(work: () => T): T | undefined {
+    try {
+      return work();
+    } catch (error) {
+      this.report(error);
+      if (codeOf(error) === 'STORE_CORRUPT' && this.isLoaded) this.guarded(() => this.discard());
+      return undefined;
+    }
+  }
+
+  private report(error: unknown): void {
+    const fields = { state: this.machine.name, error: textOf(error) };
+    if (!this.isFailing) this.deps.host.log.error(fields, 'failed to update derived state; retrying');
+    this.isFailing = true;
+    this.lastError = error;
+  }
+}

@@ -1,0 +1,144 @@
+import type { MessageInput, MessageStore } from '@batonmq/broker-store';
+import type { Host, Scope } from '@batonmq/host';
+import { SYS_FLAG } from '@batonmq/message';
+import type { AckWaiter } from '../core/ack-waiter';
+import type { LogApplier } from './log-applier';
+import { readQueue } from './log-reader';
+import type { Leader, LeaderLog, PutOutcome, StateMachine } from './state-machine';
+import { systemRecord } from './system-record';
+
+const OUTPUTS_PER_STEP = 256;
+const BYTES_PER_STEP = 2 << 20;
+/** More than a step writes, with a last message of the default `maxMessageSize`. */
+const IN_DOUBT_BYTES = 8 << 20;
+const MAX_QUEUES = 10_000;
+const RETRY_MS = 500;
+
+export interface LeadershipDeps {
+  readonly host: Pick<Host, 'clock' | 'log'>;
+  readonly store: MessageStore;
+  readonly acks: Pick<AckWaiter, 'rejection'>;
+}
+
+/**
+ * One period as master of a state machine. Each step's outputs and then its progress are appended in one tick, so any
+ * prefix of the log that has the progress has the outputs too. Only outputs at the very end of the log can lack it.
+ */
+export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implements LeaderLog {
+  /** Undefined until the inherited log is applied. */
+  leader: L | undefined;
+  readonly inheritedEnd: number;
+  inheritsFromJava = false;
+  private logged: Progress | undefined;
+  private inDoubtFrom = 0;
+  /** The origin marks of the outputs in doubt, by queue. */
+  private readonly marks = new Map<string, ReadonlySet<number>>();
+  private outputs = 0;
+  private bytes = 0;
+
+  constructor(
+    private readonly deps: LeadershipDeps,
+    private readonly machine: StateMachine<Progress, Snapshot, L>,
+    private readonly applier: LogApplier<Progress, Snapshot>,
+    readonly scope: Scope,
+  ) {
+    this.inheritedEnd = deps.store.log.maxOffset();
+  }
+
+  get end(): number {
+    return this.deps.store.log.maxOffset();
+  }
+
+  get appliedOffset(): number {
+    return this.applier.appliedOffset;
+  }
+
+  get hasBudget(): boolean {
+    return this.outputs < OUTPUTS_PER_STEP && this.bytes < BYTES_PER_STEP;
+  }
+
+  /** Creates the leader if the inherited log is applied. */
+  begin(): void {
+    if (this.leader !== undefined || this.appliedOffset < this.inheritedEnd) return;
+    const { progress, progressAt, isImported } = this.applier;
+    // From here on, every replica continues from the same progress.
+    if (isImported && !this.append(progress)) return;
+    this.logged = progress;
+    this.inheritsFromJava = isImported;
+    this.inDoubtFrom = Math.max(this.inheritedEnd - IN_DOUBT_BYTES, isImported ? 0 : progressAt);
+    this.leader = this.machine.lead?.(this, progress);
+  }
+
+  /** @returns the milliseconds until the next step @throws what the leader throws */
+  step(): number {
+    const { leader } = this;
+    if (leader === undefined) return Infinity;
+    const { clock } = this.deps.host;
+    this.outputs = this.bytes = 0;
+    let waitMs: number;
+    try {
+      waitMs = leader.step({ wallMs: clock.wallMs(), monotonicMs: clock.monotonicMs() });
+    } finally {
+      const { progress } = leader;
+      if (progress !== this.logged && this.append(progress)) this.logged = progress;
+    }
+    return leader.progress === this.logged ? waitMs : Math.min(waitMs, RETRY_MS);
+  }
+
+  put(output: MessageInput): PutOutcome {
+    const { store, acks } = this.deps;
+    if (acks.rejection() !== undefined) return 'rejected';
+    const status = this.isInherited(output) ? 'PUT_OK' : store.put(output).status;
+    this.outputs++;
+    this.bytes += output.body.length + output.properties.length;
+    return outcomeOf(status);
+  }
+
+  isInherited(output: MessageInput): boolean {
+    const { topic, queueId, preparedTransactionOffset: mark } = output;
+    if (!hasOrigin(output) || mark >= this.inheritedEnd || this.inDoubtFrom >= this.inheritedEnd) return false;
+    const key = `${queueId} ${topic}`;
+    let marks = this.marks.get(key);
+    if (marks === undefined) {
+      if (this.marks.size >= MAX_QUEUES) this.marks.clear();
+      this.marks.set(key, (marks = this.readMarks(topic, queueId)));
+    }
+    return marks.has(mark);
+  }
+
+  private readMarks(topic: string, queueId: number): ReadonlySet<number> {
+    const { store } = this.deps;
+    const end = store.queueOffsetAt(topic, queueId, this.inheritedEnd);
+    const marks = new Set<number>();
+    for (let offset = store.queueOffsetAt(topic, queueId, this.inDoubtFrom); offset < end;) {
+      const { records, next } = readQueue(store, topic, queueId, offset, end - offset);
+      for (const record of records) if (hasOrigin(record)) marks.add(record.preparedTransactionOffset);
+      offset = Math.max(offset + 1, next);
+    }
+    return marks;
+  }
+
+  /** Progress releases retention holds, so it may use the space that a full disk keeps from messages. */
+  private append(progress: Progress | undefined): boolean {
+    const { store, host } = this.deps;
+    const { status, reason } = store.putReserved(
+      systemRecord(this.applier.progressTopic, progress, host.clock.wallMs()),
+    );
+    const outcome = outcomeOf(status);
+    if (outcome === 'illegal')
+      host.log.error(
+        { state: this.machine.name, reason },
+        'progress does not fit in a record; a failover repeats work',
+      );
+    return outcome !== 'rejected';
+  }
+}
+
+/** Plain messages have 0 in that field, and so has the commit of a half message at the start of the log. */
+const hasOrigin = (message: Pick<MessageInput, 'preparedTransactionOffset' | 'sysFlag'>): boolean =>
+  message.preparedTransactionOffset > 0 || (message.sysFlag & SYS_FLAG.transactionMask) === SYS_FLAG.transactionCommit;
+
+function outcomeOf(status: string): PutOutcome {
+  if (status === 'PUT_OK') return 'stored';
+  return status === 'MESSAGE_ILLEGAL' || status === 'PROPERTIES_SIZE_EXCEEDED' ? 'illegal' : 'rejected';
+}

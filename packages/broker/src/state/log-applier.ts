@@ -1,0 +1,174 @@
+import { StoreError, type MessageStore } from '@batonmq/broker-store';
+import { HostError, textOf, type Host } from '@batonmq/host';
+import { SYSTEM_PREFIX, type StoredMessage } from '@batonmq/message';
+import { LogReader, endOf, readQueue } from './log-reader';
+import type { Position, SavedState } from './snapshot-file';
+import type { StateMachine } from './state-machine';
+import { isSystemRecord } from './system-record';
+
+const RECORDS_PER_TICK = 512;
+const BYTES_PER_TICK = 4 << 20;
+
+const progressTopicOf = (name: string): string =>
+  `${SYSTEM_PREFIX}BATON_PROGRESS_${name.toUpperCase().replaceAll('-', '_')}`;
+
+export interface LogApplierDeps {
+  readonly host: Pick<Host, 'log' | 'checksums'>;
+  readonly store: MessageStore;
+}
+
+/** Feeds a state machine with the confirmed records of its inputs and its progress topic, and tracks its position. */
+export class LogApplier<Progress, Snapshot> implements Position<Progress> {
+  appliedTo = 0;
+  progress: Progress | undefined;
+  progressAt = 0;
+  isImported = false;
+  /** The commit log offset of the last record that the state reflects. */
+  lastRecord: number | undefined;
+  /** The log contradicts imported progress that has already discarded state, so the state must be rebuilt. */
+  hasDiverged = false;
+  readonly progressTopic: string;
+  readonly topics: readonly string[];
+  readonly systemTopics: ReadonlySet<string>;
+  private openReader: LogReader | undefined;
+
+  /** @param beforeChange called with the commit log offset from which the state is about to differ */
+  constructor(
+    private readonly deps: LogApplierDeps,
+    private readonly machine: StateMachine<Progress, Snapshot>,
+    private readonly beforeChange: (offset: number) => void,
+  ) {
+    const { inputs = [], name } = machine;
+    this.progressTopic = progressTopicOf(name);
+    this.topics = [this.progressTopic, ...inputs.map(({ topic }) => topic)];
+    this.systemTopics = new Set([this.progressTopic, ...inputs.flatMap((one) => (one.isSystem ? [one.topic] : []))]);
+  }
+
+  /** The state is true only of a log that reaches this offset. */
+  get dependsOn(): number {
+    return Math.max(this.appliedTo, this.progressAt);
+  }
+
+  /** All inputs below this commit log offset are applied. Unlike `appliedTo`, it also grows with other records. */
+  get appliedOffset(): number {
+    return Math.min(this.deps.store.dispatchedOffset(), this.reader.nextOffset);
+  }
+
+  get reader(): LogReader {
+    return (this.openReader ??= new LogReader(this.deps.store, this.topics, this.appliedTo));
+  }
+
+  /** Call before the log is truncated to `offset`. Restore or rebuild afterwards if `dependsOn` was higher. */
+  truncate(offset: number): void {
+    this.openReader = undefined;
+    if (this.progressAt > offset) this.setProgress(undefined, 0, false);
+  }
+
+  /** @throws StoreError STORE_CORRUPT if the machine's files do not match the snapshot; HostError */
+  restore(saved: SavedState<Progress, Snapshot>): void {
+    this.setProgress(saved.progress, saved.progressAt, saved.isImported);
+    this.startAt(saved.appliedTo, saved.point?.offset);
+    this.machine.restore?.(saved.snapshot, saved.progress);
+    const digest = this.digest(saved.snapshot);
+    if (digest !== saved.digest)
+      throw new StoreError('STORE_CORRUPT', `expected a state with the digest ${saved.digest}, found ${digest}`);
+  }
+
+  /** Starts empty, from the last progress record or from newer imported progress. @throws HostError */
+  rebuild(): void {
+    const { machine } = this;
+    if (!this.isImported) this.setProgress(undefined, 0, false);
+    const last = this.lastProgressRecord();
+    if (last !== undefined) this.setProgress(last.progress, endOf(last.record), false);
+    const { progress, progressAt } = this;
+    const from = progress === undefined ? 0 : (machine.replayFrom?.(progress) ?? (machine.inputs ? 0 : Infinity));
+    this.startAt(Math.min(from, progressAt, this.deps.store.dispatchedOffset()), last?.record.physicalOffset);
+    machine.restore?.(undefined, progress);
+  }
+
+  /** Takes a Java broker's progress, which is true of the log up to `logEnd`. @throws HostError */
+  import(progress: Progress, logEnd: number): void {
+    if (logEnd < this.progressAt || isEqual(progress, this.progress)) return;
+    this.beforeChange(logEnd);
+    this.machine.advance?.(progress, this.progress);
+    this.setProgress(progress, logEnd, true);
+  }
+
+  setProgress(progress: Progress | undefined, progressAt: number, isImported: boolean): void {
+    this.progress = progress;
+    this.progressAt = progressAt;
+    this.isImported = isImported;
+  }
+
+  /** Applies a bounded number of records. @returns whether more remain @throws HostError, StoreError */
+  catchUp(): boolean {
+    let bytes = 0;
+    const apply = (record: StoredMessage): void => {
+      bytes += record.totalSize;
+      this.apply(record);
+    };
+    for (let count = 0; count < RECORDS_PER_TICK && bytes < BYTES_PER_TICK && !this.hasDiverged; count++)
+      if (!this.reader.take(apply)) return false;
+    return true;
+  }
+
+  /** Equal on replicas that have applied the same log. @throws HostError */
+  digest(snapshot: unknown = this.machine.snapshot?.()): number {
+    const state = this.machine.files?.digest(this.progress) ?? snapshot;
+    return this.deps.host.checksums.crc32(Buffer.from(JSON.stringify([this.progress, state])));
+  }
+
+  private startAt(appliedTo: number, lastRecord: number | undefined): void {
+    this.appliedTo = appliedTo;
+    this.lastRecord = lastRecord;
+    this.hasDiverged = false;
+    this.openReader = undefined;
+  }
+
+  private apply(record: StoredMessage): void {
+    const { topic, physicalOffset: offset } = record;
+    if (offset < this.appliedTo) return;
+    this.beforeChange(offset);
+    if (this.systemTopics.has(topic) && !isSystemRecord(record))
+      this.deps.host.log.warn({ topic, offset }, 'ignoring a record that a client wrote to a system topic');
+    else if (topic === this.progressTopic) this.reporting(record, () => this.advance(record));
+    else this.reporting(record, () => this.machine.apply?.(record, this.progress));
+    this.appliedTo = endOf(record);
+    this.lastRecord = Math.max(this.lastRecord ?? 0, offset);
+  }
+
+  private advance(record: StoredMessage): void {
+    if (endOf(record) <= this.progressAt) return;
+    const progress = JSON.parse(String(record.body)) as Progress;
+    // This replica may have polled the Java master later than the author of the record did.
+    if (this.isImported && this.machine.advance !== undefined && !isEqual(progress, this.progress))
+      this.hasDiverged = true;
+    else this.machine.advance?.(progress, this.progress);
+    this.setProgress(progress, endOf(record), false);
+  }
+
+  /** A record that cannot be applied here cannot be on any replica, so it must not stop them. */
+  private reporting({ topic, physicalOffset: offset }: StoredMessage, use: () => void): void {
+    try {
+      use();
+    } catch (error) {
+      if (error instanceof HostError || error instanceof StoreError) throw error;
+      this.deps.host.log.error({ topic, offset, error: textOf(error) }, 'skipping a record that cannot be applied');
+    }
+  }
+
+  private lastProgressRecord(): { readonly record: StoredMessage; readonly progress: Progress } | undefined {
+    const { store } = this.deps;
+    const first = store.queueOffsetAt(this.progressTopic, 0, this.progressAt);
+    for (let offset = store.maxOffsetInQueue(this.progressTopic, 0) - 1; offset >= first; offset--) {
+      const [record] = readQueue(store, this.progressTopic, 0, offset, 1).records;
+      if (record === undefined || !isSystemRecord(record)) continue;
+      let progress: Progress | undefined;
+      this.reporting(record, () => (progress = JSON.parse(String(record.body)) as Progress));
+      if (progress !== undefined) return { record, progress };
+    }
+    return undefined;
+  }
+}
+
+const isEqual = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);

@@ -1,0 +1,94 @@
+import type { MessageStore } from '@batonmq/broker-store';
+import { decodeMessage, type StoredMessage } from '@batonmq/message';
+
+const BATCH = 64;
+const BATCH_BYTES = 1 << 20;
+
+export const endOf = (record: StoredMessage): number => record.physicalOffset + record.totalSize;
+
+/**
+ * Reads the next confirmed records of a queue, without the limits that apply to consumers.
+ * @returns at most 64 records or about 1 MiB, and the queue offset after them
+ * @throws HostError
+ */
+export function readQueue(
+  store: Pick<MessageStore, 'scan'>,
+  topic: string,
+  queueId: number,
+  offset: number,
+  maxCount = BATCH,
+): { readonly records: StoredMessage[]; readonly next: number } {
+  const found = store.scan(topic, queueId, offset, Math.min(BATCH, maxCount), BATCH_BYTES);
+  const records: StoredMessage[] = [];
+  for (const bytes of found.messages) {
+    for (let at = 0; at < bytes.length; at += (records.at(-1) as StoredMessage).totalSize)
+      records.push(decodeMessage(bytes, at));
+  }
+  return { records, next: found.nextBeginOffset };
+}
+
+interface Cursor {
+  readonly topic: string;
+  /** The queue offset after `records`. */
+  next: number;
+  /** Read but not taken, newest first. */
+  records: StoredMessage[];
+}
+
+/** Reads queue 0 of several topics as one sequence in log order. A truncation makes it invalid. */
+export class LogReader {
+  private readonly cursors: readonly Cursor[];
+
+  /** @param from a commit log offset. If it is not dispatched yet, some records before it are read too. */
+  constructor(
+    private readonly store: MessageStore,
+    topics: readonly string[],
+    from: number,
+  ) {
+    this.cursors = topics.map((topic) => ({ topic, next: store.queueOffsetAt(topic, 0, from), records: [] }));
+  }
+
+  /** The commit log offset of the next record; Infinity if there is none yet. @throws HostError */
+  get nextOffset(): number {
+    let lowest = Infinity;
+    for (const { topic, next, records } of this.cursors)
+      lowest = Math.min(lowest, records.at(-1)?.physicalOffset ?? this.store.logOffsetOf(topic, 0, next));
+    return lowest;
+  }
+
+  /** The number of records that are not read yet. */
+  get backlog(): number {
+    return this.cursors.reduce((sum, { topic, next }) => sum + this.store.maxOffsetInQueue(topic, 0) - next, 0);
+  }
+
+  /**
+   * Passes the next record to `use`, and moves on unless that throws.
+   * @returns false if there is none
+   * @throws HostError; Error if a queue cannot be read
+   */
+  take(use: (record: StoredMessage) => void): boolean {
+    let first: Cursor | undefined;
+    let record: StoredMessage | undefined;
+    for (const cursor of this.cursors) {
+      const head = this.headOf(cursor);
+      if (head === undefined || (record !== undefined && record.physicalOffset < head.physicalOffset)) continue;
+      first = cursor;
+      record = head;
+    }
+    if (first === undefined || record === undefined) return false;
+    use(record);
+    first.records.pop();
+    return true;
+  }
+
+  private headOf(cursor: Cursor): StoredMessage | undefined {
+    const { store } = this;
+    while (cursor.records.length === 0 && cursor.next < store.maxOffsetInQueue(cursor.topic, 0)) {
+      const { records, next } = readQueue(store, cursor.topic, 0, cursor.next);
+      if (next <= cursor.next) throw new Error(`offset ${cursor.next} of ${cursor.topic} cannot be read`);
+      cursor.records = records.reverse();
+      cursor.next = next;
+    }
+    return cursor.records.at(-1);
+  }
+}

@@ -1,0 +1,146 @@
+import type { MessageStore } from '@batonmq/broker-store';
+import { textOf, type Host } from '@batonmq/host';
+import type { LogApplier } from './log-applier';
+import { SnapshotFile, type LogPoint, type SavedState } from './snapshot-file';
+import type { StateMachine } from './state-machine';
+
+export interface SnapshotsDeps {
+  readonly host: Pick<Host, 'files' | 'checksums' | 'log'>;
+  readonly store: MessageStore;
+  /** Where snapshots are kept. */
+  readonly directory: string;
+  /** The epoch of the master that wrote a commit log offset; 0 if unknown. */
+  epochAt(offset: number): number;
+}
+
+/** Keeps a state machine's snapshot on disk true of the log on disk. Methods throw HostError. */
+export class Snapshots<Progress, Snapshot> {
+  private readonly file: SnapshotFile<Progress, Snapshot>;
+  /** The file is true only of a log that reaches this offset. */
+  private savedUpTo = 0;
+  /** What a restart from the file would need of the log, beyond what the present state needs. Undefined if they are equal. */
+  private unsavedFrom: number | undefined;
+  private savingFrom = Infinity;
+  private saving: Promise<void> | undefined;
+  /** Changes whenever the state is replaced, which abandons a save in progress. */
+  private generation = 0;
+
+  constructor(
+    private readonly deps: SnapshotsDeps,
+    private readonly machine: StateMachine<Progress, Snapshot>,
+    private readonly applier: LogApplier<Progress, Snapshot>,
+  ) {
+    this.file = new SnapshotFile(deps.host, `${deps.directory}/${machine.name}.snapshot`);
+  }
+
+  /** The commit log offset from which a restart would need more than the present state does. */
+  get neededFrom(): number {
+    return Math.min(this.unsavedFrom ?? Infinity, this.savingFrom);
+  }
+
+  /** Call before the state changes because of the log at `offset`. */
+  beforeChange(offset: number): void {
+    this.unsavedFrom ??= Math.min(offset, this.machine.neededFrom?.(this.applier.progress) ?? Infinity);
+  }
+
+  /** Call before the log is truncated to an offset that the state depends on. */
+  invalidateAbove(offset: number): void {
+    this.generation++;
+    if (this.savedUpTo > offset) this.discard();
+  }
+
+  /** Durably removes the snapshot. */
+  discard(): void {
+    this.generation++;
+    this.file.remove();
+    this.savedUpTo = 0;
+  }
+
+  /** Restores the state from the snapshot if that is intact and true of the log. Otherwise rebuilds it. */
+  load(): void {
+    const { applier, file } = this;
+    this.generation++;
+    const problem = this.restore();
+    if (problem !== undefined) {
+      if (problem !== 'missing')
+        this.deps.host.log.warn({ path: file.path, reason: problem }, 'snapshot discarded; rebuilding from the log');
+      this.discard();
+      applier.rebuild();
+    }
+    // Saving once more also repairs RocketMQ's files.
+    this.unsavedFrom = applier.dependsOn > 0 ? 0 : undefined;
+  }
+
+  /** Saves the state if it has changed, after any save in progress. */
+  async save(): Promise<void> {
+    while (this.saving !== undefined) await this.saving.catch(() => {});
+    if (this.unsavedFrom === undefined) return;
+    this.savingFrom = this.unsavedFrom;
+    this.unsavedFrom = undefined;
+    try {
+      await (this.saving = this.write());
+    } catch (error) {
+      this.unsavedFrom = this.neededFrom;
+      throw error;
+    } finally {
+      this.savingFrom = Infinity;
+      this.saving = undefined;
+    }
+  }
+
+  get isSaving(): boolean {
+    return this.saving !== undefined;
+  }
+
+  private async write(): Promise<void> {
+    const { machine, applier, generation } = this;
+    const { appliedTo, progress, progressAt, isImported, lastRecord, dependsOn } = applier;
+    const snapshot = machine.snapshot?.();
+    const point = lastRecord === undefined ? undefined : this.pointAt(lastRecord);
+    const state = { point, appliedTo, progress, progressAt, isImported, digest: applier.digest(snapshot), snapshot };
+    const exportToJava = machine.java?.prepareExport(progress, applier.appliedOffset);
+    await machine.files?.sync();
+    await this.syncLog(dependsOn);
+    const replace = await this.file.stage(state);
+    if (generation !== this.generation) return;
+    // Until the rename is known to be durable, the file can be either version.
+    this.savedUpTo = Math.max(this.savedUpTo, dependsOn);
+    replace();
+    await exportToJava?.();
+  }
+
+  /** A snapshot ahead of the log would be rejected after a power loss, when retention has already relied on it. */
+  private async syncLog(end: number): Promise<void> {
+    const { store } = this.deps;
+    if (store.status().flushedOffset < end) await store.log.sync();
+  }
+
+  /** @returns why the snapshot cannot be used */
+  private restore(): string | undefined {
+    try {
+      const saved = this.file.read();
+      if (typeof saved === 'string') return saved;
+      if (!this.isTrueOfLog(saved)) return 'the log does not have the records that it reflects';
+      this.savedUpTo = Math.max(saved.appliedTo, saved.progressAt);
+      this.applier.restore(saved);
+      return undefined;
+    } catch (error) {
+      // Rebuilding also replaces files that cannot be read.
+      return textOf(error);
+    }
+  }
+
+  private isTrueOfLog({ point, appliedTo, progressAt }: SavedState<Progress, Snapshot>): boolean {
+    const { log } = this.deps.store;
+    if (Math.max(appliedTo, progressAt) > log.maxOffset()) return false;
+    if (point === undefined || point.offset < log.minOffset()) return true;
+    const found = this.pointAt(point.offset);
+    return found?.checksum === point.checksum && (found.epoch === point.epoch || found.epoch * point.epoch === 0);
+  }
+
+  private pointAt(offset: number): LogPoint | undefined {
+    const { store, host } = this.deps;
+    const record = store.recordAtTrustedOffset(offset);
+    return record && { offset, epoch: this.deps.epochAt(offset), checksum: host.checksums.crc32(record) };
+  }
+}

@@ -1,0 +1,108 @@
+import type { Lifecycle, Scope } from '@batonmq/host';
+import type { BrokerCore } from '../core/core';
+import { BrokerError } from '../errors';
+import { DerivedState, type StateHandle } from './derived-state';
+import { JavaProgress } from './java-progress';
+import type { Leader, StateMachine } from './state-machine';
+
+/** How long a stop waits for the last records to be dispatched. Later ones are applied by the next start. */
+const FINAL_DISPATCH_MS = 1000;
+
+interface StateRuntimeDeps extends Pick<BrokerCore, 'host' | 'store'> {
+  readonly acks: Pick<BrokerCore['acks'], 'rejection'>;
+  readonly replication: { epochAt(offset: number): number } | undefined;
+  readonly topics: Pick<BrokerCore['topics'], 'reserve'>;
+  readonly admission: Pick<BrokerCore['admission'], 'addReader'>;
+  readonly metadata: Pick<BrokerCore['metadata'], 'isForeign'>;
+  readonly metadataSync: Pick<BrokerCore['metadataSync'], 'pollJavaMaster' | 'forgetProgress'>;
+  readonly checkpointer: Pick<BrokerCore['checkpointer'], 'add'>;
+}
+
+type AnyState = DerivedState<unknown, unknown, Leader<unknown>>;
+
+/** Connects all state machines to the store, the role and the replica group (docs/decisions/0009). */
+export class StateRuntime implements Lifecycle {
+  private readonly states = new Map<string, AnyState>();
+  private readonly readers = new Map<string, AnyState[]>();
+  private readonly fromJava: JavaProgress<unknown>[] = [];
+
+  /** @param directory where snapshots are kept */
+  constructor(
+    private readonly deps: StateRuntimeDeps,
+    private readonly directory: string,
+  ) {
+    const { store, metadataSync } = deps;
+    store.onArrival((topic) => {
+      const readers = this.readers.get(topic);
+      if (readers !== undefined) for (const state of readers) state.arrived(topic);
+    });
+    store.beforeTruncate((offset) => {
+      for (const state of this.states.values()) if (state.beforeTruncate(offset)) metadataSync.forgetProgress();
+    });
+  }
+
+  /**
+   * Adds a state machine. Call it while the capability is built.
+   * @throws BrokerError BAD_CONFIG if the name is taken or not in kebab case
+   */
+  add<Progress = never, Snapshot = undefined, L extends Leader<Progress> = Leader<Progress>>(
+    machine: StateMachine<Progress, Snapshot, L>,
+  ): StateHandle<Progress, L> {
+    const { host, store, acks, replication, topics, admission, metadataSync, checkpointer } = this.deps;
+    const { name, java } = machine;
+    if (this.states.has(name) || !/^[a-z][a-z0-9-]{0,63}$/.test(name))
+      throw new BrokerError('BAD_CONFIG', `expected a unique state machine name in kebab case, found "${name}"`);
+    const { directory } = this;
+    const epochAt = (offset: number): number => replication?.epochAt(offset) ?? 0;
+    const state = new DerivedState({ host, store, acks, directory, epochAt }, machine);
+    const erased = state as unknown as AnyState;
+    this.states.set(name, erased);
+    for (const topic of state.topics) this.readers.set(topic, [...(this.readers.get(topic) ?? []), erased]);
+    for (const topicName of state.systemTopics) topics.reserve({ topicName, closed: true });
+    store.retention.hold({ name: name.replaceAll('-', ' '), offset: () => state.neededFrom(), yieldsToFullDisk: true });
+    admission.addReader(name.replaceAll('-', ' '), () => state.isBehind);
+    checkpointer.add(() => state.save());
+    if (java?.importPolled !== undefined) {
+      const fromJava = new JavaProgress(store, java, state);
+      this.fromJava.push(fromJava as JavaProgress<unknown>);
+      metadataSync.pollJavaMaster(java.requestCode, (body, logEnd) => fromJava.offer(body, logEnd));
+    }
+    return state;
+  }
+
+  /** The digests of the states that have applied the whole dispatched log, by name. Replicas agree on them. */
+  digests(): Map<string, number> {
+    const all = [...this.states].map(([name, state]) => [name, state.digest()] as const);
+    return new Map(all.filter((entry): entry is [string, number] => entry[1] !== undefined));
+  }
+
+  /** Call once the store is running. @throws HostError; BrokerError METADATA_UNREADABLE */
+  async start(): Promise<void> {
+    const { isForeign } = this.deps.metadata;
+    for (const state of this.states.values())
+      await state.start(isForeign ? state.machine.java?.importFiles() : undefined);
+  }
+
+  /** Call before the store stops. */
+  async stop(): Promise<void> {
+    const { host, store } = this.deps;
+    // RocketMQ's files should cover the last outputs, in case a Java broker starts next.
+    await new Promise<void>((resolve) => {
+      const cancel = host.timers.after(FINAL_DISPATCH_MS, resolve);
+      const dispatched = store.log.sync().then(() => store.whenDispatched(store.log.confirmedEnd()));
+      void dispatched.then(resolve, () => resolve()).finally(cancel);
+    });
+    await Promise.all([...this.states.values()].map((state) => state.stop()));
+  }
+
+  /** This broker is master until `scope` ends. */
+  lead(scope: Scope): void {
+    for (const fromJava of this.fromJava) fromJava.finish(this.deps.store.log.maxOffset());
+    for (const state of this.states.values()) state.lead(scope);
+  }
+
+  /** The master has changed, and it is not this broker. */
+  follow(): void {
+    for (const fromJava of this.fromJava) fromJava.finish(this.deps.store.dispatchedOffset());
+  }
+}

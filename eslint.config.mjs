@@ -12,6 +12,11 @@ const rawHeaderFields = {
   selector: "Identifier[name='extFields'], Literal[value='extFields']",
   message: 'Declare the field in @batonmq/protocol: docs/decisions/0025-request-declarations.md.',
 };
+const ownRecovery = {
+  selector:
+    "CallExpression > MemberExpression.callee:matches([property.name=/^(on|before)Truncate$/], [property.name='hold']:matches([object.name='retention'], [object.property.name='retention']))",
+  message: 'Use core.state, which handles truncation and retention: docs/architecture.md, "Derived state".',
+};
 const bareBuiltins = [
   'fs',
   'fs/promises',
@@ -61,6 +66,7 @@ const hostOnlyRules = {
   'no-restricted-syntax': [
     'error',
     rawHeaderFields,
+    ownRecovery,
     { selector: "MemberExpression[object.name='globalThis']", message: 'Bypasses the Host.' },
     { selector: 'ImportExpression', message: 'Bypasses the import rules.' },
     { selector: "CallExpression[callee.name='Date']", message: 'Use host.clock.' },
@@ -242,6 +248,11 @@ export default [
     files: ['packages/{remoting,protocol}/src/**/*.ts', 'e2e/simulation/src/clients/wire-client.ts'],
     ignores: ['**/*.spec.ts'],
     rules: { 'no-restricted-syntax': hostOnlyRules['no-restricted-syntax'].filter((one) => one !== rawHeaderFields) },
+  },
+  {
+    files: ['packages/broker/src/state/*.ts', 'packages/broker-{store,tiered}/src/**/*.ts'],
+    ignores: ['**/*.spec.ts'],
+    rules: { 'no-restricted-syntax': hostOnlyRules['no-restricted-syntax'].filter((one) => one !== ownRecovery) },
   },
   {
     // The AWS SDK has its own sockets and is loaded on demand. Simulations use another ObjectStore.

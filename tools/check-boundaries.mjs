@@ -60,6 +60,18 @@ const violations = [
     code: `export const violation = (): unknown => globalThis.queueMicrotask;\n`,
   },
   {
+    project: 'broker-pop',
+    rule: 'no-restricted-syntax',
+    what: 'a truncation listener outside the runtime',
+    code: `import type { BrokerCore } from '@batonmq/broker';\nexport const violation = (core: BrokerCore): unknown => core.store.onTruncate(() => {});\n`,
+  },
+  {
+    project: 'broker-lite-topics',
+    rule: 'no-restricted-syntax',
+    what: 'a retention hold outside the runtime',
+    code: `import type { BrokerCore } from '@batonmq/broker';\nexport const violation = (core: BrokerCore): unknown => core.store.retention.hold({ name: '', offset: () => 0 });\n`,
+  },
+  {
     project: 'broker',
     folder: 'capabilities/timer/',
     rule: 'no-restricted-imports',

@@ -116,3 +116,30 @@ it.each(['before', 'after'])(
     expect(await delivered()).toEqual(['kept']);
   },
 );
+
+describe('without a key index, the recall of a message that a wrong clock has delivered fails', () => {
+  beforeEach(async () => {
+    allowErrorLogs(/clock/);
+    await start({ messageIndexEnable: 'false' });
+  });
+
+  it('if the clock jumped past its slot', async () => {
+    const handle = await sendTimer('early', 60);
+    for (const stepMs of [HOUR_MS, -HOUR_MS]) {
+      shiftClock(stepMs);
+      await cluster.world.run(1000);
+    }
+    // A later delivery must not hide how far the clock had got.
+    await sendTimer('later', 1);
+    expect(await delivered()).toEqual(['early', 'later']);
+    expect(await settle(cluster, recall(handle))).not.toMatchObject({ code: 0 });
+  });
+
+  it('if it was stored while the clock was ahead', async () => {
+    shiftClock(HOUR_MS);
+    const handle = await sendTimer('early', 3);
+    shiftClock(-HOUR_MS);
+    expect(await delivered()).toEqual(['early']);
+    expect(await settle(cluster, recall(handle))).not.toMatchObject({ code: 0 });
+  });
+});

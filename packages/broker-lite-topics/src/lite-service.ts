@@ -40,8 +40,7 @@ export class LiteService implements LifecycleHooks {
     this.expiry = new Expiry(core, settings, catalog, deletions);
     const sends = new LiteSends(core, settings, catalog, deletions);
     topics.reserve({ topicName: CURSOR_TOPIC, closed: true }, { topicName: DELETION_TOPIC, closed: true });
-    store.onArrival((topic, _queueId, maxOffset) => {
-      if (topic === DELETION_TOPIC) return deletions.arrived(maxOffset - 1);
+    store.onArrival((topic) => {
       if (!topic.startsWith(LITE_PREFIX)) return;
       sends.arrived(topic);
       this.leadership?.state.arrived(topic);

@@ -225,7 +225,7 @@ export class PopService {
       const from = Math.min(progress?.[queueId] ?? 0, store.queueOffsetAt(topic, queueId, log.inheritedEnd));
       return new Reviver({ host, store, points, counts, redelivery }, topic, queueId, from);
     });
-    const future = new FutureCheckpoints({ clock: host.clock, store, points, redelivery }, topic);
+    const future = new FutureCheckpoints({ store, points, redelivery }, topic);
     const options = { intervalMs: () => settings().reviveInterval, revivedCount: () => redelivery.count };
     return new ReviveLeader(host.log, revivers, future, options, progress);
   }

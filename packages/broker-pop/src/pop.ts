@@ -100,7 +100,7 @@ export const pop = capability(declaration, (core, settings) => {
   core.metadataSync.onOffsetsCopied(() => service.recent.copied());
   core.store.onArrival((topic, queueId, maxOffset, tagsCode) => service.arrived(topic, queueId, maxOffset, tagsCode));
   const retention = new PoppedRetention(deps, service, core, core.config.cleanResourceInterval);
-  core.store.retention.hold(retention);
+  core.state.addLongLived(retention);
   core.topics.addDependents((topic) => service.retryTopics.dependentsOf(topic));
   core.topics.onDeleted((topic) => service.topicDeleted(topic));
   core.groups.onDeleted((group) => service.groupDeleted(group));
@@ -111,15 +111,9 @@ export const pop = capability(declaration, (core, settings) => {
     popRevived: String(service.revivedCount),
   }));
   return {
-    lead: (_epoch, scope) => {
-      retention.reset();
-      service.lead(scope);
-    },
-    follow: () => {
-      retention.reset();
-      service.follow();
-    },
-    stop: () => retention.reset(),
+    lead: (_epoch, scope) => service.lead(scope),
+    follow: () => service.follow(),
+    stop: () => retention.rewind(),
   };
 });
 

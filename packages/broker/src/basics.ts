@@ -1,3 +1,4 @@
+import { isLmqTopic } from '@batonmq/broker-store';
 import { storePaths } from '@batonmq/config';
 import type { Cancel } from '@batonmq/host';
 import { Requests, pullRequests, sendRequests } from '@batonmq/protocol';
@@ -52,7 +53,7 @@ const pulling: Basic = {
 
 const tables: Basic = {
   build(core) {
-    const { host, requests, topics, offsets, store, metadata, metadataApplier, metadataSync, checkpointer } = core;
+    const { host, requests, topics, offsets, store, metadata, metadataSync, checkpointer } = core;
     routeTopicRequests(requests, core);
     routeGroupRequests(requests, core);
     routeOffsetRequests(requests, core);
@@ -60,15 +61,13 @@ const tables: Basic = {
       store.forgetTopic(topic, logEnd);
       core.traffic.forget(topic);
     });
-    store.retention.hold({ name: 'metadata snapshot', offset: () => metadataApplier.neededFrom });
     core.admission.require('consumer offsets', () => metadataSync.hasProgress);
-    // Retries after a read or write error.
-    checkpointer.add(() => {
-      metadataApplier.catchUp();
-      return metadata.flush();
-    });
+    checkpointer.add(() => metadata.flush());
     checkpointer.add(() => offsets.saveIfChanged());
-    store.onTruncate(() => offsets.invalidateChecks());
+    // A Java master that deletes a topic and creates it again only stops reporting the old offsets.
+    store.onArrival((topic, queueId, maxOffset) => {
+      if (maxOffset === 1 && metadataSync.followsJava && !isLmqTopic(topic)) offsets.restartQueue(topic, queueId);
+    });
     let cancel: Cancel = () => {};
     const check = (): void => {
       const more = offsets.checkSome((topic, queueId) => store.maxOffsetInQueue(topic, queueId));

@@ -12,11 +12,14 @@ export { NotLoaded, readThrough, resume, type Archive, type ArchivedQueue, type 
 export { bodyOf } from './core/replicated-table';
 export { type PutMessageHook } from './core/put-hooks';
 export type { OffsetReset } from './core/offsets/consumer-offsets';
-export { isForeignRetry, narrowFilter, retryOwnerMark, withoutForeignRetries } from './core/retry-owner';
+export { isForeignRetry, narrowFilter, withoutForeignRetries } from './core/retry-owner';
 export type { StateHandle } from './state/derived-state';
 export { readQueue } from './state/log-reader';
 export type { JavaAdapter, Leader, LeaderLog, Now, StateMachine } from './state/state-machine';
-export { isSystemRecord, originMarkOf, systemRecord } from './state/system-record';
+export { systemRecord } from './state/system-record';
+export { isSystemRecord, originMarkOf, retryOwnerMark } from './core/record-marks';
+export { Countdown, MAX_CLOCK_SKEW_MS, aheadByMs } from './state/countdown';
+export type { LongLivedState } from './state/long-lived-state';
 export { LockJournal } from './core/locks/lock-journal';
 export type { MetadataChange, MetadataTable, TableDefinition } from './core/metadata/metadata-table';
 export { BrokerRole } from './core/role';

@@ -4,7 +4,6 @@
 export { Forwarder } from './capabilities/forwarding/forwarder';
 export { hopRule, type IncomingRequest, type RoleState } from './capabilities/forwarding/hop-rule';
 export { TimerStore } from './capabilities/timer/files/timer-store';
-export { TransactionCheck } from './capabilities/transaction/transaction-check';
 export { TransactionLeader } from './capabilities/transaction/transaction-leader';
 export { encodeTimerCheckpoint } from './capabilities/timer/files/timer-checkpoint';
 export { TimerLeader } from './capabilities/timer/timer-leader';

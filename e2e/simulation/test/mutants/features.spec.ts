@@ -1,7 +1,5 @@
-import { ensureTopic, type BrokerCore } from '@batonmq/broker';
-import { TransactionCheck } from '@batonmq/broker/internals';
+import { Countdown, ensureTopic, type BrokerCore } from '@batonmq/broker';
 import { Cursors, DeletionLog, GroupSession } from '@batonmq/broker-lite-topics/internals';
-import type { Host } from '@batonmq/host';
 import { decodeMessage, isSystemTopic, propertyOf } from '@batonmq/message';
 import { ForwardingHeader, Requests } from '@batonmq/protocol';
 import type { SimulatedCluster } from '@batonmq/testing';
@@ -83,10 +81,9 @@ const mutants: readonly Mutant[] = [
     features: ['transactions'],
     fault: (fault) => fault.kind === 'clock' && fault.target === 'master' && fault.aheadMs > 3_600_000,
     mutate: () => {
-      const prototype = TransactionCheck.prototype as unknown as { ageOf(half: { storeTimestamp: number }): number };
-      jest.spyOn(prototype, 'ageOf').mockImplementation(function (this: { deps: { host: Host } }, half) {
-        return this.deps.host.clock.wallMs() - half.storeTimestamp;
-      });
+      jest
+        .spyOn(Countdown.prototype, 'remainingMs')
+        .mockImplementation((start, delay, now) => start + delay - now.wallMs);
     },
     detectedBy: /^transactions: .* never received confirmed message/,
   },

@@ -11,7 +11,6 @@ function readExample(): Capability {
   const source = readFileSync(join(__dirname, '../../../../examples/state-machine.mjs'), 'utf8');
   const exports: { pacing?: Capability } = {};
   const { code } = transformSync(source, { jsc: { target: 'es2022' }, module: { type: 'commonjs' } });
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- loads the example
   new Function('require', 'exports', code)(jest.requireActual.bind(jest), exports);
   return exports.pacing as Capability;
 }

@@ -1,3 +1,5 @@
+import { aheadByMs } from '@batonmq/broker';
+
 /** A message that was delivered and is not acknowledged. */
 export interface Lease {
   readonly offset: number;
@@ -32,8 +34,6 @@ export interface Batch {
   readonly invisibleMs: number;
 }
 
-const MAX_CLOCK_SKEW_MS = 1000;
-
 export const cursorAt = (next: number): Cursor => ({ next, leases: [], popTime: 0, changedMs: 0 });
 
 /** The first unacknowledged offset. */
@@ -54,8 +54,8 @@ export function skipBelow(cursor: Cursor, offset: number): Cursor {
 
 /** If the clock went back, the invisible times restart from now. Otherwise returns the same object. */
 export function followClock(cursor: Cursor, nowMs: number): Cursor {
-  const backMs = cursor.changedMs - nowMs;
-  if (backMs <= MAX_CLOCK_SKEW_MS || cursor.leases.length === 0) return cursor;
+  const backMs = aheadByMs(cursor.changedMs, nowMs);
+  if (backMs === 0 || cursor.leases.length === 0) return cursor;
   return {
     ...cursor,
     changedMs: nowMs,

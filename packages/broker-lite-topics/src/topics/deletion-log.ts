@@ -24,17 +24,31 @@ export class DeletionLog {
   /** The log end when this broker became master. Below it there may be records that are not applied yet. */
   private inheritedEnd = 0;
   private isRunning = false;
+  /** Later records are applied as they are dispatched. */
+  private replayedBelow = 0;
 
   /** @param onDeleted called on every replica */
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'store'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'state'>,
     private readonly onDeleted: (queues: readonly string[]) => void,
-  ) {}
+  ) {
+    core.state.addLongLived({
+      name: 'lite-deletions',
+      input: {
+        topic: DELETION_TOPIC,
+        from: () => (this.isRunning ? this.replayedBelow : undefined),
+        apply: ({ body }) => this.apply(JSON.parse(String(body)) as Deletion),
+        applied: () => (this.replayedBelow = core.store.dispatchedOffset()),
+      },
+      rewind: (offset) => (this.replayedBelow = Math.min(this.replayedBelow, offset)),
+    });
+  }
 
   /** Replays the retained records, newest first: recovery, or a rebuild of the index, may have restored their LMQs. */
   start(): void {
     const { host, store } = this.core;
     this.isRunning = true;
+    this.replayedBelow = store.dispatchedOffset();
     const steps = this.replay(store.maxOffsetInQueue(DELETION_TOPIC, 0));
     for (let count = 0; count < REPLAYED_AT_START; count++) if (steps.next().done) return;
     new TaskScheduler(host.timers)
@@ -72,41 +86,27 @@ export class DeletionLog {
     for (const queue of queues) this.pending.add(queue);
   }
 
-  /** Call when the record at this queue offset is dispatched. */
-  arrived(offset: number): void {
-    if (!this.isRunning) return;
-    try {
-      for (const queue of this.apply(offset)) this.pending.delete(queue);
-    } catch (error) {
-      // The LMQs stay, and expire again.
-      this.pending.clear();
-      throw error;
-    }
-  }
-
   private *replay(end: number): Steps<void> {
-    for (let offset = end - 1; offset >= this.core.store.minOffsetInQueue(DELETION_TOPIC, 0); offset--) {
-      this.apply(offset);
+    const { store } = this.core;
+    for (let offset = end - 1; offset >= store.minOffsetInQueue(DELETION_TOPIC, 0); offset--) {
+      const record = readRecord<Deletion>(store, DELETION_TOPIC, store.logOffsetOf(DELETION_TOPIC, 0, offset));
+      if (record !== undefined) this.delete(record.value);
       yield;
     }
   }
 
-  /** @returns the LMQs that the record lists */
-  private apply(offset: number): readonly string[] {
+  private apply(deletion: Deletion): void {
+    this.delete(deletion);
+    for (const queue of deletion.queues) this.pending.delete(queue);
+  }
+
+  private delete({ below, queues }: Deletion): void {
     const { store } = this.core;
-    const record = readRecord<Partial<Deletion> | null>(
-      store,
-      DELETION_TOPIC,
-      store.logOffsetOf(DELETION_TOPIC, 0, offset),
-    );
-    const { below = 0, queues } = record?.value ?? {};
-    if (!Array.isArray(queues)) return [];
-    const deleted = queues.map(String).filter((queue) => {
+    const deleted = queues.filter((queue) => {
       const end = queue.startsWith(LITE_PREFIX) ? store.maxOffsetInQueue(queue, 0) : 0;
       return end > 0 && (store.minOffsetInQueue(queue, 0) >= end || store.logOffsetOf(queue, 0, end - 1) < below);
     });
     for (const queue of deleted) store.forgetTopic(queue, below);
     if (deleted.length > 0) this.onDeleted(deleted);
-    return queues;
   }
 }

@@ -1,7 +1,8 @@
+import { MAX_CLOCK_SKEW_MS, aheadByMs } from '@batonmq/broker';
 import type { MessageInput } from '@batonmq/broker-store';
 import { formatPopHandle, renewalKey, type PopHandle } from '@batonmq/protocol';
 import type { Ack } from '../records/ack';
-import { reviveTime, type CheckPoint, MAX_CLOCK_SKEW_MS } from '../records/check-point';
+import { reviveTime, type CheckPoint } from '../records/check-point';
 import { REVIVE_GROUP, ackMessage, pointMessage } from '../records/revive-message';
 import type { PopCounts } from '../pop-metrics';
 import type { InFlightBatches } from './in-flight-batches';
@@ -74,7 +75,7 @@ export class CheckpointWriter {
     const putFor = (atMs: number): number | string => this.put(ackMessage(this.topic, reviveQueueId, ack, atMs, now));
     let end = putFor(dueMs);
     // After the clock went back, the due time can be beyond the timer's range. FutureCheckpoints still finds this ack.
-    if (typeof end === 'string' && ack.popTime > now + MAX_CLOCK_SKEW_MS) end = putFor(now + MAX_CLOCK_SKEW_MS);
+    if (typeof end === 'string' && aheadByMs(ack.popTime, now) > 0) end = putFor(now + MAX_CLOCK_SKEW_MS);
     if (typeof end === 'number') this.counts.stored.ACK.add(ack.topic, ack.group, 1, 0);
     return end;
   }

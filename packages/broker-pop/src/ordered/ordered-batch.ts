@@ -1,4 +1,4 @@
-import { MAX_CLOCK_SKEW_MS } from '../records/check-point';
+import { aheadByMs } from '@batonmq/broker';
 
 /**
  * One queue's entry in consumerOrderInfo.json, with RocketMQ's field names.
@@ -101,8 +101,8 @@ export class OrderedBatch {
 
   /** If the clock went back, the invisible times restart from now. */
   private followClock(nowMs: number): void {
-    const backMs = this.changedMs - nowMs;
-    if (backMs <= MAX_CLOCK_SKEW_MS) return;
+    const backMs = aheadByMs(this.changedMs, nowMs);
+    if (backMs === 0) return;
     for (const offset of this.offsets)
       this.visibleAt.set(offset, (this.visibleAt.get(offset) ?? this.popTime + this.invisibleTime) - backMs);
     this.changedMs = nowMs;

@@ -27,9 +27,6 @@ export interface CheckPoint extends CheckpointId {
 /** The ack bitmap is a Java int. */
 const MAX_POINT_MESSAGES = 32;
 
-/** A timestamp further in the future than this was taken from a wrong clock. */
-export const MAX_CLOCK_SKEW_MS = 5000;
-
 export const pointKey = ({ topic, group, queueId, startOffset, popTime, brokerName }: CheckpointId): string =>
   `${topic}@${group}@${queueId}@${startOffset}@${popTime}@${brokerName}`;
 

@@ -1,12 +1,11 @@
-import type { BrokerCore } from '@batonmq/broker';
-import type { RetentionHold } from '@batonmq/broker-store';
+import type { BrokerCore, LongLivedState } from '@batonmq/broker';
 import { textOf, type Cancel } from '@batonmq/host';
 import { TIMER_TOPIC } from '@batonmq/message';
 import type { PopDeps, PopService } from '../pop-service';
 import { POINT_TAG } from '../records/revive-message';
 import { CheckpointScanner } from './checkpoint-scanner';
 
-/** Batches per queue that `offset` reads before it leaves the rest to the background. */
+/** Batches per queue that `neededFrom` reads before it leaves the rest to the background. */
 const SYNC_READS = 8;
 const POLL_MS = 50;
 
@@ -14,8 +13,8 @@ const POLL_MS = 50;
  * Keeps popped messages in the commit log until their checkpoint is processed or their FIFO lock is released. Both are
  * read from the log, so this works on every replica and after a restart. Reads nothing until the hold is queried.
  */
-export class PoppedRetention implements RetentionHold {
-  readonly name = 'popped messages';
+export class PoppedRetention implements LongLivedState {
+  readonly name = 'popped-messages';
   /** A lagging group always has an old message in flight, and must not fill the disk. */
   readonly yieldsToForcedCleaning = true;
   private timed: CheckpointScanner | undefined;
@@ -29,7 +28,7 @@ export class PoppedRetention implements RetentionHold {
     private readonly cleanIntervalMs: number,
   ) {}
 
-  offset(): number {
+  neededFrom(): number {
     const { store, host } = this.deps;
     const { orderInfo, inFlightBatches } = this.service;
     this.cancel();
@@ -51,8 +50,8 @@ export class PoppedRetention implements RetentionHold {
     }
   }
 
-  /** Call on shutdown and on a role change, which can truncate the log. */
-  reset(): void {
+  /** Also call it on shutdown, to stop the background reads. */
+  rewind(): void {
     this.cancel();
     this.timed = undefined;
     this.delivered = [];

@@ -1,19 +1,16 @@
+import { Countdown, MAX_CLOCK_SKEW_MS, aheadByMs, readQueue, type Now } from '@batonmq/broker';
 import type { MessageStore } from '@batonmq/broker-store';
-import type { Clock } from '@batonmq/host';
-import { TIMER_TOPIC, decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
+import { TIMER_TOPIC, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
 import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
-import { recordsOf } from '../read/pop-accumulator';
-import { MAX_CLOCK_SKEW_MS, pointKey, reviveTime } from '../records/check-point';
+import { pointKey, reviveTime } from '../records/check-point';
 import { decodeReviveRecord } from '../records/revive-message';
 import type { ExpiredCheckpoint, Redelivery } from './redelivery';
 
 const PER_TICK = 256;
-const READ_BYTES = 4 << 20;
 /** Further checkpoints wait for their recorded time. */
 const MAX_OPEN = 200_000;
 
 interface Deps {
-  readonly clock: Clock;
   readonly store: Pick<MessageStore, 'scan' | 'maxOffsetInQueue' | 'offsetByTime' | 'queryByKey'>;
   readonly points: CheckpointWriter;
   readonly redelivery: Redelivery;
@@ -22,8 +19,7 @@ interface Deps {
 interface Open extends ExpiredCheckpoint {
   readonly uniqueKey: string;
   readonly reviveQueueId: number;
-  /** Monotonic. */
-  readonly dueMs: number;
+  readonly countdown: Countdown;
   readonly left: Set<number>;
 }
 
@@ -50,19 +46,17 @@ export class FutureCheckpoints {
   }
 
   /** @returns whether more work is ready */
-  run(): boolean {
-    const { store, clock } = this.deps;
-    const now = clock.wallMs();
-    const futureMs = now + MAX_CLOCK_SKEW_MS;
+  run(now: Now): boolean {
+    const { store } = this.deps;
+    const futureMs = now.wallMs + MAX_CLOCK_SKEW_MS;
     if (this.lastWallMs > futureMs)
       this.position = Math.min(this.position ?? Infinity, store.offsetByTime(TIMER_TOPIC, 0, futureMs, 'LOWER'));
-    this.lastWallMs = now;
+    this.lastWallMs = now.wallMs;
     if (this.position === undefined) return false;
-    const found = store.scan(TIMER_TOPIC, 0, this.position, PER_TICK, READ_BYTES);
-    this.position = Math.max(this.position, found.nextBeginOffset);
-    for (const bytes of found.messages)
-      for (const { at } of recordsOf(bytes)) this.take(decodeMessage(bytes, at), futureMs);
-    if (this.position < store.maxOffsetInQueue(TIMER_TOPIC, 0)) return found.count > 0;
+    const { records, next } = readQueue(store, TIMER_TOPIC, 0, this.position);
+    this.position = Math.max(this.position, next);
+    for (const record of records) this.take(record, futureMs);
+    if (this.position < store.maxOffsetInQueue(TIMER_TOPIC, 0)) return records.length > 0;
     if (this.open.size === 0) this.position = undefined;
     return this.reviveDue(now);
   }
@@ -83,16 +77,15 @@ export class FutureCheckpoints {
       writtenAt,
       uniqueKey: propertyOf(properties, 'UNIQ_KEY') ?? '',
       reviveQueueId: numberOf(properties, 'REAL_QID') ?? 0,
-      dueMs: this.deps.clock.monotonicMs() + point.invisibleTime,
+      countdown: new Countdown(),
       left: new Set(point.offsets),
     });
   }
 
-  private reviveDue(now: number): boolean {
-    const monotonicMs = this.deps.clock.monotonicMs();
+  private reviveDue(now: Now): boolean {
     let count = 0;
     for (const [key, open] of this.open) {
-      if (open.dueMs > monotonicMs) continue;
+      if (open.countdown.remainingMs(open.point.popTime, open.point.invisibleTime, now) > 0) continue;
       if ((count += open.left.size) > PER_TICK) return true;
       if (this.isHeldByTimer(open, now) && !this.revive(open)) return false;
       this.open.delete(key);
@@ -101,8 +94,8 @@ export class FutureCheckpoints {
   }
 
   /** Otherwise the checkpoint is handled by its revive queue. */
-  private isHeldByTimer({ point, uniqueKey }: Open, now: number): boolean {
-    if (reviveTime(point) <= now + MAX_CLOCK_SKEW_MS) return false;
+  private isHeldByTimer({ point, uniqueKey }: Open, now: Now): boolean {
+    if (aheadByMs(reviveTime(point), now.wallMs) === 0) return false;
     return this.deps.store.queryByKey(this.reviveTopic, uniqueKey, 1, 0, Number.MAX_SAFE_INTEGER).records.length === 0;
   }
 

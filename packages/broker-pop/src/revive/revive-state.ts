@@ -25,11 +25,12 @@ export class ReviveLeader implements Leader<ReviveOffsets> {
     public progress: ReviveOffsets | undefined,
   ) {}
 
-  step({ monotonicMs }: Now): number {
+  step(now: Now): number {
+    const { monotonicMs } = now;
     let hasMore = false;
     for (const task of [...this.revivers, this.future]) {
       try {
-        hasMore = task.run() || hasMore;
+        hasMore = task.run(now) || hasMore;
       } catch (error) {
         this.log.error({ error: textOf(error) }, 'failed to revive messages; retrying');
       }

@@ -1,10 +1,9 @@
-import { readQueue } from '@batonmq/broker';
+import { MAX_CLOCK_SKEW_MS, readQueue } from '@batonmq/broker';
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
 import { numberOf, type StoredMessage } from '@batonmq/message';
 import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
 import type { PopCounts } from '../pop-metrics';
-import { MAX_CLOCK_SKEW_MS } from '../records/check-point';
 import { decodeReviveRecord } from '../records/revive-message';
 import type { Redelivery } from './redelivery';
 import { ReviveTracker } from './revive-tracker';

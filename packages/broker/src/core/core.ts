@@ -158,9 +158,10 @@ export class BrokerCore implements Lifecycle {
     const { group, replication } = replicaGroupOf(host, this.config, this.store, this.remoting);
     this.group = group;
     this.replication = replication;
+    this.state = new StateRuntime(this, `${storePaths(config).config}/state`);
     this.metadata = new Metadata(host, tables);
     this.metadataLog = new MetadataLog(this);
-    this.metadataApplier = new MetadataApplier(host, this.store, this.metadata);
+    this.metadataApplier = new MetadataApplier(this);
     this.snapshots = new SnapshotServer(host, this.metadata);
     this.topics = new TopicTable(this, builtInTopics(this.config), config.enableLmq);
     this.groups = new SubscriptionGroups(this, this.config);
@@ -206,7 +207,6 @@ export class BrokerCore implements Lifecycle {
     });
     this.metadataSync = new MetadataSync(this);
     this.checkpointer = new Checkpointer(host, this.store);
-    this.state = new StateRuntime(this, `${storePaths(config).config}/state`);
   }
 
   /** Returns a live view of a capability's keys, with defaults for those not configured. */

@@ -41,6 +41,11 @@ export class MetadataSync {
     this.offsetListeners.push(listener);
   }
 
+  /** Whether this broker is the slave of a Java master. */
+  get followsJava(): boolean {
+    return this.following?.tables.isJavaMaster === true;
+  }
+
   /** The master that is being followed. */
   get master(): string | undefined {
     return this.following?.session.master;

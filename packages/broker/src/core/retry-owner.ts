@@ -1,24 +1,21 @@
 import type { MessageFilter } from '@batonmq/broker-store';
 import { RETRY_PREFIX, decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
-
-/**
- * RocketMQ's default retry topic names are ambiguous: `%RETRY%a_b_c` serves group `a` popping `b_c`, group `a_b`
- * popping `c`, and group `a_b_c` pulling. A revived message therefore records where its group's name ends, in the
- * otherwise unused `preparedTransactionOffset`, which clients cannot set. The mark is negative, unlike any log offset.
- */
-export const retryOwnerMark = (group: string): number => -group.length;
+import { retryOwnerMark, retryOwnerOf } from './record-marks';
 
 /** Identifies a message that a Java broker has revived, so the retries of pull consumers must not have it. */
 export const FIRST_POP_TIME = '1ST_POP_TIME';
 
-/** Whether `message` is a retry of another group that shares the retry topic with `group`. */
-export function isForeignRetry(
-  { topic, preparedTransactionOffset: mark, properties }: StoredMessage,
-  group: string,
-): boolean {
+/**
+ * Whether `message` is a retry of another group that shares the retry topic with `group`. RocketMQ's default names are
+ * ambiguous: `%RETRY%a_b_c` serves group `a` popping `b_c`, group `a_b` popping `c`, and group `a_b_c` pulling. A revived
+ * message therefore records where its group's name ends.
+ */
+export function isForeignRetry(message: StoredMessage, group: string): boolean {
+  const { topic, properties } = message;
   const isPopRetryTopic = topic.startsWith(`${RETRY_PREFIX}${group}_`);
   if (!isPopRetryTopic && topic !== RETRY_PREFIX + group) return false;
-  if (mark < 0) return mark !== retryOwnerMark(group);
+  const owner = retryOwnerOf(message);
+  if (owner !== undefined) return owner !== retryOwnerMark(group);
   // A message revived by a Java broker has no mark, and goes to every group rather than to none.
   return (
     isPopRetryTopic &&

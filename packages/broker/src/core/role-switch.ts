@@ -26,6 +26,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   ) {
     this.offsetClamp = new OffsetClamp(core);
     core.group.setRoleListener(this);
+    // eslint-disable-next-line no-restricted-syntax -- ends the role, and keeps no state
     core.store.onTruncate((logEnd) => {
       if (core.role.isMaster) this.restartAsMaster(logEnd);
     });

@@ -1,22 +1,29 @@
-import { CLOCK_TOLERANCE_MS } from '@batonmq/broker-store';
+/**
+ * The one remedy for times that a wrong clock has recorded: a delay that starts in the future starts again when that is
+ * noticed (docs/decisions/0017).
+ */
 import type { Now } from './state-machine';
 
-/**
- * Waits for a delay that began at a recorded wall time. A start in the future was recorded by a clock that was ahead, so
- * the delay then counts on the monotonic clock, from when that was noticed (docs/decisions/0017). Pure.
- */
+/** Clocks that are closer than this are taken as they are, so a delay can be this much longer. */
+export const MAX_CLOCK_SKEW_MS = 5000;
+
+/** By how much a recorded wall time must be corrected; 0 unless it is in the future by more than the clocks may differ. */
+export const aheadByMs = (recordedMs: number, nowMs: number): number =>
+  recordedMs - nowMs > MAX_CLOCK_SKEW_MS ? recordedMs - nowMs : 0;
+
+/** Waits for delays whose recorded start cannot be corrected, by the monotonic clock if need be. Pure. */
 export class Countdown {
   private noticedMs: number | undefined;
 
   /**
    * Can be reused for later starts: those that are in the future too were recorded before the clock was corrected.
+   * @param startMs a wall time
    * @returns the milliseconds that are left; 0 or less once the delay is over
    */
   remainingMs(startMs: number, delayMs: number, now: Now): number {
-    if (startMs <= now.wallMs + CLOCK_TOLERANCE_MS) {
-      this.noticedMs = undefined;
-      return startMs + delayMs - now.wallMs;
-    }
-    return (this.noticedMs ??= now.monotonicMs) + delayMs - now.monotonicMs;
+    const byWallClock = startMs + delayMs - now.wallMs;
+    if (aheadByMs(startMs, now.wallMs) > 0) this.noticedMs ??= now.monotonicMs;
+    else if (startMs <= now.wallMs) this.noticedMs = undefined;
+    return this.noticedMs === undefined ? byWallClock : this.noticedMs + delayMs - now.monotonicMs;
   }
 }

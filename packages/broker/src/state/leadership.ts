@@ -1,7 +1,7 @@
 import type { MessageInput, MessageStore } from '@batonmq/broker-store';
 import type { Host, Scope } from '@batonmq/host';
-import { SYS_FLAG } from '@batonmq/message';
 import type { AckWaiter } from '../core/ack-waiter';
+import { originOf } from '../core/record-marks';
 import type { LogApplier } from './log-applier';
 import { readQueue } from './log-reader';
 import type { Leader, LeaderLog, PutOutcome, StateMachine } from './state-machine';
@@ -95,8 +95,9 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
   }
 
   isInherited(output: MessageInput): boolean {
-    const { topic, queueId, preparedTransactionOffset: mark } = output;
-    if (!hasOrigin(output) || mark >= this.inheritedEnd || this.inDoubtFrom >= this.inheritedEnd) return false;
+    const { topic, queueId } = output;
+    const mark = originOf(output);
+    if (mark === undefined || mark >= this.inheritedEnd || this.inDoubtFrom >= this.inheritedEnd) return false;
     const key = `${queueId} ${topic}`;
     let marks = this.marks.get(key);
     if (marks === undefined) {
@@ -112,7 +113,7 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
     const marks = new Set<number>();
     for (let offset = store.queueOffsetAt(topic, queueId, this.inDoubtFrom); offset < end;) {
       const { records, next } = readQueue(store, topic, queueId, offset, end - offset);
-      for (const record of records) if (hasOrigin(record)) marks.add(record.preparedTransactionOffset);
+      for (const mark of records.map(originOf)) if (mark !== undefined) marks.add(mark);
       offset = Math.max(offset + 1, next);
     }
     return marks;
@@ -133,10 +134,6 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
     return outcome !== 'rejected';
   }
 }
-
-/** Plain messages have 0 in that field, and so has the commit of a half message at the start of the log. */
-const hasOrigin = (message: Pick<MessageInput, 'preparedTransactionOffset' | 'sysFlag'>): boolean =>
-  message.preparedTransactionOffset > 0 || (message.sysFlag & SYS_FLAG.transactionMask) === SYS_FLAG.transactionCommit;
 
 function outcomeOf(status: string): PutOutcome {
   if (status === 'PUT_OK') return 'stored';

@@ -1,10 +1,10 @@
 import { StoreError, type MessageStore } from '@batonmq/broker-store';
 import { HostError, textOf, type Host } from '@batonmq/host';
 import { SYSTEM_PREFIX, type StoredMessage } from '@batonmq/message';
+import { isSystemRecord } from '../core/record-marks';
 import { LogReader, endOf, readQueue } from './log-reader';
 import type { Position, SavedState } from './snapshot-file';
 import type { StateMachine } from './state-machine';
-import { isSystemRecord } from './system-record';
 
 const RECORDS_PER_TICK = 512;
 const BYTES_PER_TICK = 4 << 20;

@@ -1,8 +1,9 @@
-import type { Lifecycle, Scope } from '@batonmq/host';
+import { textOf, type Lifecycle, type Scope } from '@batonmq/host';
 import type { BrokerCore } from '../core/core';
 import { BrokerError } from '../errors';
 import { DerivedState, type StateHandle } from './derived-state';
 import { JavaProgress } from './java-progress';
+import { InputReader, type LongLivedState } from './long-lived-state';
 import type { Leader, StateMachine } from './state-machine';
 
 /** How long a stop waits for the last records to be dispatched. Later ones are applied by the next start. */
@@ -23,7 +24,10 @@ type AnyState = DerivedState<unknown, unknown, Leader<unknown>>;
 /** Connects all state machines to the store, the role and the replica group (docs/decisions/0009). */
 export class StateRuntime implements Lifecycle {
   private readonly states = new Map<string, AnyState>();
-  private readonly readers = new Map<string, AnyState[]>();
+  private readonly longLived = new Map<string, LongLivedState>();
+  private readonly readers: InputReader[] = [];
+  /** By topic. */
+  private readonly listeners = new Map<string, (() => void)[]>();
   private readonly fromJava: JavaProgress<unknown>[] = [];
 
   /** @param directory where snapshots are kept */
@@ -31,13 +35,13 @@ export class StateRuntime implements Lifecycle {
     private readonly deps: StateRuntimeDeps,
     private readonly directory: string,
   ) {
-    const { store, metadataSync } = deps;
+    const { store } = deps;
     store.onArrival((topic) => {
-      const readers = this.readers.get(topic);
-      if (readers !== undefined) for (const state of readers) state.arrived(topic);
+      const listeners = this.listeners.get(topic);
+      if (listeners !== undefined) for (const listener of listeners) listener();
     });
     store.beforeTruncate((offset) => {
-      for (const state of this.states.values()) if (state.beforeTruncate(offset)) metadataSync.forgetProgress();
+      for (const state of this.states.values()) if (state.beforeTruncate(offset)) deps.metadataSync.forgetProgress();
     });
   }
 
@@ -50,14 +54,12 @@ export class StateRuntime implements Lifecycle {
   ): StateHandle<Progress, L> {
     const { host, store, acks, replication, topics, admission, metadataSync, checkpointer } = this.deps;
     const { name, java } = machine;
-    if (this.states.has(name) || !/^[a-z][a-z0-9-]{0,63}$/.test(name))
-      throw new BrokerError('BAD_CONFIG', `expected a unique state machine name in kebab case, found "${name}"`);
+    this.checkName(name);
     const { directory } = this;
     const epochAt = (offset: number): number => replication?.epochAt(offset) ?? 0;
     const state = new DerivedState({ host, store, acks, directory, epochAt }, machine);
-    const erased = state as unknown as AnyState;
-    this.states.set(name, erased);
-    for (const topic of state.topics) this.readers.set(topic, [...(this.readers.get(topic) ?? []), erased]);
+    this.states.set(name, state as unknown as AnyState);
+    for (const topic of state.topics) this.listen(topic, () => state.arrived(topic));
     for (const topicName of state.systemTopics) topics.reserve({ topicName, closed: true });
     store.retention.hold({ name: name.replaceAll('-', ' '), offset: () => state.neededFrom(), yieldsToFullDisk: true });
     admission.addReader(name.replaceAll('-', ' '), () => state.isBehind);
@@ -70,15 +72,53 @@ export class StateRuntime implements Lifecycle {
     return state;
   }
 
+  /**
+   * Adds state that outlives the log. Call it while the capability is built.
+   * @returns the reader of its input, which runs by itself whenever a record is dispatched
+   * @throws BrokerError BAD_CONFIG if the name is taken or not in kebab case
+   */
+  addLongLived(state: LongLivedState & Required<Pick<LongLivedState, 'input'>>): InputReader;
+  addLongLived(state: LongLivedState): void;
+  addLongLived(state: LongLivedState): InputReader | undefined {
+    const { host, store, admission } = this.deps;
+    const { input, yieldsToFullDisk = false, yieldsToForcedCleaning = false } = state;
+    this.checkName(state.name);
+    this.longLived.set(state.name, state);
+    const name = state.name.replaceAll('-', ' ');
+    const reader = input && new InputReader({ store, log: host.log }, input);
+    if (input !== undefined) this.listen(input.topic, () => reader?.catchUp());
+    if (reader !== undefined) this.readers.push(reader);
+    const rewind = (offset: number): void => {
+      reader?.restart();
+      state.rewind?.(offset);
+    };
+    store.beforeTruncate(rewind);
+    // Reads during the truncation still saw the removed records.
+    store.onTruncate(rewind);
+    const offset = (): number => {
+      try {
+        return Math.min(state.neededFrom?.() ?? Infinity, reader?.nextOffset ?? Infinity);
+      } catch (error) {
+        host.log.error({ state: state.name, error: textOf(error) }, 'failed to read the log; keeping expired files');
+        return 0;
+      }
+    };
+    store.retention.hold({ name, offset, yieldsToFullDisk, yieldsToForcedCleaning });
+    if (state.isBehind !== undefined) admission.addReader(name, () => state.isBehind?.() === true);
+    return reader;
+  }
+
   /** The digests of the states that have applied the whole dispatched log, by name. Replicas agree on them. */
   digests(): Map<string, number> {
-    const all = [...this.states].map(([name, state]) => [name, state.digest()] as const);
+    const all = [...this.states, ...this.longLived].map(([name, state]) => [name, state.digest?.()] as const);
     return new Map(all.filter((entry): entry is [string, number] => entry[1] !== undefined));
   }
 
   /** Call once the store is running. @throws HostError; BrokerError METADATA_UNREADABLE */
   async start(): Promise<void> {
     const { isForeign } = this.deps.metadata;
+    // Repeats what has failed within dispatch.
+    for (const reader of this.readers) this.deps.checkpointer.add(() => reader.catchUp());
     for (const state of this.states.values())
       await state.start(isForeign ? state.machine.java?.importFiles() : undefined);
   }
@@ -104,5 +144,14 @@ export class StateRuntime implements Lifecycle {
   /** The master has changed, and it is not this broker. */
   follow(): void {
     for (const fromJava of this.fromJava) fromJava.finish(this.deps.store.dispatchedOffset());
+  }
+
+  private listen(topic: string, listener: () => void): void {
+    this.listeners.set(topic, [...(this.listeners.get(topic) ?? []), listener]);
+  }
+
+  private checkName(name: string): void {
+    if (this.states.has(name) || this.longLived.has(name) || !/^[a-z][a-z0-9-]{0,63}$/.test(name))
+      throw new BrokerError('BAD_CONFIG', `expected a unique name of a state in kebab case, found "${name}"`);
   }
 }

@@ -47,17 +47,10 @@ export const compaction = capability(keys, (core, settings) => {
       ? { code: ResponseCode.MESSAGE_ILLEGAL, remark: `the topic ${message.topic} is compacted: a message needs KEYS` }
       : undefined,
   );
-  store.beforeTruncate((offset) => copier.truncate(offset));
-  // A read during the truncation copies the messages again.
-  store.onTruncate((offset) => copier.truncate(offset));
   checkpointer.add((safeEnd) => marks.save(safeEnd, store.dispatchedOffset(), copier.all()));
 
   const neededFrom = ([topic, id]: readonly [string, number]): number =>
     store.logOffsetOf(topic, id, marks.syncedOf(`${topic}_${id}`) ?? 0);
-  store.retention.hold({
-    name: 'compaction',
-    offset: () => queueIds().reduce((lowest, id) => Math.min(lowest, neededFrom(id)), Infinity),
-  });
   core.requests.intercept((request) => serveCompacted(core, request));
   core.admission.addTransfer('compacted messages', (master) => {
     const copies = queueIds().map((id) => copier.open(...id));
@@ -72,7 +65,13 @@ export const compaction = capability(keys, (core, settings) => {
     hasBacklog = copyAll();
     cancelCopy = host.timers.after(hasBacklog ? 0 : COPY_MS, keepCopying);
   };
-  core.admission.addReader('compacted queues', () => hasBacklog);
+  core.state.addLongLived({
+    name: 'compacted-queues',
+    rewind: (offset) => copier.truncate(offset),
+    neededFrom: () => queueIds().reduce((lowest, id) => Math.min(lowest, neededFrom(id)), Infinity),
+    isBehind: () => hasBacklog,
+    digest: () => copier.digest(queueIds()),
+  });
   const stops: (() => void)[] = [];
   return {
     start: () => {

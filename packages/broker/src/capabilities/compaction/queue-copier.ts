@@ -11,7 +11,7 @@ const READ_MESSAGES = 800;
 const MAX_READS = 8;
 
 export interface QueueCopierDeps {
-  readonly host: Pick<Host, 'log'>;
+  readonly host: Pick<Host, 'log' | 'checksums'>;
   readonly store: Pick<
     MessageStore,
     'scan' | 'getMessages' | 'queueOffsetAt' | 'minOffsetInQueue' | 'maxOffsetInQueue'
@@ -103,6 +103,22 @@ export class QueueCopier {
       copy.position = nextBeginOffset;
     }
     return copy.position < end;
+  }
+
+  /**
+   * A hash of the last message of each queue; what precedes it depends on when this replica compacted.
+   * @returns undefined while messages are still to be copied
+   */
+  digest(queueIds: readonly (readonly [topic: string, queueId: number])[]): number | undefined {
+    const { store, host } = this.deps;
+    let digest = 0;
+    for (const [topic, queueId] of queueIds) {
+      const copy = this.copies.get(`${topic}_${queueId}`);
+      if (copy === undefined || copy.position < store.maxOffsetInQueue(topic, queueId)) return undefined;
+      const [last] = copy.queue.get(Math.max(0, copy.queue.maxOffset - 1), 1, 1).messages;
+      if (last !== undefined) digest = (digest ^ host.checksums.crc32(last)) >>> 0;
+    }
+    return digest;
   }
 
   /** Removes the messages from a commit log offset on. */

@@ -6,7 +6,7 @@ import { isForDeletedTopic, type TopicDeletions } from '../../core/destination';
 import { Countdown } from '../../state/countdown';
 import { readQueue } from '../../state/log-reader';
 import type { Leader, LeaderLog, Now } from '../../state/state-machine';
-import { originMarkOf } from '../../state/system-record';
+import { originMarkOf } from '../../core/record-marks';
 
 /** The next queue offset to deliver, by delay level. */
 export type DelayOffsets = Readonly<Record<string, number>>;

@@ -1,8 +1,8 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { numberOf, type StoredMessage, propertyOf } from '@batonmq/message';
+import { TIMER_TOPIC, numberOf, type StoredMessage, propertyOf } from '@batonmq/message';
 import { messagesWithKey } from '../../core/messages-with-key';
 import { DELETE_BODY_CRC, deleteKey } from '../../core/timed-properties';
-import { originMarkOf } from '../../state/system-record';
+import { originMarkOf, originOf } from '../../core/record-marks';
 
 /** The key index rounds times to seconds. */
 const ROUNDING_MS = 2000;
@@ -19,25 +19,16 @@ function copiesInTheLog(store: MessageStore, original: StoredMessage, topic: str
  */
 export function isDelivered(store: MessageStore, original: StoredMessage, topic: string, roll: boolean): boolean {
   const copies = copiesInTheLog(store, original, topic);
-  if (copies.some((copy) => copy.preparedTransactionOffset === originMarkOf(original))) return true;
+  if (copies.some((copy) => originOf(copy) === originMarkOf(original))) return true;
 
   // Java's copies have no origin mark. Content identifies one only if no other timed message has the same.
   const hasUnmarkedCopy = copies.some(
     (copy) =>
-      copy.preparedTransactionOffset === 0 &&
-      copy.physicalOffset > original.physicalOffset &&
-      hasSameContent(copy, original, roll ? 1 : 0),
+      !originOf(copy) && copy.physicalOffset > original.physicalOffset && hasSameContent(copy, original, roll ? 1 : 0),
   );
   if (!hasUnmarkedCopy) return false;
   const candidates = copiesInTheLog(store, original, original.topic).filter((one) => hasSameContent(one, original, 0));
   return candidates.length === 1 && candidates[0]?.physicalOffset === original.physicalOffset;
-}
-
-/** Whether the log has a delete marker for a message. For messages that bypass their slot and its markers. */
-export function isRecalled(store: MessageStore, message: StoredMessage): boolean {
-  // The marker can be older than a rolled copy of the message.
-  const key = propertyOf(message.properties, 'UNIQ_KEY') ?? '';
-  return messagesWithKey(store, message.topic, key).some((marker) => deletes(marker, message));
 }
 
 /** The `TIMER_DEL_UNIQKEY` of the markers that can refer to a message. */
@@ -45,20 +36,17 @@ export const deleteKeyOf = ({ properties }: StoredMessage): string =>
   deleteKey(propertyOf(properties, 'REAL_TOPIC') ?? '', propertyOf(properties, 'UNIQ_KEY') ?? '');
 
 /** Whether a record of the timer topic is a delete marker for `message`. */
-export const deletes = ({ properties }: StoredMessage, message: StoredMessage): boolean =>
+export const deletes = ({ properties }: Pick<StoredMessage, 'properties'>, message: StoredMessage): boolean =>
   propertyOf(properties, 'TIMER_DEL_UNIQKEY') === deleteKeyOf(message) &&
   ['REAL_TOPIC', 'TIMER_OUT_MS'].every(
     (name) => propertyOf(properties, name) === propertyOf(message.properties, name),
   ) &&
   (numberOf(properties, DELETE_BODY_CRC) ?? message.bodyCrc) === message.bodyCrc;
 
-/** Whether the message that a delete marker refers to was delivered before its slot, because a clock was wrong. */
-export function isTargetDelivered(store: MessageStore, markerProperties: string): boolean {
-  const own = (name: string): string => propertyOf(markerProperties, name) ?? '';
-  return messagesWithKey(store, own('REAL_TOPIC'), own('UNIQ_KEY')).some(
-    ({ properties, bodyCrc }) =>
-      propertyOf(properties, 'TIMER_OUT_MS') === own('TIMER_OUT_MS') &&
-      (numberOf(markerProperties, DELETE_BODY_CRC) ?? bodyCrc) === bodyCrc,
+/** The records of the timer topic that a delete marker refers to, as far as the key index knows them. */
+export function targetsOf(store: MessageStore, marker: Pick<StoredMessage, 'properties'>): StoredMessage[] {
+  return messagesWithKey(store, TIMER_TOPIC, propertyOf(marker.properties, 'UNIQ_KEY') ?? '').filter(
+    (message) => propertyOf(message.properties, 'TIMER_DEL_UNIQKEY') === undefined && deletes(marker, message),
   );
 }
 

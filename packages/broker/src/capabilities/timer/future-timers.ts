@@ -1,81 +1,103 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import { TIMER_TOPIC, decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
 import { isForDeletedTopic, type TopicDeletions } from '../../core/destination';
+import { Countdown, aheadByMs } from '../../state/countdown';
 import { readQueue } from '../../state/log-reader';
-import type { Now } from '../../state/state-machine';
+import type { LeaderLog, Now } from '../../state/state-machine';
 import { deleteKeyOf, deletes, isDelivered } from './delivered-copies';
 import { timedRecordOf } from './timer-copy';
 import type { TimerOutput } from './timer-output';
 
 /** Further messages are read as earlier ones are delivered. */
 const MAX_WAITING = 100_000;
-/** After a smaller jump, a message is simply that much late. */
+/** The wheel delivers such a message again, so after a smaller jump it is better to be that much late. */
 const MIN_JUMP_MS = 60_000;
+
+interface Waiting {
+  readonly key: string;
+  readonly putMs: number;
+  readonly delayMs: number;
+  readonly countdown: Countdown;
+  /** The log end when its delay ran out. The delete markers that were accepted in time lie below it. */
+  dueAtLogEnd?: number;
+}
 
 /**
  * Delivers messages with a relative delay that were stored while the master's clock was ahead. Their slot is as wrong as that
- * clock was, so they wait by the monotonic clock from when they are found (decision 17).
+ * clock was, so their delay counts from when they are found (decision 17).
  */
 export class FutureTimers {
-  /** By commit log offset; `dueMs` is monotonic. */
-  private readonly waiting = new Map<number, { readonly dueMs: number; readonly key: string }>();
-  /** The offsets in `waiting` by delete key. Recalls cannot rely on the key index, which may have failed or be disabled. */
+  /** By commit log offset. */
+  private readonly waiting = new Map<number, Waiting>();
+  /** The offsets in `waiting` by delete key. */
   private readonly offsetsByKey = new Map<string, Set<number>>();
+  /** The range of the slots of all such messages, delivered or not. */
+  private slots = { first: Infinity, last: -Infinity };
   /** The next offset to read of the timer topic; undefined while its timestamps are not ahead of the clock. */
   private position: number | undefined;
 
   constructor(
-    private readonly store: MessageStore,
+    private readonly deps: { readonly store: MessageStore; readonly topics: TopicDeletions },
+    private readonly log: LeaderLog,
     private readonly output: TimerOutput,
-    private readonly topics: TopicDeletions,
   ) {}
 
   /** Call after the clock stepped back. */
   rescan(): void {
-    this.waiting.clear();
-    this.offsetsByKey.clear();
     this.position = undefined;
   }
 
-  /** @returns 0 if more work is ready; otherwise Infinity */
-  run(now: Now): number {
-    const { store } = this;
-    const futureMs = now.wallMs + MIN_JUMP_MS;
+  /** False if the message of a delete marker may have been delivered ahead of its slot, by any master. */
+  allowsRecall(deleteKey: string, slotMs: number): boolean {
+    if (slotMs < this.slots.first || slotMs > this.slots.last) return true;
+    const isCertain = (offset: number): boolean =>
+      offset >= this.log.inheritedEnd && this.waiting.get(offset)?.dueAtLogEnd === undefined;
+    const offsets = [...(this.offsetsByKey.get(deleteKey) ?? [])];
+    return offsets.length > 0 && offsets.every(isCertain);
+  }
+
+  /** @returns whether more work is ready */
+  run(now: Now): boolean {
+    const { store } = this.deps;
     const end = store.maxOffsetInQueue(TIMER_TOPIC, 0);
-    if (this.waiting.size === 0 && (end === 0 || store.timeAt(TIMER_TOPIC, 0, end - 1) <= futureMs)) {
+    if (this.waiting.size === 0 && (end === 0 || !isFuture(store.timeAt(TIMER_TOPIC, 0, end - 1), now))) {
       this.position = undefined;
-      return Infinity;
+      return false;
     }
-    const from = (this.position ??= store.offsetByTime(TIMER_TOPIC, 0, futureMs, 'LOWER'));
+    const from = (this.position ??= store.offsetByTime(TIMER_TOPIC, 0, now.wallMs + MIN_JUMP_MS, 'LOWER'));
     if (from < end && this.waiting.size < MAX_WAITING) this.position = this.read(from, now);
     // The rest may have a delete marker.
-    if (this.position > from && this.position < end) return 0;
-    for (const [offset, { dueMs }] of this.waiting) {
-      if (dueMs > now.monotonicMs) continue;
-      if (!this.output.hasBudget) return 0;
-      if (!this.deliver(offset, futureMs)) break;
+    if (this.position > from && this.position < end) return true;
+    for (const [offset, one] of this.waiting) {
+      if (one.dueAtLogEnd === undefined && one.countdown.remainingMs(one.putMs, one.delayMs, now) > 0) continue;
+      if (store.dispatchedOffset() < (one.dueAtLogEnd ??= this.log.end)) continue;
+      if (!this.output.hasBudget) return true;
+      if (!this.deliver(offset, now)) return false;
       this.remove(offset);
     }
-    return Infinity;
+    return false;
   }
 
   /** @returns the next offset */
   private read(from: number, now: Now): number {
-    const { records, next } = readQueue(this.store, TIMER_TOPIC, 0, from);
+    const { records, next } = readQueue(this.deps.store, TIMER_TOPIC, 0, from);
     for (const message of records) {
       const record = timedRecordOf(message);
       const delayMs = relativeDelayOf(message);
       if (record?.remove === true) this.recall(message);
-      else if (delayMs !== undefined && record !== undefined && record.storeTimestamp > now.wallMs + MIN_JUMP_MS)
-        this.add(message, now.monotonicMs + delayMs);
+      else if (delayMs !== undefined && record !== undefined && isFuture(record.storeTimestamp, now)) {
+        this.add(message, record.storeTimestamp, delayMs);
+        this.slots = { first: Math.min(this.slots.first, record.dueMs), last: Math.max(this.slots.last, record.dueMs) };
+      }
     }
     return Math.max(from, next);
   }
 
-  private add(message: StoredMessage, dueMs: number): void {
+  private add(message: StoredMessage, putMs: number, delayMs: number): void {
+    const { physicalOffset: offset } = message;
     const key = deleteKeyOf(message);
-    this.waiting.set(message.physicalOffset, { dueMs, key });
-    this.offsetsByKey.set(key, (this.offsetsByKey.get(key) ?? new Set<number>()).add(message.physicalOffset));
+    if (!this.waiting.has(offset)) this.waiting.set(offset, { key, putMs, delayMs, countdown: new Countdown() });
+    this.offsetsByKey.set(key, (this.offsetsByKey.get(key) ?? new Set<number>()).add(offset));
   }
 
   private remove(offset: number): void {
@@ -88,23 +110,26 @@ export class FutureTimers {
 
   private recall(marker: StoredMessage): void {
     for (const offset of this.offsetsByKey.get(propertyOf(marker.properties, 'TIMER_DEL_UNIQKEY') ?? '') ?? []) {
-      const bytes = this.store.recordAtTrustedOffset(offset);
+      const bytes = this.deps.store.recordAtTrustedOffset(offset);
       if (bytes !== undefined && deletes(marker, decodeMessage(bytes))) this.remove(offset);
     }
   }
 
   /** @returns false if the store is rejecting writes */
-  private deliver(offset: number, futureMs: number): boolean {
-    const bytes = this.store.recordAtTrustedOffset(offset);
+  private deliver(offset: number, now: Now): boolean {
+    const { store, topics } = this.deps;
+    const bytes = store.recordAtTrustedOffset(offset);
     const message = bytes && decodeMessage(bytes);
     const record = message && timedRecordOf(message);
     // If the clock has moved ahead again, the wheel delivers the message.
-    if (message === undefined || record === undefined || record.dueMs <= futureMs) return true;
-    if (isForDeletedTopic(this.topics, record.topic, offset) || isDelivered(this.store, message, record.topic, false))
+    if (message === undefined || record === undefined || !isFuture(record.dueMs, now)) return true;
+    if (isForDeletedTopic(topics, record.topic, offset) || isDelivered(store, message, record.topic, false))
       return true;
     return this.output.deliverAtOnce(message);
   }
 }
+
+const isFuture = (timeMs: number, now: Now): boolean => aheadByMs(timeMs, now.wallMs) > MIN_JUMP_MS;
 
 /** Undefined for an absolute time, and for the rolled copy of another record. */
 function relativeDelayOf({ properties }: StoredMessage): number | undefined {

@@ -1,7 +1,7 @@
 import { CLOCK_AT_PUT, putTime, type MessageInput } from '@batonmq/broker-store';
 import type { TimedRecord } from './files/timer-store';
 import { numberOf, propertyOf, type StoredMessage, TIMER_TOPIC, withoutProperty, withProperty } from '@batonmq/message';
-import { originMarkOf } from '../../state/system-record';
+import { originMarkOf } from '../../core/record-marks';
 
 /** TIMER_ENQUEUE_MS of an overdue message that bypassed the wheel: Java's Long.MAX_VALUE. */
 export const NEVER_IN_WHEEL = '9223372036854775807';

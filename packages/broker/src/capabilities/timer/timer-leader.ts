@@ -1,10 +1,21 @@
 import { CLOCK_TOLERANCE_MS } from '@batonmq/broker-store';
+import { numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
 import type { Leader, LeaderLog, Now } from '../../state/state-machine';
+import { targetsOf } from './delivered-copies';
 import type { Slot } from './files/timer-wheel';
 import { FutureTimers } from './future-timers';
 import { SlotDelivery } from './slot-delivery';
+import { timedRecordOf } from './timer-copy';
 import { TimerOutput, type TimerOutputDeps } from './timer-output';
-import { ALL_SLOTS, doneBelow, partOfSlot, wholeSlot, withRange, type TimerProgress } from './timer-progress';
+import {
+  ALL_SLOTS,
+  deliveredBeforeMs,
+  doneBelow,
+  partOfSlot,
+  wholeSlot,
+  withRange,
+  type TimerProgress,
+} from './timer-progress';
 
 /** The longest waits, with and without pending messages, so that a clock step or a changed setting is noticed. */
 const POLL_MS = 100;
@@ -48,12 +59,22 @@ export class TimerLeader implements Leader<TimerProgress> {
     public progress: TimerProgress | undefined,
   ) {
     this.output = new TimerOutput(deps, log);
-    this.future = new FutureTimers(deps.store, this.output, deps.topics);
+    this.future = new FutureTimers(deps, log, this.output);
   }
 
-  /** Whether it is too late for a delete marker to reach this slot. */
-  hasBegun(slotMs: number): boolean {
-    return this.round !== undefined && this.dueMs(slotMs) <= this.round.wallMs;
+  /** Whether a delete marker that is appended now is certain to come before the delivery of its message. */
+  allowsRecall(marker: Pick<StoredMessage, 'properties'>): boolean {
+    const { store, timers } = this.deps;
+    const slotMs = numberOf(marker.properties, 'TIMER_OUT_MS') ?? 0;
+    if (this.round !== undefined && this.dueMs(slotMs) <= this.round.wallMs) return false;
+    if (!this.future.allowsRecall(propertyOf(marker.properties, 'TIMER_DEL_UNIQKEY') ?? '', slotMs)) return false;
+    if (slotMs >= deliveredBeforeMs(this.progress)) return true;
+    // A clock was ahead, so only the message's offset tells. If the key index lacks it, the recall fails.
+    const isPending = (message: StoredMessage): boolean => {
+      const record = timedRecordOf(message);
+      return record !== undefined && record.phy >= doneBelow(this.progress, timers.assignSlot(record).slotMs);
+    };
+    return targetsOf(store, marker).some(isPending);
   }
 
   step(now: Now): number {
@@ -66,7 +87,7 @@ export class TimerLeader implements Leader<TimerProgress> {
     this.lastWallMs = now.wallMs;
     if (timerStopDequeue) return POLL_MS;
     const pollMs = this.deps.timers.wheel.slots.length > 0 ? POLL_MS : IDLE_MS;
-    return Math.min(pollMs, this.deliverDue(now), this.future.run(now));
+    return Math.min(pollMs, this.deliverDue(now), this.future.run(now) ? 0 : Infinity);
   }
 
   private dueMs(slotMs: number): number {

@@ -3,7 +3,7 @@ import type { Host } from '@batonmq/host';
 import { decodeMessage, type StoredMessage } from '@batonmq/message';
 import { isForDeletedTopic, type TopicDeletions } from '../../core/destination';
 import type { LeaderLog } from '../../state/state-machine';
-import { isDelivered, isRecalled } from './delivered-copies';
+import { isDelivered } from './delivered-copies';
 import { slotTime } from './files/slot-assignment';
 import type { TimerStore } from './files/timer-store';
 import type { SlotPorts, TimerEntry } from './slot-delivery';
@@ -55,9 +55,9 @@ export class TimerOutput implements SlotPorts {
     return this.put(message, roll, String(slotTime(message.storeTimestamp, this.deps.timers.shape.precisionMs)));
   }
 
-  /** Delivers a message ahead of its slot and the delete markers there. @returns false if the store is rejecting writes */
+  /** Delivers a message ahead of its slot. @returns false if the store is rejecting writes */
   deliverAtOnce(message: StoredMessage): boolean {
-    return isRecalled(this.deps.store, message) || this.put(message, false, NEVER_IN_WHEEL);
+    return this.put(message, false, NEVER_IN_WHEEL);
   }
 
   deleted(): void {

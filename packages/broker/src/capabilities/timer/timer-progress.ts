@@ -3,11 +3,11 @@ export type DoneRange = readonly [beforeMs: number, below: number];
 
 /**
  * Which timer messages are delivered, rolled or recalled. Time alone cannot say: after a failover or a clock step, a new
- * message can be due in a slot that was already delivered. No range contains another, and there are usually two or three.
+ * message can be due in a slot that was already delivered. There are usually two ranges.
  */
 export type TimerProgress = readonly DoneRange[];
 
-/** The `beforeMs` of the range that reaches up to the oldest pending message. It absorbs the ranges of a wrong clock. */
+/** The `beforeMs` of the range that reaches up to the oldest pending message. It absorbs all others but the latest. */
 export const ALL_SLOTS = Number.MAX_SAFE_INTEGER;
 
 /** A delete marker counts as this much later than its slot, so that it stays until the slot is finished. */
@@ -31,5 +31,10 @@ export function doneBelow(progress: TimerProgress | undefined, slotMs: number, i
 export function withRange(progress: TimerProgress = [], range: DoneRange): TimerProgress {
   const contains = (a: DoneRange, b: DoneRange): boolean => a[0] >= b[0] && a[1] >= b[1];
   if (range[1] <= 0 || progress.some((one) => contains(one, range))) return progress;
-  return [...progress.filter((one) => !contains(range, one)), range];
+  const latestMs = range[0] === ALL_SLOTS ? deliveredBeforeMs(progress) : undefined;
+  return [...progress.filter((one) => one[0] === latestMs || !contains(range, one)), range];
 }
+
+/** No message of this or a later slot has been delivered by the wheel. */
+export const deliveredBeforeMs = (progress: TimerProgress = []): number =>
+  Math.max(0, ...progress.map(([beforeMs]) => (beforeMs === ALL_SLOTS ? 0 : beforeMs)));

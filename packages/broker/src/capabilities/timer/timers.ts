@@ -4,7 +4,6 @@ import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { capability } from '../../capability';
 import { TIMED_BY } from '../../core/timed-properties';
-import { isTargetDelivered } from './delivered-copies';
 import { wheelShape } from './files/slot-assignment';
 import { encodeTimerCheckpoint } from './files/timer-checkpoint';
 import { TimerStore } from './files/timer-store';
@@ -92,8 +91,9 @@ export const timers = capability(declaration, (core, settings) => {
       if (placed === message || 'code' in placed) return placed;
       const slotMs = numberOf(placed.properties, 'TIMER_OUT_MS') ?? now;
       const isMarker = propertyOf(placed.properties, 'TIMER_DEL_UNIQKEY') !== undefined;
-      // A slot in the future has been delivered only if a clock was ahead.
-      if (isMarker && (state.leader?.hasBegun(slotMs) === true || isTargetDelivered(store, placed.properties)))
+      if (isMarker && state.leader === undefined)
+        return { code: ResponseCode.SYSTEM_BUSY, remark: 'the timer messages are being restored; try again' };
+      if (isMarker && state.leader?.allowsRecall(placed) === false)
         return {
           code: ResponseCode.MESSAGE_ILLEGAL,
           remark: 'timer message illegal: the message to delete is already due',

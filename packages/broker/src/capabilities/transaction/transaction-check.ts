@@ -80,10 +80,11 @@ export class TransactionCheck {
     this.cancelTick = leader.log.scope.timers.after(1, () => this.scan(leader, halves));
   }
 
-  /** Store timestamps stay in the future after a clock was ahead, so the time observed by this master counts too. */
-  private ageOf({ storeTimestamp }: Half, { seenMs }: Checks): number {
+  /** Store timestamps stay in the future after a clock was ahead. */
+  private hasWaited({ storeTimestamp }: Half, { countdown }: Checks, delayMs: number): boolean {
     const { clock } = this.deps.host;
-    return Math.max(clock.wallMs() - storeTimestamp, clock.monotonicMs() - seenMs);
+    const now = { wallMs: clock.wallMs(), monotonicMs: clock.monotonicMs() };
+    return countdown.remainingMs(storeTimestamp, delayMs, now) <= 0;
   }
 
   /** Older than the retention. The time for all checks must have passed too, or a clock step would discard it. */
@@ -91,7 +92,7 @@ export class TransactionCheck {
     const { fileReservedTime, transactionCheckMax, transactionCheckInterval } = this.options;
     const observedMs = this.deps.host.clock.monotonicMs() - checks.seenMs;
     return (
-      this.ageOf(half, checks) > fileReservedTime * 3_600_000 &&
+      this.hasWaited(half, checks, fileReservedTime * 3_600_000) &&
       observedMs > transactionCheckMax * transactionCheckInterval
     );
   }
@@ -104,7 +105,7 @@ export class TransactionCheck {
       return 1;
     }
     const tooOld = this.isExpired(half, checks);
-    if (!tooOld && this.ageOf(half, checks) < (half.immunityMs ?? this.options.transactionTimeOut)) return 0;
+    if (!tooOld && !this.hasWaited(half, checks, half.immunityMs ?? this.options.transactionTimeOut)) return 0;
     const shouldDiscard = tooOld || checks.count >= this.options.transactionCheckMax;
     const producer = shouldDiscard ? undefined : this.producerOf(half);
     if (!shouldDiscard && producer === undefined)

@@ -1,6 +1,7 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Clock } from '@batonmq/host';
 import { HALF_TOPIC } from '@batonmq/message';
+import { Countdown } from '../../state/countdown';
 import type { Leader, LeaderLog } from '../../state/state-machine';
 import { opMessage, type Half } from './half-message';
 import type { OpenTransactions, ResolvedBelow } from './open-transactions';
@@ -16,6 +17,8 @@ export interface Checks {
   count: number;
   /** The monotonic time at which it first considered a check. */
   readonly seenMs: number;
+  /** Until the first check. */
+  readonly countdown: Countdown;
 }
 
 /**
@@ -68,7 +71,11 @@ export class TransactionLeader implements Leader<ResolvedBelow> {
 
   checksOf(half: Half): Checks {
     const known = this.state.halves.get(half.offset) ?? half;
-    const checks = this.checks.get(known) ?? { count: 0, seenMs: this.deps.host.clock.monotonicMs() };
+    const checks = this.checks.get(known) ?? {
+      count: 0,
+      seenMs: this.deps.host.clock.monotonicMs(),
+      countdown: new Countdown(),
+    };
     this.checks.set(known, checks);
     return checks;
   }

@@ -1,45 +1,42 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import { textOf, type Host, type Lifecycle } from '@batonmq/host';
-import { decodeMessage } from '@batonmq/message';
+import type { StoredMessage } from '@batonmq/message';
+import { endOf } from '../../state/log-reader';
+import type { InputReader } from '../../state/long-lived-state';
+import type { StateRuntime } from '../../state/state-runtime';
 import type { Metadata } from './metadata';
+import type { MetadataKey } from './metadata-key';
 import { METADATA_TOPIC, decodeRecord } from './metadata-record';
 
-interface StoredRecord {
-  readonly body: Buffer;
-  readonly physicalOffset: number;
-  readonly end: number;
+interface MetadataApplierDeps {
+  readonly host: Pick<Host, 'cipher' | 'log'>;
+  readonly store: Pick<MessageStore, 'log'>;
+  readonly metadata: Metadata;
+  readonly state: Pick<StateRuntime, 'addLongLived'>;
 }
 
-/**
- * Applies metadata records when the store dispatches them. Dispatch follows the confirm offset in log order, so only
- * confirmed records are applied, each between the messages around it.
- */
+/** Applies confirmed metadata records, each between the messages around it. */
 export class MetadataApplier implements Lifecycle {
   private isRunning = false;
   private isPaused = false;
-  /** The end of the last message read, valid or not. */
-  private readUpTo = 0;
-  private hasFailed = false;
+  private readonly reader: InputReader;
 
-  constructor(
-    private readonly host: Pick<Host, 'cipher' | 'log'>,
-    private readonly store: MessageStore,
-    private readonly metadata: Metadata,
-  ) {
-    store.onArrival((topic) => {
-      if (topic === METADATA_TOPIC) this.catchUp();
+  constructor(private readonly deps: MetadataApplierDeps) {
+    const { metadata } = deps;
+    this.reader = deps.state.addLongLived({
+      name: 'metadata',
+      input: {
+        topic: METADATA_TOPIC,
+        isEncrypted: true,
+        from: () => (this.isApplying ? metadata.position : undefined),
+        apply: (record) => this.apply(record),
+        applied: () => this.save(),
+      },
+      rewind: (logEnd) => metadata.limitTo(logEnd),
+      neededFrom: () =>
+        Math.min(metadata.replayFrom, metadata.followsLog && !this.isApplying ? metadata.position : Infinity),
+      digest: () => (this.isApplying ? parseInt(metadata.digest, 16) : undefined),
     });
-    store.onTruncate((logEnd) => {
-      this.readUpTo = 0;
-      metadata.limitTo(logEnd);
-    });
-  }
-
-  /** The lowest log offset that retention must keep. */
-  get neededFrom(): number {
-    const { key, position, replayFrom } = this.metadata;
-    const mayLag = !this.isRunning || this.isPaused || this.hasFailed;
-    return key !== undefined && mayLag ? Math.min(position, replayFrom) : replayFrom;
   }
 
   /** Replays the records after the snapshot. Call after all listeners have loaded their state. */
@@ -59,44 +56,30 @@ export class MetadataApplier implements Lifecycle {
 
   resume(): void {
     this.isPaused = false;
-    this.readUpTo = 0;
+    this.reader.restart();
     this.catchUp();
   }
 
   /** Applies all dispatched records after the current position. @throws HostError if the log cannot be read */
   catchUp(): void {
-    const { host, store, metadata } = this;
-    const { key, position } = metadata;
-    if (!this.isRunning || this.isPaused || key === undefined) return;
-    this.hasFailed = true;
-    const end = store.maxOffsetInQueue(METADATA_TOPIC, 0);
-    for (let index = this.firstUnread(end); index < end; index += 1) {
-      const message = this.read(index);
-      if (message === undefined) continue;
-      const record = decodeRecord(host, key, message, store.log.fileSize);
-      if (record !== undefined) metadata.apply(record.changes, message.end, message.physicalOffset);
-      else host.log.warn({ offset: message.physicalOffset }, 'ignoring a metadata record that fails authentication');
-      this.readUpTo = message.end;
-    }
-    this.hasFailed = false;
-    if (metadata.position === position) return;
+    this.reader.catchUp();
+  }
+
+  private get isApplying(): boolean {
+    return this.isRunning && !this.isPaused && this.deps.metadata.followsLog;
+  }
+
+  private apply(message: StoredMessage): void {
+    const { host, store, metadata } = this.deps;
+    const record = decodeRecord(host, metadata.key as MetadataKey, message, store.log.fileSize);
+    if (record !== undefined) metadata.apply(record.changes, endOf(message), message.physicalOffset);
+    else host.log.warn({ offset: message.physicalOffset }, 'ignoring a metadata record that fails authentication');
+  }
+
+  private save(): void {
+    const { host, metadata } = this.deps;
     metadata.flush().catch((error: unknown) => {
       host.log.warn({ error: textOf(error) }, 'failed to save the metadata snapshot; the commit log has the change');
     });
-  }
-
-  private firstUnread(end: number): number {
-    const from = Math.max(this.metadata.position, this.readUpTo);
-    const min = Math.max(0, this.store.minOffsetInQueue(METADATA_TOPIC, 0));
-    let index = end;
-    while (index > min && this.store.logOffsetOf(METADATA_TOPIC, 0, index - 1) >= from) index -= 1;
-    return index;
-  }
-
-  private read(index: number): StoredRecord | undefined {
-    const bytes = this.store.recordAtTrustedOffset(this.store.logOffsetOf(METADATA_TOPIC, 0, index));
-    if (bytes === undefined) return undefined;
-    const { body, physicalOffset } = decodeMessage(bytes);
-    return { body, physicalOffset, end: physicalOffset + bytes.length };
   }
 }

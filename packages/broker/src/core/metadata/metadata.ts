@@ -32,7 +32,7 @@ export class Metadata {
   position = 0;
   /** Changes when edited files are imported, so that other replicas notice although the log has no record of it. */
   revision = '';
-  /** Undefined if the tables do not derive from the log: a slave then needs a snapshot, and a master a new key. */
+  /** Authenticates the records that the tables follow. Only `setKey` and `dropKey` change it. */
   key: MetadataKey | undefined;
   /** In registration order, which is also the order in which snapshots are installed. */
   readonly tables = new Map<string, MetadataTable<unknown>>();
@@ -53,6 +53,11 @@ export class Metadata {
     this.keyFile = new KeyFile(host, files.directory);
     this.markFile = files.file('topics.json');
     this.markFile.holds(() => (this.savedMark === undefined ? {} : { [MARK_FIELD]: this.savedMark }));
+  }
+
+  /** Whether the tables derive from the log. If not, a slave needs a snapshot, and a master a new key. */
+  get followsLog(): boolean {
+    return this.key !== undefined;
   }
 
   /**
@@ -187,13 +192,14 @@ export class Metadata {
 
   /** Invalidates a snapshot that is ahead of the log: it may contain records that no longer exist. */
   limitTo(logEnd: number): void {
-    if (this.key !== undefined && this.position <= logEnd) return;
+    if (this.followsLog && this.position <= logEnd) return;
     this.position = Math.min(this.position, logEnd);
     for (const table of this.tables.values()) table.rewind(logEnd);
     this.dropKey();
   }
 
-  private get digest(): string {
+  /** A hash of all tables, in hex. */
+  get digest(): string {
     const digests = [...this.tables.values()].map(({ digest }) => digest).join();
     return this.host.checksums.crc32(Buffer.from(digests)).toString(16);
   }

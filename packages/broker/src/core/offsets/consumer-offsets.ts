@@ -143,6 +143,12 @@ export class ConsumerOffsets {
     for (const group of this.groupsOf(topic)) this.remove(`${topic}@${group}`, false);
   }
 
+  /** Moves all groups to the start of a queue that has just got its first message. */
+  restartQueue(topic: string, queueId: number): void {
+    for (const group of this.groupsOf(topic))
+      if (this.query(topic, group, queueId) !== undefined) this.commit(topic, group, queueId, 0);
+  }
+
   removeGroup(group: string): void {
     for (const topic of this.topicsOf(group)) this.remove(`${topic}@${group}`, false);
   }

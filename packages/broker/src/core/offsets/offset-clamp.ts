@@ -1,6 +1,6 @@
 import type { BrokerCore } from '../core';
 
-type OffsetClampDeps = Pick<BrokerCore, 'store' | 'tables' | 'offsets'>;
+type OffsetClampDeps = Pick<BrokerCore, 'store' | 'state' | 'tables' | 'offsets'>;
 
 /**
  * Lowers the consumer offsets that are past the end of their queue, on disk, before the log continues in a new epoch.
@@ -14,8 +14,12 @@ export class OffsetClamp {
   private source: string | undefined;
 
   constructor(private readonly deps: OffsetClampDeps) {
-    deps.store.beforeTruncate((offset) => {
-      if (offset < deps.store.dispatchedOffset()) this.source = undefined;
+    deps.state.addLongLived({
+      name: 'consumer-offsets',
+      rewind: (offset) => {
+        deps.offsets.invalidateChecks();
+        if (offset < deps.store.dispatchedOffset()) this.source = undefined;
+      },
     });
   }
 

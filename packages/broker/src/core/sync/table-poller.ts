@@ -23,7 +23,7 @@ export class TablePoller {
    */
   async poll(session: SyncSession, topics: RemotingCommand, logEnd: number): Promise<void> {
     const { metadata } = this;
-    if (metadata.key !== undefined) {
+    if (metadata.followsLog) {
       metadata.dropKey();
       this.applied.clear();
     }

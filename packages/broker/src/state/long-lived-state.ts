@@ -1,0 +1,85 @@
+import type { MessageStore, RetentionHold } from '@batonmq/broker-store';
+import type { Logger } from '@batonmq/host';
+import type { StoredMessage } from '@batonmq/message';
+import { isSystemRecord } from '../core/record-marks';
+import { LogReader, endOf } from './log-reader';
+
+/**
+ * State that outlives the records it came from, such as a table of topics. The log cannot rebuild it, so unlike a
+ * `StateMachine` it keeps its own files, and after a truncation it is rewound instead of replaced.
+ */
+export interface LongLivedState extends Pick<RetentionHold, 'yieldsToFullDisk' | 'yieldsToForcedCleaning'> {
+  /** In kebab case. */
+  readonly name: string;
+  readonly input?: OrderedInput;
+  /**
+   * Durably forgets whatever came from the log at or after a commit log offset. Called before a truncation, which is
+   * abandoned if this fails, and again after it.
+   */
+  rewind?(offset: number): void;
+  /** The commit log offset from which retention must keep the log; Infinity if none is needed. */
+  neededFrom?(): number;
+  /** Whether a takeover would have to wait noticeably. Must be cheap. */
+  isBehind?(): boolean;
+  /** Equal on replicas that have dispatched the same log; undefined while that does not hold. */
+  digest?(): number | undefined;
+}
+
+/** A system topic whose records take effect between the messages around them, because they are applied within dispatch. */
+export interface OrderedInput {
+  readonly topic: string;
+  /** Whether `apply` authenticates records itself. Otherwise it gets only those made by `systemRecord`. */
+  readonly isEncrypted?: boolean;
+  /** The commit log offset of the first record to apply; undefined to apply none for now. */
+  from(): number | undefined;
+  /** If it throws, the next `catchUp` repeats it. */
+  apply(record: StoredMessage): void;
+  /** Called after one or more records. */
+  applied?(): void;
+}
+
+/** Reads the input of a long-lived state. */
+export class InputReader {
+  /** The end of the last record that was read, valid or not. */
+  private readTo = 0;
+
+  constructor(
+    private readonly deps: { readonly store: MessageStore; readonly log: Logger },
+    private readonly input: OrderedInput,
+  ) {}
+
+  /** The commit log offset of the first dispatched record that is not applied; Infinity if there is none. */
+  get nextOffset(): number {
+    return this.open()?.nextOffset ?? Infinity;
+  }
+
+  /** Applies all dispatched records. @throws HostError; what `apply` throws */
+  catchUp(): void {
+    const { input, readTo } = this;
+    const from = this.from();
+    const apply = (record: StoredMessage): void => {
+      const { topic, physicalOffset: offset } = record;
+      if (offset < (from ?? Infinity)) return;
+      if (input.isEncrypted === true || isSystemRecord(record)) input.apply(record);
+      else this.deps.log.warn({ topic, offset }, 'ignoring a record that a client wrote to a system topic');
+      this.readTo = endOf(record);
+    };
+    for (const reader = this.open(); reader?.take(apply) === true;);
+    if (this.readTo > readTo) input.applied?.();
+  }
+
+  /** Makes the next `catchUp` start at `OrderedInput.from`. */
+  restart(): void {
+    this.readTo = 0;
+  }
+
+  private from(): number | undefined {
+    const from = this.input.from();
+    return from === undefined ? undefined : Math.max(from, this.readTo);
+  }
+
+  private open(): LogReader | undefined {
+    const from = this.from();
+    return from === undefined ? undefined : new LogReader(this.deps.store, [this.input.topic], from);
+  }
+}

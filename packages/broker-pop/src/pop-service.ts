@@ -1,4 +1,4 @@
-import type { LeaderLog, StateHandle } from '@batonmq/broker';
+import type { BrokerCore, LeaderLog, StateHandle } from '@batonmq/broker';
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Host, Scope } from '@batonmq/host';
 import { originalTopic } from '@batonmq/protocol';
@@ -39,6 +39,7 @@ export interface PopDeps
   readonly groups: RequestValidatorDeps['groups'] & RetryTopicDeps['groups'];
   readonly offsets: RedeliveryDeps['offsets'] & RetryTopicDeps['offsets'];
   readonly tenants: PopRequestDeps['tenants'];
+  readonly timersPendingFrom: BrokerCore['timersPendingFrom'];
   readonly priorityFactor: PriorityFactor;
   readonly recordStart: QueuePopperDeps['recordStart'];
   /** Creates a topic if it does not exist. */
@@ -181,6 +182,7 @@ export class PopService {
 
   /** A message has become visible. */
   arrived(topic: string, queueId: number, maxOffset: number, tagsCode: number): void {
+    if (topic === this.reviveTopic) this.revival.wake();
     this.suspended.arrived(topic, queueId, maxOffset, tagsCode);
     this.suspendedNotifications.arrived(topic, queueId, maxOffset, tagsCode);
   }
@@ -217,17 +219,17 @@ export class PopService {
   }
 
   private leadRevival(log: LeaderLog, progress: ReviveOffsets | undefined): ReviveLeader {
-    const { host, store, topics } = this.deps;
+    const { host, store, topics, timersPendingFrom } = this.deps;
     const { points, counts, redelivery, reviveTopic: topic, settings } = this;
     const length = topics.get(topic)?.readQueueNums ?? settings().reviveQueueNum;
     const revivers = Array.from({ length }, (_, queueId) => {
       // A queue that has expired and lost its files restarts at 0.
       const from = Math.min(progress?.[queueId] ?? 0, store.queueOffsetAt(topic, queueId, log.inheritedEnd));
-      return new Reviver({ host, store, points, counts, redelivery }, topic, queueId, from);
+      return new Reviver({ host, store, counts, redelivery }, topic, queueId, from);
     });
     const future = new FutureCheckpoints({ store, points, redelivery }, topic);
     const options = { intervalMs: () => settings().reviveInterval, revivedCount: () => redelivery.count };
-    return new ReviveLeader(host.log, revivers, future, options, progress);
+    return new ReviveLeader({ logger: host.log, log, timersPendingFrom, ...options }, revivers, future, progress);
   }
 
   /** Drops all master state. The next master redelivers the messages that have no durable checkpoint. */

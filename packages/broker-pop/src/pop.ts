@@ -122,6 +122,7 @@ function partsOf(core: BrokerCore): PopDeps {
   return {
     ...{ host, store, queues, role, topics, groups, offsets, traffic, tenants },
     state: core.state,
+    timersPendingFrom: (logEnd) => core.timersPendingFrom(logEnd),
     orderFile: core.file('consumerOrderInfo.json'),
     compile: (expressionType, expression) => filters.compile(expressionType, expression),
     priorityFactor: (topic, group) =>

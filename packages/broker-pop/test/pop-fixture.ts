@@ -54,6 +54,7 @@ export class PopFixture {
   /** Makes checkpoint and ack writes fail. */
   rejects = false;
   private host!: Host;
+  private readonly pendingSlots = new Map<MessageInput, number>();
   private state!: StateRuntime;
   /** Scheduled messages. Each has a record in the log. */
   private timed: { readonly message: MessageInput; readonly dueMs: number; readonly logEnd: number }[] = [];
@@ -129,6 +130,8 @@ export class PopFixture {
           query: (topic, group, queueId) => offsets.get(key(topic, group, queueId)),
           commit: (topic, group, queueId, offset) => offsets.set(key(topic, group, queueId), offset),
         },
+        timersPendingFrom: (logEnd) =>
+          logEnd <= store.dispatchedOffset() ? Math.min(...this.pendingSlots.values()) : undefined,
         tenants: new Tenants(1 << 28),
         recordStart: () => {},
         makeTopic: (name, queues) => this.makeTopic(name, queues),
@@ -162,12 +165,16 @@ export class PopFixture {
   private deliverLater(message: MessageInput, dueMs: number): void {
     const { store, host } = this;
     const copy = { ...message, body: Buffer.from(message.body) };
-    host.timers.after(Math.max(0, dueMs - host.clock.wallMs()), () => store.put(copy));
+    this.pendingSlots.set(copy, dueMs);
+    host.timers.after(Math.max(0, dueMs - host.clock.wallMs()), () => {
+      void store.whenDispatched(store.put(copy).endOffset).then(() => this.pendingSlots.delete(copy));
+    });
   }
 
   /** Simulates a power loss: unflushed data is lost, but the latest consumer offsets survive. */
   async losePower(): Promise<void> {
     this.world.machine('m').crash();
+    this.pendingSlots.clear();
     await this.start();
     const logEnd = this.store.log.maxOffset();
     this.timed = this.timed.filter((one) => one.logEnd <= logEnd);

@@ -96,9 +96,9 @@ describe('pop', () => {
     for (let left = 16; left > 0; left -= 1) for (const one of work.take()) await work.ack(one);
     const { run } = Reviver.prototype;
     const read: number[] = [];
-    const spy = jest.spyOn(Reviver.prototype, 'run').mockImplementation(function (this: Reviver) {
+    const spy = jest.spyOn(Reviver.prototype, 'run').mockImplementation(function (this: Reviver, ackedUntilMs) {
       const before = this.unread;
-      const more = run.call(this);
+      const more = run.call(this, ackedUntilMs);
       read.push(before - this.unread);
       return more;
     });

@@ -17,7 +17,7 @@ export type { StateHandle } from './state/derived-state';
 export { readQueue } from './state/log-reader';
 export type { JavaAdapter, Leader, LeaderLog, Now, StateMachine } from './state/state-machine';
 export { systemRecord } from './state/system-record';
-export { isSystemRecord, originMarkOf, retryOwnerMark } from './core/record-marks';
+export { isSystemRecord, originMarkOf, originOf, retryOwnerMark } from './core/record-marks';
 export { Countdown, MAX_CLOCK_SKEW_MS, aheadByMs } from './state/countdown';
 export type { LongLivedState } from './state/long-lived-state';
 export { LockJournal } from './core/locks/lock-journal';

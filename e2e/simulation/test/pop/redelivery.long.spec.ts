@@ -158,7 +158,8 @@ describe('after the clock was ahead', () => {
     await at.ack(b);
     if (failsOver) await at.loseMaster('switch');
     await at.send('d');
-    expect(bodies(await at.pop())).toEqual(['d']);
+    // The invisible time of c has ended if the clock stayed ahead.
+    expect(bodies(await at.pop()).sort()).toEqual(forMs > 0 ? ['c', 'd'] : ['d']);
     expect((await at.drain(20_000)).sort()).toEqual(['c', 'd']);
     await at.loseMaster('switch');
     expect(await at.drain(10_000)).toEqual([]);

@@ -72,9 +72,9 @@ export const subjects = {
   },
   'pop redeliveries': {
     capabilities: [timers, pop],
-    properties: { reviveQueueNum: '1', popFromRetryProbability: '0', reviveInterval: '250' },
+    properties: { reviveQueueNum: '1', popFromRetryProbability: '0' },
     send: (broker, body) => send(broker, body, '').then(() => popOne(broker, { invisibleTime: '3000' })),
-    settleMs: 18_000,
+    settleMs: 9000,
     outputTopic: '%RETRY%g_T',
     expected: poppedIn,
     allowsDuplicates: true,

@@ -3,7 +3,7 @@ import type { MessageInput } from '@batonmq/broker-store';
 import { formatPopHandle, renewalKey, type PopHandle } from '@batonmq/protocol';
 import type { Ack } from '../records/ack';
 import { reviveTime, type CheckPoint } from '../records/check-point';
-import { REVIVE_GROUP, ackMessage, pointMessage } from '../records/revive-message';
+import { ackMessage, pointMessage } from '../records/revive-message';
 import type { PopCounts } from '../pop-metrics';
 import type { InFlightBatches } from './in-flight-batches';
 import type { CheckpointBuffer } from './checkpoint-buffer';
@@ -78,16 +78,6 @@ export class CheckpointWriter {
     if (typeof end === 'string' && aheadByMs(ack.popTime, now) > 0) end = putFor(now + MAX_CLOCK_SKEW_MS);
     if (typeof end === 'number') this.counts.stored.ACK.add(ack.topic, ack.group, 1, 0);
     return end;
-  }
-
-  /**
-   * Writes a marker that only advances the time of a revive queue.
-   * @returns whether it was stored
-   */
-  mark(reviveQueueId: number, dueMs: number): boolean {
-    const id = { topic: this.topic, group: REVIVE_GROUP, queueId: reviveQueueId, startOffset: 0, popTime: dueMs };
-    const ack = { ...id, brokerName: '', offsets: [0] };
-    return typeof this.put(ackMessage(this.topic, reviveQueueId, ack, dueMs, this.clock.wallMs())) === 'number';
   }
 
   /** Writes expired buffered checkpoints. Called periodically. */

@@ -1,4 +1,4 @@
-import type { Leader, Now, StateMachine } from '@batonmq/broker';
+import type { Leader, LeaderLog, Now, StateMachine } from '@batonmq/broker';
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
 import { textOf, type Logger } from '@batonmq/host';
 import type { GroupOffsets } from '../in-flight/in-flight-batches';
@@ -9,39 +9,74 @@ import type { Reviver } from './reviver';
 /** By revive queue: the offset below which all checkpoints are acked or revived. */
 export type ReviveOffsets = readonly number[];
 
-/** While a backlog is read and nothing is revived, progress is recorded this often. */
+/** While nothing is revived, progress is recorded this often. */
 const PROGRESS_MS = 1000;
+/** While an expired checkpoint waits for the timer or the store. */
+const POLL_MS = 20;
+
+export interface ReviveLeaderDeps {
+  readonly logger: Logger;
+  readonly log: Pick<LeaderLog, 'end'>;
+  /** See `BrokerCore.timersPendingFrom`. */
+  timersPendingFrom(logEnd: number): number | undefined;
+  intervalMs(): number;
+  /** How many messages have been revived since the start. */
+  revivedCount(): number;
+}
 
 /** Runs the revivers of all queues on the master. */
 export class ReviveLeader implements Leader<ReviveOffsets> {
-  private recorded = { atMs: 0, revived: 0 };
+  private recorded = { atMs: -Infinity, revived: 0 };
+  /** The log end at a time when a checkpoint had expired. Its timely acks lie below it, in the timer or the revive topic. */
+  private expiry: { readonly wallMs: number; readonly logEnd: number } | undefined;
 
-  /** @param revivedCount how many messages have been revived since the start */
   constructor(
-    private readonly log: Logger,
+    private readonly deps: ReviveLeaderDeps,
     readonly revivers: readonly Reviver[],
     readonly future: FutureCheckpoints,
-    private readonly options: { intervalMs(): number; revivedCount(): number },
     public progress: ReviveOffsets | undefined,
   ) {}
 
   step(now: Now): number {
-    const { monotonicMs } = now;
+    const ackedUntilMs = this.ackedUntil(now);
+    const tasks = [...this.revivers.map((one) => () => one.run(ackedUntilMs)), () => this.future.run(now)];
     let hasMore = false;
-    for (const task of [...this.revivers, this.future]) {
+    let pollMs = POLL_MS;
+    for (const task of tasks) {
       try {
-        hasMore = task.run(now) || hasMore;
+        hasMore = task() || hasMore;
       } catch (error) {
-        this.log.error({ error: textOf(error) }, 'failed to revive messages; retrying');
+        this.deps.logger.error({ error: textOf(error) }, 'failed to revive messages; retrying');
+        pollMs = Infinity;
       }
     }
-    const revived = this.options.revivedCount();
-    const isDue = !hasMore || revived !== this.recorded.revived || monotonicMs - this.recorded.atMs >= PROGRESS_MS;
-    if (isDue && this.revivers.some(({ progress }, queueId) => progress !== (this.progress?.[queueId] ?? 0))) {
-      this.progress = this.revivers.map(({ progress }) => progress);
-      this.recorded = { atMs: monotonicMs, revived };
-    }
-    return hasMore ? 0 : this.options.intervalMs();
+    const recordInMs = this.record(now);
+    return hasMore ? 0 : Math.min(this.deps.intervalMs(), recordInMs, Math.max(pollMs, this.dueMs - now.wallMs));
+  }
+
+  private get dueMs(): number {
+    return Math.min(...this.revivers.map(({ dueMs }) => dueMs));
+  }
+
+  /** @returns the time up to which the timer has put all timely acks into the revive queues */
+  private ackedUntil({ wallMs }: Now): number {
+    if (this.expiry === undefined && this.dueMs > wallMs) return -Infinity;
+    const expiry = (this.expiry ??= { wallMs, logEnd: this.deps.log.end });
+    const pendingFromMs = this.deps.timersPendingFrom(expiry.logEnd);
+    if (pendingFromMs === undefined) return -Infinity;
+    this.expiry = undefined;
+    return Math.min(expiry.wallMs, pendingFromMs - 1);
+  }
+
+  /** @returns the milliseconds until progress that is not recorded yet should be */
+  private record({ monotonicMs }: Now): number {
+    if (this.revivers.every(({ progress }, queueId) => progress === (this.progress?.[queueId] ?? 0))) return Infinity;
+    const revived = this.deps.revivedCount();
+    const waitMs = revived === this.recorded.revived ? this.recorded.atMs + PROGRESS_MS - monotonicMs : 0;
+    if (waitMs > 0) return waitMs;
+    this.progress = this.revivers.map(({ progress }) => progress);
+    this.recorded = { atMs: monotonicMs, revived };
+    return Infinity;
   }
 }
 

@@ -26,10 +26,13 @@ describe('a revive queue', () => {
     expect([left(), tracker.progress, tracker.next]).toEqual([undefined, 8, 11]);
   });
 
-  it('reports the delivery time that makes all checkpoints due', () => {
-    expect(tracker.dueAfter).toBeUndefined();
+  it('needs no later record once the timer has delivered all timely acks', () => {
     tracker.readPoint(7, 10_000, point(0, 1000));
-    expect(tracker.dueAfter).toBe(13_001);
+    expect([tracker.due(10_999), tracker.due(11_000)?.left.size]).toEqual([undefined, 3]);
+  });
+
+  it('takes the time from any later record', () => {
+    tracker.readPoint(7, 10_000, point(0, 1000));
     tracker.readAck(8, 13_000, nothing);
     expect(left()).toBeUndefined();
     tracker.readAck(7, 13_001, nothing);

@@ -54,11 +54,6 @@ export class ReviveTracker {
     return first?.dueMs;
   }
 
-  /** Reading a record with this delivery time makes every open checkpoint due. Undefined if none is open. */
-  get dueAfter(): number | undefined {
-    return this.open.size === 0 ? undefined : this.lastReviveTime + ACK_GRACE_MS + 1;
-  }
-
   /** @param deliverMs the record's scheduled delivery time */
   readPoint(offset: number, deliverMs: number, point: CheckPoint, writtenAt = Infinity): void {
     this.note(offset, deliverMs);
@@ -93,12 +88,15 @@ export class ReviveTracker {
     this.lastRead = Math.max(this.lastRead, offset);
   }
 
-  /** Returns the oldest checkpoint if it is expired or fully acked. Call after each record, and `close` the result. */
-  due(): OpenCheckpoint | undefined {
+  /**
+   * Returns the oldest checkpoint if it is expired or fully acked. Call after each record, and `close` the result.
+   * @param ackedUntilMs all timely acks of the checkpoints that expire by this time have been read
+   */
+  due(ackedUntilMs = -Infinity): OpenCheckpoint | undefined {
     const [first] = this.open.values();
     if (first === undefined) return undefined;
     if (first.left.size === 0) return first;
-    const isOver = this.delivered - first.dueMs > ACK_GRACE_MS;
+    const isOver = first.dueMs <= ackedUntilMs || this.delivered - first.dueMs > ACK_GRACE_MS;
     return isOver || this.open.size > this.maxOpen ? first : undefined;
   }
 

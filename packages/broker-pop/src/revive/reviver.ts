@@ -1,8 +1,7 @@
-import { MAX_CLOCK_SKEW_MS, readQueue } from '@batonmq/broker';
+import { MAX_CLOCK_SKEW_MS, originOf, readQueue } from '@batonmq/broker';
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
 import { numberOf, type StoredMessage } from '@batonmq/message';
-import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
 import type { PopCounts } from '../pop-metrics';
 import { decodeReviveRecord } from '../records/revive-message';
 import type { Redelivery } from './redelivery';
@@ -11,7 +10,6 @@ import { ReviveTracker } from './revive-tracker';
 export interface ReviverDeps {
   readonly host: Pick<Host, 'clock' | 'timers' | 'log'>;
   readonly store: Pick<MessageStore, 'scan' | 'maxOffsetInQueue'>;
-  readonly points: CheckpointWriter;
   readonly counts: PopCounts;
   readonly redelivery: Redelivery;
 }
@@ -21,16 +19,10 @@ export interface ReviverDeps {
  * tick reads a fraction of the backlog, so batches are large only when the reviver is falling behind.
  */
 const recordsPerTick = (unread: number): number => Math.min(512, Math.max(4, Math.ceil(unread / 16)));
-/** Minimum delay that makes a marker go through the timer wheel, and so arrive in order. */
-const SOON_MS = 1000;
-/** A marker this overdue is considered lost and is replaced. */
-const LOST_MS = 60_000;
 
 /** Consumes one revive queue on the master and copies unacked messages to their retry topic. */
 export class Reviver {
   private readonly tracker: ReviveTracker;
-  /** Delivery time of the pending marker; 0 if there is none. */
-  private markedMs = 0;
 
   /** @param from the queue offset below which all checkpoints are processed */
   constructor(
@@ -44,8 +36,7 @@ export class Reviver {
 
   /** How overdue the oldest open checkpoint is; 0 if there is none. */
   lagMs(): number {
-    const due = this.tracker.firstReviveTime;
-    return due === undefined ? 0 : Math.max(0, this.deps.host.clock.wallMs() - due);
+    return Math.max(0, this.deps.host.clock.wallMs() - this.dueMs);
   }
 
   /** The queue offset below which all checkpoints are processed. */
@@ -58,31 +49,22 @@ export class Reviver {
     return Math.max(0, this.deps.store.maxOffsetInQueue(this.topic, this.queueId) - this.tracker.next);
   }
 
-  /** @returns whether more records are ready */
-  run(): boolean {
-    const read = this.read();
-    this.dropFutureTimes();
-    if (read === 'all') this.mark();
-    return read === 'more';
-  }
-
-  /** The timer delivers a checkpoint just before it expires, so a later time comes from a wrong clock or a bad record. */
-  private dropFutureTimes(): void {
-    const latestMs = this.deps.host.clock.wallMs() + MAX_CLOCK_SKEW_MS;
-    this.tracker.expireBy(latestMs);
-    if (this.markedMs > latestMs + MAX_CLOCK_SKEW_MS) this.markedMs = 0;
+  /** When the oldest open checkpoint expires, in epoch ms; Infinity if there is none. */
+  get dueMs(): number {
+    return this.tracker.firstReviveTime ?? Infinity;
   }
 
   /**
-   * Advances time in an idle queue. Acks may still be in the timer, so this schedules a marker that arrives after all
-   * timely acks. Java brokers treat it as an ack without a checkpoint.
+   * @param ackedUntilMs the queue has all timely acks of the checkpoints that expire by this time
+   * @returns whether more records are ready
    */
-  private mark(): void {
-    const { dueAfter } = this.tracker;
-    const now = this.deps.host.clock.wallMs();
-    if (dueAfter === undefined || now < this.markedMs + LOST_MS) return;
-    const dueMs = Math.max(dueAfter, now + SOON_MS);
-    if (this.deps.points.mark(this.queueId, dueMs)) this.markedMs = dueMs;
+  run(ackedUntilMs: number): boolean {
+    const { tracker } = this;
+    const read = this.read();
+    // The timer delivers a checkpoint just before it expires, so a later time comes from a wrong clock or a bad record.
+    tracker.expireBy(this.deps.host.clock.wallMs() + MAX_CLOCK_SKEW_MS);
+    if (read === 'all') this.reviveDue(ackedUntilMs);
+    return read === 'more';
   }
 
   /** @returns `stuck` if the store is rejecting writes */
@@ -107,11 +89,10 @@ export class Reviver {
   }
 
   private take(message: StoredMessage): void {
-    const { queueOffset, physicalOffset, preparedTransactionOffset: timerMark } = message;
+    const { queueOffset, physicalOffset } = message;
     const deliverMs = numberOf(message.properties, 'TIMER_DELIVER_MS') ?? 0;
-    if (deliverMs >= this.markedMs) this.markedMs = 0;
     // A copy delivered by the timer points into its timer record.
-    const writtenAt = timerMark > 0 ? timerMark : physicalOffset;
+    const writtenAt = originOf(message) ?? physicalOffset;
     const { point, ack } = decodeReviveRecord(message);
     const record = point ?? ack;
     if (record !== undefined)
@@ -122,8 +103,8 @@ export class Reviver {
   }
 
   /** @returns false if the store is rejecting writes; the checkpoint stays open */
-  private reviveDue(): boolean {
-    for (let due = this.tracker.due(); due !== undefined; due = this.tracker.due()) {
+  private reviveDue(ackedUntilMs?: number): boolean {
+    for (let due = this.tracker.due(ackedUntilMs); due !== undefined; due = this.tracker.due(ackedUntilMs)) {
       for (const offset of due.left) {
         if (this.deps.redelivery.revive(due, offset, this.queueId) === undefined) return false;
         due.left.delete(offset);

@@ -102,6 +102,11 @@ export class BrokerCore implements Lifecycle {
   publishers: Publishers | undefined;
   /** The commit log offset below which all timer messages are durably delivered; Infinity without a timer. */
   oldestPendingTimer: () => number = () => Infinity;
+  /**
+   * The earliest slot time (epoch ms) of the timer messages whose delivery is not confirmed; Infinity if there are none.
+   * Undefined until those below the commit log offset `logEnd` are known.
+   */
+  timersPendingFrom: (logEnd: number) => number | undefined = () => Infinity;
   /** Hooks that validate or redirect a message before it is stored. */
   readonly putHooks = new PutHooks();
   /** The progress that slaves sync from their master. */

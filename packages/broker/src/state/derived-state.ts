@@ -162,7 +162,7 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
 
   wake(): void {
     this.stepAtMs = 0;
-    this.schedule(0);
+    if (this.role !== undefined && !this.isFailing) this.schedule(0);
   }
 
   catchUp(): boolean {

@@ -65,6 +65,8 @@ export const timers = capability(declaration, (core, settings) => {
     };
   };
   core.oldestPendingTimer = () => state.neededFrom();
+  core.timersPendingFrom = (logEnd) =>
+    state.appliedOffset < logEnd ? undefined : (wheel.slots[0]?.timeMs ?? Infinity);
   topics.reserve({ topicName: TIMER_TOPIC, queues: 1, closed: true });
   const delays = new TimerDelays();
   if (settings.enableMessageStoreMetrics)

@@ -9,6 +9,10 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 /** Specs that read FUZZ, with each test's share of 1,000 inputs. Decoders are about 100 times faster than listeners. */
 const specs = {
   'packages/protocol/test/fuzz': 180,
+  'packages/message/test/fuzz': 10,
+  'packages/auth/test/fuzz': 30,
+  'packages/broker-pop/test/fuzz': 30,
+  'packages/proxy-node/test/fuzz': 30,
   'packages/raft/test/fuzz': 50,
   'packages/broker-ha/test/fuzz': 30,
   'packages/namesrv/test/fuzz': 50,

@@ -8,6 +8,7 @@ type Json = Readonly<Record<string, unknown>>;
 
 const bad = (what: string): AuthError => new AuthError('BAD_POLICY', what);
 const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
+const objectsOf = (value: unknown): Json[] => listOf(value).map((one) => (one ?? {}) as Json);
 
 /**
  * Parses the body of AUTH_CREATE_ACL (3006) and AUTH_UPDATE_ACL (3007).
@@ -16,11 +17,11 @@ const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []
  */
 export function readPolicies(json: unknown): Policies {
   const policies: Record<PolicyType, PolicyEntry[]> = { Custom: [], Default: [] };
-  for (const policy of listOf((json as Json | undefined)?.['policies']) as Json[]) {
+  for (const policy of objectsOf((json as Json | undefined)?.['policies'])) {
     const type = readPolicyType(policy['policyType']);
-    const entries = listOf(policy['entries']);
+    const entries = objectsOf(policy['entries']);
     if (entries.length === 0) throw bad('The policy entries is empty.');
-    policies[type].push(...entries.map((entry) => readEntry(entry as Json)));
+    policies[type].push(...entries.map(readEntry));
   }
   if (policies.Custom.length + policies.Default.length === 0) throw bad('The policies is empty.');
   return policies;

@@ -1,6 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Mutator, fuzz, fuzzEffort } from '@batonmq/simulator';
+import {
+  ClassicPacketReader,
+  ClassicReportReader,
+  encodeClassicHeader,
+  encodeClassicReport,
+} from '../src/classic/packets';
 import { MasterMessageReader } from '../src/wire/master-message-reader';
 import { SlaveMessageReader } from '../src/wire/slave-message-reader';
 import { Group } from './world/group';
@@ -38,6 +44,25 @@ it.each([
     push(bytes.subarray(0, half));
     push(bytes.subarray(half));
   });
+  expect(accepted).toBeGreaterThan(effort.inputs / 100);
+});
+
+it.each([
+  ['slave', () => new ClassicReportReader(), [encodeClassicReport(0), encodeClassicReport(4096)]],
+  [
+    'master',
+    () => new ClassicPacketReader({ packet: () => {}, body: () => {} }),
+    [encodeClassicHeader(0, 5), Buffer.from('hello'), encodeClassicHeader(5, 0)],
+  ],
+])('so are those of a classic %s', (_who, newReader, parts) => {
+  const accepted = fuzz(
+    { ...effort, samples: [Buffer.concat(parts)], expectedErrorCodes: ['HA_PROTOCOL'] },
+    (bytes) => {
+      const reader = newReader();
+      reader.push(bytes.subarray(0, bytes.length >> 1));
+      reader.push(bytes.subarray(bytes.length >> 1));
+    },
+  );
   expect(accepted).toBeGreaterThan(effort.inputs / 100);
 });
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Mutator, World } from '@batonmq/simulator';
+import { Mutator, World, fuzz, fuzzEffort } from '@batonmq/simulator';
 import { TaskScheduler, runToCompletion } from '@batonmq/host';
 import { RequestRouter, decodeFrame, type Peer } from '@batonmq/remoting';
 import { AwaitedMasters } from '../src/awaited-masters';
@@ -8,6 +8,7 @@ import { handleBrokerRequests } from '../src/broker-requests';
 import { KvConfig } from '../src/kv-config';
 import { handleOperatorRequests } from '../src/operator-requests';
 import { handleQueryRequests } from '../src/query-requests';
+import { readRegistrationBody } from '../src/registration-body';
 import { RegistrationQueue } from '../src/registration-queue';
 import { RouteCache } from '../src/route-cache';
 import { RouteTable } from '../src/route-table';
@@ -93,3 +94,21 @@ it(
   },
   24 * 3600_000,
 );
+
+// Mutations of the zlib stream fail its checksum, and so do not reach this parser.
+it('the content of a compressed registration is decoded or rejected', () => {
+  const int = (value: number): Buffer => Buffer.of(0, 0, 0, value);
+  const piece = (text: string): Buffer[] => [int(text.length), Buffer.from(text)];
+  const sample = Buffer.concat([
+    ...piece('{"counter":1,"timestamp":2}'),
+    ...[int(2), ...piece('orders 4 4 6 SINGLE_TAG {}'), ...piece('bills 1 1 6 SINGLE_TAG'), ...piece('[]')],
+    ...[int(1), ...piece('{"topic":"orders","bname":"a","epoch":1,"totalQueues":2,"currIdMap":{0:0}}')],
+  ]);
+  const effort = fuzzEffort(process, 2000);
+  const stored = { inflate: (bytes: Buffer) => bytes, deflate: (bytes: Buffer) => bytes };
+  const accepted = fuzz(
+    { ...effort, samples: [sample], expectedErrorCodes: ['REGISTRATION_MALFORMED', 'BODY_MALFORMED'] },
+    (bytes) => void runToCompletion(readRegistrationBody(bytes, { compressed: true, version: 479, wallMs: 0 }, stored)),
+  );
+  expect(accepted).toBeGreaterThan(effort.inputs / 100);
+});

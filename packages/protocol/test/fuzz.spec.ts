@@ -4,6 +4,8 @@ import { fuzz, fuzzEffort } from '@batonmq/simulator';
 import { decodeMessages } from '@batonmq/message';
 import { FrameReader, decodeFrame, readJson, type RemotingCommand } from '@batonmq/remoting';
 import { standardRequests } from '../src/catalog';
+import { decodeBatchAcks, encodeBatchAcks, batchAcksOf } from '../src/pop/batch-ack';
+import { parsePopHandle } from '../src/pop/handle';
 
 /**
  * Feeds every decoder mutations of frames recorded from Java and BatonMQ (data/frames.txt: name and hex bytes). Only
@@ -64,6 +66,17 @@ describe('malformed input', () => {
       { ...effort, samples: bodies, expectedErrorCodes: ['BODY_MALFORMED'] },
       (body) => void schemas[next++ % schemas.length]?.body.of({ body }),
     );
+    expect(accepted).toBeGreaterThan(enough);
+  });
+
+  it('receipt handles and batch acks', () => {
+    const handle = '7 1700000000000 30000 1 0 broker-a 3 9';
+    fuzz(
+      { ...effort, samples: [Buffer.from(handle)], expectedErrorCodes: [] },
+      (bytes) => void parsePopHandle(String(bytes)),
+    );
+    const acks = encodeBatchAcks({ brokerName: 'broker-a', acks: batchAcksOf('orders', 'billing', [handle]) });
+    const accepted = fuzz({ ...effort, samples: [acks], expectedErrorCodes: ['BODY_MALFORMED'] }, decodeBatchAcks);
     expect(accepted).toBeGreaterThan(enough);
   });
 

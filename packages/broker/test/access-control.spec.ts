@@ -83,7 +83,7 @@ describe('access control', () => {
     expect(await end({ msgId: 'guessed' })).toBe(16);
     expect(await end({})).toBe(16);
     as(admin.username, admin.password);
-    expect(await end({ topic: 'bills' })).toBe(0);
+    expect(await end({ topic: 'bills', msgId: 'only-the-payer-knows' })).toBe(0);
   });
 
   it('does not trust a forwarded request without a broker signature', async () => {

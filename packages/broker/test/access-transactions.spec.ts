@@ -65,6 +65,14 @@ describe('transactions under access control', () => {
     expect(await end('payer')).toBe(0);
   });
 
+  it('cannot be ended with the offsets alone, even by a publisher of the topic', async () => {
+    const header = { ...(await half('new', 'unguessed')), topic: 'bills' };
+    const end = async (ids: object): Promise<number> =>
+      (await work.as('payer').invoke(RequestCode.END_TRANSACTION, { ...header, ...ids })).code;
+    expect(await end({ msgId: 'guessed', transactionId: 'guessed' })).toBe(16);
+    expect(await end({ msgId: 'an offset id', transactionId: 'unguessed' })).toBe(0);
+  });
+
   it('are ended with the permissions of the client, not the forwarding slave', async () => {
     const header = await half('old', 'passed-on');
     const watch = { current: () => ({ address: address(), epoch: 0 }), whenChanged: () => () => {} };

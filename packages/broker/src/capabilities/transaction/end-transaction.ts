@@ -98,8 +98,8 @@ export class EndTransaction {
   }
 
   /**
-   * The offset can refer to any message, but only the named topic was authorized. RocketMQ 4 clients send no topic,
-   * only the message id, which can be guessed; their permission on the real topic is checked here.
+   * The offset can refer to any message, so the request must also know the message's id and be allowed its topic. A named
+   * topic was authorized. RocketMQ 4 clients send none; their permission on the real topic is checked here.
    */
   private checkPermission({ properties }: StoredMessage, end: End, request: RemotingCommand, peer: Peer): void {
     const { publishers } = this.deps;
@@ -107,14 +107,13 @@ export class EndTransaction {
     const { topic, msgId, transactionId } = end;
     const id = propertyOf(properties, 'UNIQ_KEY');
     const realTopic = propertyOf(properties, 'REAL_TOPIC') ?? '';
-    const knowsId = id !== undefined && id === (transactionId || msgId);
-    const isOwn = topic
-      ? topic === realTopic
-      : knowsId && sendersMayPublish(publishers, request, peer.remote, realTopic);
+    const knowsId = id === undefined ? Boolean(topic) : id === transactionId || id === msgId;
+    const isOwn =
+      knowsId && (topic ? topic === realTopic : sendersMayPublish(publishers, request, peer.remote, realTopic));
     if (!isOwn)
       throw new RequestRejected(
         ResponseCode.NO_PERMISSION,
-        `the half message at this offset is not one of ${topic || 'this id, in a topic that the sender may write to'}`,
+        `the half message at this offset does not have this id, or is not in ${topic || 'a topic that the sender may write to'}`,
       );
   }
 

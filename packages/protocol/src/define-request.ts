@@ -14,6 +14,7 @@ import {
   type RemotingCommand,
   type RequestType,
 } from '@batonmq/remoting';
+import { pollTimeOf } from './long-poll';
 import { noBody } from './bodies/codecs';
 import type { PermissionSource, RequiredPermission, RequiredPermissions } from './permissions';
 
@@ -62,6 +63,10 @@ export interface RequestDeclaration<H = unknown, B = unknown, RH = unknown, RB =
   readonly permissions: RequiredPermissions;
   /** Wire name of the field that holds the long-poll time in ms. Each retry reduces it to the time left. */
   readonly longPollField: string | undefined;
+  /** How long a request may wait for messages, in ms; 0 unless it is a long poll. */
+  pollTimeOf(request: RemotingCommand): number;
+  /** The value of the header field `topic`, if this request declares one. */
+  topicOf(request: RemotingCommand): string | undefined;
   /** The replica group that a request names, if any. @throws RemotingError BODY_MALFORMED */
   brokerNameOf(request: RemotingCommand): string | undefined;
 }
@@ -122,6 +127,8 @@ export function defineRequest<
     body: definition.response?.body ?? (noBody as BodyCodec<RB, RBIn>),
   };
   const bname = wireName('bname') as string;
+  const topic = shape['topic'] && wireName('topic');
+  const polling = { longPollField: wireName(longPollField) };
   return {
     ...definition,
     name,
@@ -132,7 +139,9 @@ export function defineRequest<
       typeof permissions === 'string'
         ? permissions
         : permissions.map((one) => ({ ...one, source: wireName(one.source), retryOf: wireName(one.retryOf) })),
-    longPollField: wireName(longPollField),
+    ...polling,
+    pollTimeOf: ({ extFields }) => pollTimeOf(polling, extFields),
+    topicOf: ({ extFields }) => topic && extFields[topic]?.toString(),
     brokerNameOf: (request) =>
       (request.extFields[bname] ?? request.extFields['bname'])?.toString() ??
       (request.body && brokerNameInBody?.(requestBody.of(request))),

@@ -1,11 +1,10 @@
 import type { ExtFields } from '@batonmq/remoting';
-import type { RequestDeclaration } from './define-request';
 
 /** Delay that a caller's own timeout is assumed to tolerate on top of the poll time. */
 const TOLERATED_DELAY_MS = 250;
 
 /** Undefined for an undeclared request. */
-type Rules = Pick<RequestDeclaration, 'longPollField' | 'leasesMessages'> | undefined;
+type Rules = { readonly longPollField: string | undefined; readonly leasesMessages?: boolean | undefined } | undefined;
 
 const bornTimeOf = (header: ExtFields): number => Number(header['bornTime']) || 0;
 

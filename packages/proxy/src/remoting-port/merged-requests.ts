@@ -45,8 +45,7 @@ function mergeMessages(responses: readonly RemotingCommand[]): Response {
   const fitting = responses.flatMap(({ body }) => (body && (bytes += body.length) <= MAX_BODY_BYTES ? [body] : []));
   return {
     code: ResponseCode.SUCCESS,
-    // eslint-disable-next-line no-restricted-syntax -- relayed requests of any code have no single declaration
-    header: newest.extFields,
+    header: header.encode(header.of(newest)),
     body: fitting.length > 0 ? fitting : (newest.body ?? []),
   };
 }

@@ -1,6 +1,6 @@
 import { isNotMaster, type NameServers } from '@batonmq/cluster-client';
 import { codeOf, textOf, type Host } from '@batonmq/host';
-import { defineRequest, pollTimeOf, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
+import { defineRequest, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
 import {
   RemotingClient,
   ResponseCode,
@@ -85,8 +85,7 @@ export class Relay {
    */
   async forward(request: RemotingCommand, isAbandoned = () => false): Promise<Response> {
     const type = this.deps.catalog.get(request.code) ?? UNDECLARED;
-    // eslint-disable-next-line no-restricted-syntax -- relayed requests of any code have no single declaration
-    const pollMs = Math.min(LONGEST_POLL_MS, pollTimeOf(type, request.extFields));
+    const pollMs = Math.min(LONGEST_POLL_MS, type.pollTimeOf(request));
     const waitMs = TIMEOUT_SHARE * (type.clientTimeoutMs ?? CLIENT_TIMEOUT_MS) + pollMs;
     const deadlineMs = this.deps.host.clock.monotonicMs() + waitMs;
     const call = { request, type, deadlineMs, isAbandoned: () => this.isStopped || isAbandoned() };
@@ -123,7 +122,7 @@ export class Relay {
         'connect this client or tool to the name servers, or use a client that sends the broker name (Java since 4.9.5)';
       return { code: ResponseCode.VERSION_NOT_SUPPORTED, remark };
     }
-    const responses = ((await this.groupsOfTopic(request)) ?? names).map((name) =>
+    const responses = ((await this.groupsOfTopic(type.topicOf(request))) ?? names).map((name) =>
       this.toGroup(name, call).catch((error: unknown) => {
         const { code, remark } = unreachable(name, error);
         return { ...commandOf({ code }), remark };
@@ -133,9 +132,8 @@ export class Relay {
   }
 
   /** The groups that a direct client would ask. Undefined without a topic or a route, as for an LMQ. */
-  // eslint-disable-next-line no-restricted-syntax -- relayed requests of any code have no single declaration
-  private async groupsOfTopic({ extFields: { topic } }: RemotingCommand): Promise<string[] | undefined> {
-    const route = topic ? await this.deps.nameServers.route(String(topic)).catch(() => undefined) : undefined;
+  private async groupsOfTopic(topic: string | undefined): Promise<string[] | undefined> {
+    const route = topic ? await this.deps.nameServers.route(topic).catch(() => undefined) : undefined;
     return route && [...route.brokers.keys()];
   }
 

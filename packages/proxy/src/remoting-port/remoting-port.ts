@@ -1,6 +1,6 @@
 import { type NameServers } from '@batonmq/cluster-client';
 import type { Connection, Host, Lifecycle } from '@batonmq/host';
-import { pollTimeOf, type RequestCatalog } from '@batonmq/protocol';
+import type { RequestCatalog } from '@batonmq/protocol';
 import {
   RemotingServer,
   RequestCode,
@@ -127,8 +127,7 @@ export class RemotingPort implements Lifecycle {
     this.groups.watch();
     const { connection, relay } = this.clients.get(peer.id) ?? this.addClient(peer);
     const type = this.deps.catalog.get(request.code);
-    // eslint-disable-next-line no-restricted-syntax -- relayed requests of any code have no single declaration
-    const isLongPoll = pollTimeOf(type, request.extFields) > 0;
+    const isLongPoll = type !== undefined && type.pollTimeOf(request) > 0;
     const isAbandoned = (): boolean =>
       isLongPoll ? connection.isEnding : type?.leasesMessages === true && peer.closed;
     const forward = (): Promise<Response> => relay.forward(request, isAbandoned);

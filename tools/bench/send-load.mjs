@@ -50,10 +50,9 @@ function preparedFrame(topic, queueId, bytes, credentials, isLite) {
   const whole = Buffer.concat(parts);
   if (credentials === undefined) return { whole, sign: undefined };
   const signer = new RequestSigner(nodeHost(silentLog).checksums);
-  const secret = Buffer.from(credentials.secretKey);
   const sign = (opaque) => {
     const extFields = { ...header, i: String(fields.i).replace(NO_ID, NO_ID.slice(8) + hex(opaque)) };
-    return signer.expected(secret, { code: frame.code, extFields, body: frame.body, version: 500 });
+    return signer.sign(credentials, { code: frame.code, header: extFields, body: frame.body }).header.Signature;
   };
   return { whole, sign };
 }

@@ -7,7 +7,6 @@ import {
   accessKeyOf,
   commandOf,
   readJson,
-  signatureOf,
   type Peer,
   type RemotingCommand,
   type Response,
@@ -35,6 +34,11 @@ export interface AccessInterceptorOptions {
   readonly auditGrants?: boolean;
   /** Default: the standard requests. */
   readonly catalog?: RequestCatalog | undefined;
+  /**
+   * Whether other nodes reach this one at `address`. Brokers and proxies must tell. Default: true, for name servers and
+   * controllers, which do not know the addresses that others are configured with, and serve no request of a broker.
+   */
+  readonly isOwnAddress?: ((address: string) => boolean) | undefined;
 }
 
 /** Source addresses (`ip:port`) that are exempt from access control: the whitelists of ACL 1.0. */
@@ -62,10 +66,12 @@ export interface Principal {
 }
 
 const SENDS = [RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2];
+const MISDIRECTED = 'the request was signed for another address';
+const anyAddress = (): boolean => true;
 
 /**
  * Interceptor that authenticates and authorizes every request. `check` returns undefined to admit a request, or a
- * NO_PERMISSION response. Signatures are never cached. With authorization enabled, malformed requests and codes missing
+ * rejection. Signatures are never cached. With authorization enabled, malformed requests and codes missing
  * from the request catalog are denied to all but Super users.
  * @example
  * const access = new AccessInterceptor(host, directory, readAuthSettings(config));
@@ -174,8 +180,8 @@ export class AccessInterceptor implements Publishers {
     const account = this.accounts.account(username);
     if (account === undefined) return 'no such user';
     if (account.user.userStatus === 'disable') return 'the user is disabled';
-    const expected = this.signer.expected(account.secret, request);
-    return constantTimeEquals(expected, signatureOf(request) ?? '') ? account : 'wrong signature';
+    const verdict = this.signer.verify(account.secret, request, this.options.isOwnAddress ?? anyAddress);
+    return verdict === 'valid' ? account : verdict === 'wrong' ? 'wrong signature' : MISDIRECTED;
   }
 
   /** Whether the account needs no policy for this request code. */
@@ -219,6 +225,8 @@ export class AccessInterceptor implements Publishers {
       { user: accessKeyOf(request), request: request.code, from: peer.remote, reason: because },
       'unauthenticated',
     );
+    // An address can move to another broker. This code makes the sender look up the master again.
+    if (because === MISDIRECTED) return { code: ResponseCode.SERVICE_NOT_AVAILABLE, remark: because };
     return noPermission('the request is not signed by a known user: check accessKey and secretKey');
   }
 
@@ -277,10 +285,3 @@ export class AccessInterceptor implements Publishers {
 type Sender = Pick<Peer, 'remote'>;
 
 const noPermission = (remark: string): Response => ({ code: ResponseCode.NO_PERMISSION, remark });
-
-/** Compares two strings in constant time, to prevent timing attacks on signatures. */
-export function constantTimeEquals(expected: string, found: string): boolean {
-  let difference = expected.length ^ found.length;
-  for (let at = 0; at < expected.length; at++) difference |= expected.charCodeAt(at) ^ found.charCodeAt(at);
-  return difference === 0;
-}

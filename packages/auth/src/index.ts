@@ -1,6 +1,5 @@
 export {
   AccessInterceptor,
-  constantTimeEquals,
   type AccessInterceptorOptions,
   type Principal,
   type Publishers,

@@ -50,7 +50,7 @@ describe('NodeAccess', () => {
     expect(asks(access, ['inner', 's'])).toBe(true);
     expect(asks(access, ['inner', 'p'])).toBe(false);
     expect(asks(access, ['admin', 'p'])).toBe(true);
-    const signed = access.sign?.({ code: RequestCode.GET_BROKER_CONFIG });
+    const signed = access.sign?.({ code: RequestCode.GET_BROKER_CONFIG }, 'broker:10911');
     expect(access.interceptor({ ...request(26), extFields: signed?.header ?? {} }, peer)).toBeUndefined();
     // With a user table, the initial user is stored there and its password may have changed.
     const users = new Directory();

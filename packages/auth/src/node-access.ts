@@ -1,15 +1,15 @@
 import type { Host } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
-import { signWith, type RequestInterceptor, type OutgoingRequest } from '@batonmq/remoting';
+import { signAsNode, type RequestInterceptor, type Sign } from '@batonmq/remoting';
 import { NO_POLICIES } from './acl';
 import { AclFiles } from './acl-files';
 import { accountOf, accountsOf, type Accounts } from './directory';
 import { AuthError } from './errors';
-import { AccessInterceptor, type Publishers } from './access-interceptor';
+import { AccessInterceptor, type AccessInterceptorOptions, type Publishers } from './access-interceptor';
 import { readAuthSettings, type AuthKeys, type AuthSettings } from './settings';
 
 /** The node-specific inputs of `NodeAccess`. */
-export interface NodeAccessOptions {
+export interface NodeAccessOptions extends Pick<AccessInterceptorOptions, 'isOwnAddress'> {
   /** The broker's cluster. Undefined on name servers and controllers, which serve all clusters. */
   readonly clusterName?: string | undefined;
   /** The directory that contains `conf/plain_acl.yml`. */
@@ -33,12 +33,12 @@ export class NodeAccess {
   /** The interceptor to run before all handlers. */
   readonly interceptor: RequestInterceptor;
   /** For RemotingClientOptions; undefined when no credentials are configured. */
-  readonly sign: ((request: OutgoingRequest) => OutgoingRequest) | undefined;
+  readonly sign: Sign | undefined;
   readonly isSuper: AccessInterceptor['isSuper'];
   readonly publishers: Publishers;
   /** All accounts, for nodes whose clients authenticate in another way (the gRPC proxy). */
   readonly accounts: Accounts;
-  readonly authorizer: Pick<AccessInterceptor, 'checkAs' | 'allows' | 'principalOf' | 'originOf'>;
+  readonly authorizer: Pick<AccessInterceptor, 'checkAs' | 'allows' | 'signerOf' | 'principalOf' | 'originOf'>;
   private readonly files: AclFiles | undefined;
 
   /**
@@ -69,18 +69,18 @@ export class NodeAccess {
     const last: Accounts = { account: (name) => (name === firstUser?.username ? first : undefined) };
     const sources = [configured, this.files, options.users ?? last].filter((source) => source !== undefined);
     this.accounts = accountsOf(...sources);
-    const { clusterName, enableLmq, catalog } = options;
+    const { clusterName, enableLmq, catalog, isOwnAddress } = options;
     const interceptor = new AccessInterceptor(
       host,
       this.accounts,
-      { ...settings, clusterName, enableLmq, catalog },
+      { ...settings, clusterName, enableLmq, catalog, isOwnAddress },
       this.files,
     );
     this.authorizer = interceptor;
     this.interceptor = interceptor.check;
     this.publishers = interceptor;
     this.isSuper = (request) => interceptor.isSuper(request);
-    this.sign = inner && signWith(host.checksums, inner);
+    this.sign = inner && signAsNode(host.checksums, inner);
     if (settings.isOn && inner === undefined) {
       host.log.warn({}, 'access control is on, but this node cannot sign: set innerClientAuthenticationCredentials');
     }

@@ -1,6 +1,12 @@
 import { splitAddresses, textOf } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import { ResponseCode, type OutgoingRequest, type RemotingClient, type RemotingCommand } from '@batonmq/remoting';
+import {
+  ResponseCode,
+  type OutgoingRequest,
+  type RemotingClient,
+  type RemotingCommand,
+  type Sign,
+} from '@batonmq/remoting';
 import { ClientError, succeeded } from './errors';
 import { MASTER_ID, toTopicRoute, type TopicRoute } from './topic-route';
 
@@ -8,7 +14,7 @@ interface NameServerOptions {
   /** Per name server. Default 1000. */
   readonly timeoutMs?: number;
   /** Signs each request, for a `client` that does not. */
-  readonly sign?: ((request: OutgoingRequest) => OutgoingRequest) | undefined;
+  readonly sign?: Sign | undefined;
 }
 
 /** Sends requests to the name servers with failover, preferring the last one that responded. */
@@ -93,6 +99,6 @@ export class NameServers {
   }
 
   private invokeAt(address: string, request: OutgoingRequest, timeoutMs = this.options.timeoutMs ?? 1000) {
-    return this.client.invoke(address, this.options.sign?.(request) ?? request, timeoutMs);
+    return this.client.invoke(address, this.options.sign?.(request, address) ?? request, timeoutMs);
   }
 }

@@ -38,7 +38,8 @@ function compose(host: Host, { map, source, file, machine }: Properties): Compos
   const own = { owner: 'the container', ports: [...addresses, ...monitoringPorts(config)], paths: [] };
   const container = new BrokerContainer(host, config, own);
   const { router, isWaiting } = containerRouter(host, container, config, file);
-  const access = NodeAccess.of(host, config, config);
+  // No node sends requests to the container's own ports.
+  const access = NodeAccess.of(host, config, { ...config, isOwnAddress: () => false });
   if (access !== undefined) router.intercept(access.interceptor);
   const idleMs = config.serverChannelMaxIdleTimeSeconds * 1000;
   const servers = addresses.map((address) => new RemotingServer(host, { ...address, idleMs, isWaiting }, router));

@@ -1,7 +1,15 @@
 import { Directory, userRequests } from '@batonmq/auth';
 import { anyMachine, parseProperties } from '@batonmq/config';
 import { freePorts, nodeHost, silentLog, startAll } from '@batonmq/host';
-import { RemotingClient, RemotingServer, RequestCode, signWith, writeJson, type Credentials } from '@batonmq/remoting';
+import {
+  RemotingClient,
+  RemotingServer,
+  RequestCode,
+  RequestSigner,
+  signWith,
+  writeJson,
+  type Credentials,
+} from '@batonmq/remoting';
 import { program } from './program';
 
 const host = nodeHost(silentLog);
@@ -21,7 +29,11 @@ it('admits only cluster nodes and users known to the brokers', async () => {
   users.createUser('operator', { password: 'secret', userType: 'Super' });
   const broker = new RemotingServer(host, { host: '127.0.0.1', port: brokerPort });
   const handlers = userRequests(users, () => true);
-  broker.handleDefault((request) => handlers[request.code]?.(request));
+  const verdictsElsewhere = new Set<string>();
+  broker.handleDefault((request) => {
+    verdictsElsewhere.add(new RequestSigner(host.checksums).verify(Buffer.from(inner.secretKey), request, () => false));
+    return handlers[request.code]?.(request);
+  });
   const clients = new Map<string, RemotingClient>();
   const invoke = async (code: number, who?: Credentials, header = {}, body?: Buffer): Promise<number> => {
     const key = JSON.stringify(who ?? '');
@@ -42,6 +54,7 @@ it('admits only cluster nodes and users known to the brokers', async () => {
     expect(await invoke(RequestCode.REGISTER_BROKER, inner, registration, topics)).toBe(0);
     expect(await invoke(RequestCode.GET_BROKER_CLUSTER_INFO, { accessKey: 'operator', secretKey: 'secret' })).toBe(0);
     expect(await invoke(RequestCode.GET_BROKER_CLUSTER_INFO, { accessKey: 'operator', secretKey: 'other' })).toBe(16);
+    expect([...verdictsElsewhere]).toEqual(['misdirected']);
   } finally {
     await Promise.all([...clients.values()].map((client) => client.stop()));
     await stop();

@@ -18,7 +18,7 @@ export function nameServerAccess(
   rocketmqHome: string | undefined,
   masters: () => readonly string[],
 ): NameServerAccess {
-  const client = new RemotingClient(host, { sign: (request) => access?.sign?.(request) ?? request });
+  const client = new RemotingClient(host, { sign: (request, address) => access?.sign?.(request, address) ?? request });
   const users = new BrokerUsers(host, (...args) => client.invoke(...args), masters);
   const access = NodeAccess.of(host, keys, { rocketmqHome, users });
   const connections: Lifecycle = { start: async () => {}, stop: () => client.stop() };

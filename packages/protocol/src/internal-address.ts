@@ -1,5 +1,5 @@
 import { parseAddress, type Timers } from '@batonmq/host';
-import { AddressFallback, decodeReply, type FallbackSource, type OutgoingRequest } from '@batonmq/remoting';
+import { AddressFallback, decodeReply, type FallbackSource, type Sign } from '@batonmq/remoting';
 import { standardRequests } from './catalog';
 import { GetBrokerConfig } from './requests';
 
@@ -17,7 +17,7 @@ export function internalAddressOf(address: string, haAddress: string): string | 
 export function internalAddressFallback(
   timers: Pick<Timers, 'after'>,
   lookup: FallbackSource['lookup'],
-  sign = (request: OutgoingRequest) => request,
+  sign: Sign = (request) => request,
 ): AddressFallback {
   return new AddressFallback(timers, {
     lookup,
@@ -26,7 +26,7 @@ export function internalAddressFallback(
       return servedBy !== 'namesrv' && servedBy !== 'controller';
     },
     async verify(address, invoke) {
-      const { body } = decodeReply(GetBrokerConfig, await invoke(sign(GetBrokerConfig.request({}))));
+      const { body } = decodeReply(GetBrokerConfig, await invoke(sign(GetBrokerConfig.request({}), address)));
       const value = (key: string) => new RegExp(`^${key}=(.*)$`, 'm').exec(body)?.[1]?.replaceAll('\\', '');
       return `${value('brokerIP1')}:${value('listenPort')}` === address;
     },

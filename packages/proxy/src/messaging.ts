@@ -1,7 +1,7 @@
 import { NameServers } from '@batonmq/cluster-client';
 import type { Host, Lifecycle } from '@batonmq/host';
 import { Requests, internalAddressFallback, standardRequests, type RequestCatalog } from '@batonmq/protocol';
-import { MemoryBudget, RemotingClient, signWith, type LocalServer } from '@batonmq/remoting';
+import { MemoryBudget, RemotingClient, signAsNode, type LocalServer } from '@batonmq/remoting';
 import type { ClientAuthenticator } from './access/client-authenticator';
 import { CallAuthorizer } from './access/call-authorizer';
 import { ownCredentials } from './access/own-credentials';
@@ -83,7 +83,7 @@ export class Messaging implements Lifecycle {
     catalog: RequestCatalog = standardRequests,
   ) {
     const own = ownCredentials(config);
-    const sign = own && signWith(host.checksums, own);
+    const sign = own && signAsNode(host.checksums, own);
     const fallback = internalAddressFallback(host.timers, (address) => nameServers.internalAddressOf(address), sign);
     this.client = new RemotingClient(host, { local, fallback });
     const nameServers: NameServers = new NameServers(this.client, config.namesrvAddr ?? '', { sign });

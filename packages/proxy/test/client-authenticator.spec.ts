@@ -32,9 +32,9 @@ describe('client authentication', () => {
   const brokers = new Brokers(cluster.proxyHost, client, new NameServers(client, 'namesrv:9876'), own);
   const { identity } = new ProxyAccess(cluster.proxyHost, defaultsOf(proxyConfig), brokers);
 
-  const check = async (authorization: string): Promise<string> => {
+  const check = async (authorization: string, time = NOW): Promise<string> => {
     let outcome = '';
-    identity.check(authorization, NOW).then(
+    identity.check(authorization, time).then(
       ({ accessKey, secretKey }) => (outcome = `${accessKey}/${secretKey}`),
       (error: { code: string }) => (outcome = error.code),
     );
@@ -54,6 +54,18 @@ describe('client authentication', () => {
     ['no signature', '', 'UNAUTHORIZED'],
   ])('%s', async (_who, authorization, expected) => {
     expect(await check(authorization)).toBe(expected);
+  });
+
+  it.each([
+    ['25690131T235959Z', 'teller/secret'],
+    ['2026-01-31T23:59:59Z', 'teller/secret'],
+    ['2026-01-31T23:59:59.123456789+08:00', 'teller/secret'],
+    ['', 'UNAUTHORIZED'],
+    ['tellerorders', 'UNAUTHORIZED'],
+    [`teller${NOW}`, 'UNAUTHORIZED'],
+    [`${NOW}teller`, 'UNAUTHORIZED'],
+  ])('accepts only a date as the signed text: "%s"', async (time, expected) => {
+    expect(await check(signed('teller', 'secret', time), time)).toBe(expected);
   });
 });
 

@@ -6,6 +6,7 @@ import { encodeFrame } from './frame';
 import { LocalPeer, type LocalServer } from './local-peer';
 import { RemotingPeer, type Peer, type PeerOptions } from './peer';
 import { RequestRouter, type RequestHandler } from './router';
+import type { Sign } from './signature';
 
 /** Options of {@link RemotingClient}. */
 export interface RemotingClientOptions extends PeerOptions {
@@ -17,8 +18,8 @@ export interface RemotingClientOptions extends PeerOptions {
   readonly local?: LocalServer | undefined;
   /** Reaches servers whose advertised address is unreachable from here. */
   readonly fallback?: AddressFallback | undefined;
-  /** Applied to every request before it is sent; see `signWith`. */
-  readonly sign?: ((request: OutgoingRequest) => OutgoingRequest) | undefined;
+  /** Applied to every request before it is sent; see `signWith` and `signAsNode`. */
+  readonly sign?: Sign | undefined;
 }
 
 /** How long `stop` lets buffered requests drain. */
@@ -82,7 +83,7 @@ export class RemotingClient {
   invoke(address: string, request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand> {
     const open = this.opened.get(address);
     if (open === undefined || open.closed) return this.connectAndInvoke(address, request, timeoutMs);
-    return this.invokeOn(open, request, timeoutMs);
+    return this.invokeOn(address, open, request, timeoutMs);
   }
 
   /** The address that was passed to `invoke` for this connection; `peer.remote` is the IP address behind it. */
@@ -91,8 +92,8 @@ export class RemotingClient {
     return peer.remote;
   }
 
-  private invokeOn(peer: Peer, request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand> {
-    const response = peer.invoke(this.signed(request), timeoutMs);
+  private invokeOn(address: string, peer: Peer, request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand> {
+    const response = peer.invoke(this.signed(request, address), timeoutMs);
     if (this.hostNames.has(peer))
       response.catch((error: unknown) => {
         if (codeOf(error) === 'REQUEST_TIMEOUT') void this.closeIfMoved(peer);
@@ -117,18 +118,18 @@ export class RemotingClient {
     timeoutMs: number,
   ): Promise<RemotingCommand> {
     const peer = await this.withDeadline(address, this.connect(address, request.code, timeoutMs), timeoutMs);
-    return this.invokeOn(peer, request, timeoutMs);
+    return this.invokeOn(address, peer, request, timeoutMs);
   }
 
   /** Sends a one-way request. Resolves once it is written to the connection; delivery is not confirmed. */
   async oneway(address: string, request: OutgoingRequest): Promise<void> {
-    (await this.connect(address, request.code)).oneway(this.signed(request));
+    (await this.connect(address, request.code)).oneway(this.signed(request, address));
   }
 
-  /** Encodes a signed one-way request as a frame that another component can send repeatedly. */
+  /** Encodes a signed one-way request as a frame that another component can send repeatedly, to any controller. */
   frameOf(request: OutgoingRequest): Buffer {
     const chunks: Buffer[] = [];
-    encodeFrame({ ...this.signed(request), opaque: 0, flag: FLAG_ONEWAY }, (bytes) => void chunks.push(bytes));
+    encodeFrame({ ...this.signed(request, ''), opaque: 0, flag: FLAG_ONEWAY }, (bytes) => void chunks.push(bytes));
     return Buffer.concat(chunks);
   }
 
@@ -163,8 +164,8 @@ export class RemotingClient {
     });
   }
 
-  private signed(request: OutgoingRequest): OutgoingRequest {
-    return this.sign?.(request) ?? request;
+  private signed(request: OutgoingRequest, address: string): OutgoingRequest {
+    return this.sign?.(request, address) ?? request;
   }
 
   private connect(address: string, code: number, timeoutMs = this.options.connectTimeoutMs ?? 3000): Promise<OpenPeer> {
@@ -186,7 +187,7 @@ export class RemotingClient {
     }
     let chosen: OpenPeer | undefined = undefined;
     const dial = (to: string) => this.dial(to, timeoutMs, (peer) => peer === chosen && this.lost(address, peer));
-    const invokeOn = (peer: Peer) => (request: OutgoingRequest) => this.invokeOn(peer, request, timeoutMs);
+    const invokeOn = (peer: Peer) => (request: OutgoingRequest) => this.invokeOn(address, peer, request, timeoutMs);
     chosen = await (fallback?.connect(address, code, dial, invokeOn) ?? dial(address));
     if (this.stopped || chosen.closed) {
       chosen.close();

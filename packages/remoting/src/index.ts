@@ -42,9 +42,14 @@ export {
   SIGNATURE,
   RequestSigner,
   accessKeyOf,
+  constantTimeEquals,
+  isSignedByNode,
+  signAsNode,
   signWith,
   signatureOf,
   type Credentials,
+  type Sign,
+  type SignatureVerdict,
 } from './signature';
 export { type Peer, type PeerOptions } from './peer';
 export { RequestRouter, type RequestInterceptor, type RequestHandler, type TypedHandler } from './router';

@@ -1,5 +1,6 @@
 import { nodeChecksums } from '@batonmq/host';
-import type { RemotingCommand } from './command';
+import type { ExtFields, RemotingCommand } from './command';
+import { commandOf } from './relay';
 import { RequestSigner, type Credentials } from './signature';
 
 const credentials: Credentials = { accessKey: 'rocketmq2', secretKey: '12345678' };
@@ -15,12 +16,14 @@ const send = {
 };
 
 const received = (code: number, extFields: RemotingCommand['extFields'], body?: Buffer, version = 479) => ({
-  ...{ code, extFields, body, version },
+  ...commandOf({ code }),
+  ...{ extFields, body, version },
 });
 
-describe('RequestSigner', () => {
-  const signer = new RequestSigner(nodeChecksums);
+const signer = new RequestSigner(nodeChecksums);
+const verify = (request: RemotingCommand, key = secret) => signer.verify(key, request, (address) => address === 'a:1');
 
+describe('RequestSigner', () => {
   it('signs as the Java client does', () => {
     // Both values were produced by Java's AclClientRPCHook.
     expect(signer.sign(credentials, send).header).toEqual({
@@ -35,14 +38,14 @@ describe('RequestSigner', () => {
 
   it('signs a typed value as its text', () => {
     const { header } = signer.sign(credentials, { code: 1, header: { a: 1, b: 2, c: false } });
-    expect(signer.expected(secret, received(1, { ...header, a: '1', b: '2', c: 'false' }))).toBe(header['Signature']);
+    expect(verify(received(1, { ...header, a: '1', b: '2', c: 'false' }))).toBe('valid');
   });
 
   it('verifies exactly what was signed, in any field order', () => {
     const { header } = signer.sign(credentials, send);
     const turned = Object.fromEntries(Object.entries(header).reverse());
     for (const fields of [header, turned, header]) {
-      expect(signer.expected(secret, received(310, fields, send.body))).toBe('N3Fhm5We+QicV+fY4V5kV1kpx+8=');
+      expect(verify(received(310, fields, send.body))).toBe('valid');
     }
     const changes = [
       received(310, { ...header, b: 'Other' }, send.body),
@@ -50,8 +53,8 @@ describe('RequestSigner', () => {
       received(310, header, Buffer.from('hellO')),
       received(310, header),
     ];
-    for (const change of changes) expect(signer.expected(secret, change)).not.toBe(header['Signature']);
-    expect(signer.expected(Buffer.from('1234567'), received(310, header, send.body))).not.toBe(header['Signature']);
+    for (const change of changes) expect(verify(change)).toBe('wrong');
+    expect(verify(received(310, header, send.body), Buffer.from('1234567'))).toBe('wrong');
   });
 
   it('replaces existing credentials', () => {
@@ -64,9 +67,58 @@ describe('RequestSigner', () => {
   });
 
   it('leaves out what clients up to 4.9.3 add after signing', () => {
-    const fields = { AccessKey: 'rocketmq2', topic: 'TopicTest' };
+    const fields = { AccessKey: 'rocketmq2', topic: 'TopicTest', Signature: 'GeeGoP9mRvDhoVp4PD5omX0prgE=' };
     const later = { ...fields, _UNIQUE_KEY_QUERY: 'true' };
-    expect(signer.expected(secret, received(105, later, undefined, 399))).toBe('GeeGoP9mRvDhoVp4PD5omX0prgE=');
-    expect(signer.expected(secret, received(105, later, undefined, 400))).not.toBe('GeeGoP9mRvDhoVp4PD5omX0prgE=');
+    expect(verify(received(105, later, undefined, 399))).toBe('valid');
+    expect(verify(received(105, later, undefined, 400))).toBe('wrong');
+  });
+});
+
+describe("a node's signature", () => {
+  const request = { code: 3005, header: { filter: 'ab', group: 'cd', unset: undefined, ' early': 'x' } };
+  const { header } = signer.signFor('a:1', credentials, request);
+  const { '!baton': binding, batonTarget, filter, group, ...identity } = header;
+  const mark = String(binding);
+  const rest = { batonTarget, filter, group, ...identity };
+  const asRocketMqChecks = (fields: ExtFields, body?: Buffer): boolean => {
+    const names = Object.keys(fields).filter((name) => name !== 'Signature');
+    const values = names.sort().map((name) => fields[name]);
+    return nodeChecksums.signature(secret, values.join(''), body) === fields['Signature'];
+  };
+
+  it('is valid at its target, and for RocketMQ', () => {
+    expect(verify(received(3005, header))).toBe('valid');
+    expect(asRocketMqChecks(header)).toBe(true);
+  });
+
+  it('is not valid at another address', () => {
+    expect(verify(received(3005, signer.signFor('b:1', credentials, request).header))).toBe('misdirected');
+  });
+
+  it.each<[string, number, ExtFields, Buffer?]>([
+    ['another code', 30020, header],
+    ['the binding renamed', 30020, { '!other': binding, ...rest }],
+    ['the binding split', 30020, { '!a': mark.slice(0, 3), '!b': mark.slice(3), ...rest }],
+    ['an empty field before the binding', 3005, { ' ': '', ...header }],
+    ['a field renamed', 3005, { '!baton': binding, batonTarget, filter, topic: group, ...identity }],
+    ['a boundary moved', 3005, { ...header, filter: 'a', group: 'bcd' }],
+    ['a field moved to the body', 3005, { '!baton': binding, batonTarget, filter, ...identity }, Buffer.from('cd')],
+  ])('is wrong with %s, which leaves the signed text as it was', (_change, code, fields, body = Buffer.alloc(0)) => {
+    expect(asRocketMqChecks(fields, body)).toBe(true);
+    expect(verify(received(code, fields, body))).toBe('wrong');
+  });
+
+  it('stays bound if the mark is moved to the body', () => {
+    const signed = signer.signFor('a:1', { ...credentials, accessKey: 'Baton' }, { code: 3005 }).header;
+    const body = Buffer.from(`${String(signed['!baton']).slice('Baton'.length)}Batona:1`);
+    const fields = { AccessKey: 'Baton', Signature: signed['Signature'] };
+    expect(asRocketMqChecks(fields, body)).toBe(true);
+    expect(verify(received(30020, fields, body))).toBe('wrong');
+  });
+
+  it('is replaced when the request is signed again', () => {
+    const moved = signer.signFor('b:1', credentials, request);
+    expect(signer.signFor('a:1', credentials, moved).header).toEqual(header);
+    expect(signer.sign(credentials, moved)).toEqual(signer.sign(credentials, request));
   });
 });

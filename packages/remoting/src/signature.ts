@@ -16,6 +16,24 @@ export const ACCESS_KEY = 'AccessKey';
 export const SIGNATURE = 'Signature';
 const SECURITY_TOKEN = 'SecurityToken';
 
+/**
+ * Header field of a request between nodes: {@link NODE_MARK}, the request code, and the name and length of every other
+ * field. Its name sorts first, so the signed text starts with the mark. A peer can rename fields or move their
+ * boundaries, but cannot change how that text starts, so it cannot pass the request off as an ordinary one.
+ */
+const BINDING = '!baton';
+const NODE_MARK = 'BatonMQ node request ';
+/** Header field with the address to which a node sent the request. */
+const TARGET = 'batonTarget';
+
+/** Signs a request that is about to be sent to `address` (`host:port`). */
+export type Sign = (request: OutgoingRequest, address: string) => OutgoingRequest;
+
+/** `misdirected`: a node signed this request, but for another server. */
+export type SignatureVerdict = 'valid' | 'wrong' | 'misdirected';
+
+type SignedRequest = OutgoingRequest & { readonly header: ExtFields };
+
 /** A field that clients up to V4_9_3 add after signing. */
 const UNIQUE_KEY_QUERY = '_UNIQUE_KEY_QUERY';
 const V4_9_3 = 399;
@@ -31,8 +49,8 @@ const MAX_ORDERS = 512;
 
 /**
  * Computes request signatures: HMAC-SHA1, keyed with the secret, over all field values except the signature (sorted by
- * field name), followed by the body. Code, opaque and remark are not covered. There is no timestamp, so an eavesdropper
- * can replay a request.
+ * field name), followed by the body. Code, opaque, remark and field names are not covered, except by `signFor`. There
+ * is no timestamp, so an eavesdropper can replay a request.
  * @source AclClientRPCHook, AclUtils.combineRequestContent, remoting.md 17
  */
 export class RequestSigner {
@@ -40,37 +58,40 @@ export class RequestSigner {
 
   constructor(private readonly checksums: Pick<Checksums, 'signature'>) {}
 
-  /** Returns the base64 signature that `request` has if it was signed with `secretKey`. */
-  expected(
-    secretKey: Buffer,
-    request: { code: number; extFields: ExtFields; body?: Buffer | undefined; version: number },
-  ): string {
-    return this.checksums.signature(
-      secretKey,
-      this.signedText(request.code, request.extFields, request.version),
-      request.body,
-    );
+  /** @param isOwnAddress whether nodes reach this server at that address */
+  verify(secretKey: Buffer, request: RemotingCommand, isOwnAddress: (address: string) => boolean): SignatureVerdict {
+    const { code, extFields, body } = request;
+    const { signed } = this.orderOf(code, extFields);
+    const text = signedText(signed, extFields, request.version);
+    if (!constantTimeEquals(this.checksums.signature(secretKey, text, body), signatureOf(request) ?? ''))
+      return 'wrong';
+    const start = text.length >= NODE_MARK.length ? text : text + (body?.toString('latin1', 0, NODE_MARK.length) ?? '');
+    if (!start.startsWith(NODE_MARK)) return 'valid';
+    if (signed[0] !== BINDING || extFields[BINDING] !== bindingOf(code, signed, extFields)) return 'wrong';
+    return isOwnAddress(String(extFields[TARGET])) ? 'valid' : 'misdirected';
   }
 
-  /** Returns a signed copy of the request, replacing any existing credentials. */
-  sign(credentials: Credentials, request: OutgoingRequest): OutgoingRequest & { readonly header: ExtFields } {
-    const header: ExtFields = { ...request.header, [ACCESS_KEY]: credentials.accessKey };
-    delete header[SIGNATURE];
-    if (credentials.securityToken === undefined) delete header[SECURITY_TOKEN];
-    else header[SECURITY_TOKEN] = credentials.securityToken;
-    const text = this.signedText(request.code, header, Number.MAX_SAFE_INTEGER);
-    header[SIGNATURE] = this.checksums.signature(Buffer.from(credentials.secretKey), text, request.body);
+  /** Returns a copy of the request that is signed as RocketMQ's clients do, replacing any existing credentials. */
+  sign(credentials: Credentials, request: OutgoingRequest): SignedRequest {
+    return this.signed(credentials, request, copyWithCredentials(credentials, request.header));
+  }
+
+  /**
+   * Like `sign`, for a node: BatonMQ accepts the signature only with this code and these field names, and only at
+   * `address`. For RocketMQ it is an ordinary signature.
+   */
+  signFor(address: string, credentials: Credentials, request: OutgoingRequest): SignedRequest {
+    const header = copyWithCredentials(credentials, request.header);
+    header[TARGET] = address;
+    header[BINDING] = '';
+    header[BINDING] = bindingOf(request.code, this.orderOf(request.code, header).signed, header);
+    return this.signed(credentials, request, header);
+  }
+
+  private signed({ secretKey }: Credentials, request: OutgoingRequest, header: ExtFields): SignedRequest {
+    const text = signedText(this.orderOf(request.code, header).signed, header, Number.MAX_SAFE_INTEGER);
+    header[SIGNATURE] = this.checksums.signature(Buffer.from(secretKey), text, request.body);
     return { ...request, header };
-  }
-
-  private signedText(code: number, fields: ExtFields, version: number): string {
-    const { signed } = this.orderOf(code, fields);
-    let text = '';
-    for (const name of signed) {
-      if (name === UNIQUE_KEY_QUERY && version <= V4_9_3) continue;
-      text += fields[name] ?? '';
-    }
-    return text;
   }
 
   private orderOf(code: number, fields: ExtFields): Order {
@@ -92,6 +113,47 @@ export function signWith(
   return (request) => signer.sign(credentials, request);
 }
 
+/** For RemotingClientOptions.sign of a node; see `RequestSigner.signFor`. */
+export function signAsNode(checksums: Pick<Checksums, 'signature'>, credentials: Credentials): Sign {
+  const signer = new RequestSigner(checksums);
+  return (request, address) => signer.signFor(address, credentials, request);
+}
+
+/** Leaves out an earlier binding, and fields that would precede a new one. No request declares such a name. */
+function copyWithCredentials({ accessKey, securityToken }: Credentials, fields: ExtFields = {}): ExtFields {
+  const header: ExtFields = {};
+  for (const name in fields) {
+    const isReplaced = name <= BINDING || name === SIGNATURE || name === SECURITY_TOKEN || name === TARGET;
+    if (!isReplaced && fields[name] !== undefined) header[name] = fields[name];
+  }
+  header[ACCESS_KEY] = accessKey;
+  if (securityToken !== undefined) header[SECURITY_TOKEN] = securityToken;
+  return header;
+}
+
+function signedText(names: readonly string[], fields: ExtFields, version: number): string {
+  let text = '';
+  for (const name of names) {
+    if (name === UNIQUE_KEY_QUERY && version <= V4_9_3) continue;
+    text += fields[name] ?? '';
+  }
+  return text;
+}
+
+/** Names have a length prefix and the text has an end mark, so no binding is the start of another. */
+function bindingOf(code: number, names: readonly string[], fields: ExtFields): string {
+  let text = NODE_MARK + code;
+  for (const name of names) if (name !== BINDING) text += ` ${name.length}:${name}=${String(fields[name]).length}`;
+  return `${text};`;
+}
+
+/** Compares two strings in constant time, to prevent timing attacks on signatures. */
+export function constantTimeEquals(expected: string, found: string): boolean {
+  let difference = expected.length ^ found.length;
+  for (let at = 0; at < expected.length; at++) difference |= expected.charCodeAt(at) ^ found.charCodeAt(at);
+  return difference === 0;
+}
+
 function hasNames(fields: ExtFields, names: readonly string[]): boolean {
   let at = 0;
   for (const name in fields) if (names[at++] !== name) return false;
@@ -100,6 +162,9 @@ function hasNames(fields: ExtFields, names: readonly string[]): boolean {
 
 /** The user that a request claims to come from; not verified. */
 export const accessKeyOf = ({ extFields }: RemotingCommand): string | undefined => extFields[ACCESS_KEY]?.toString();
+
+/** Whether a request claims to be signed by a node, for one server; not verified. */
+export const isSignedByNode = ({ extFields }: RemotingCommand): boolean => extFields[BINDING] !== undefined;
 
 /** Undefined if the request is not signed. */
 export const signatureOf = ({ extFields }: RemotingCommand): string | undefined => extFields[SIGNATURE]?.toString();

@@ -1,7 +1,14 @@
-import { constantTimeEquals, type Accounts } from '@batonmq/auth';
+import type { Accounts } from '@batonmq/auth';
 import type { Host } from '@batonmq/host';
-import type { Credentials } from '@batonmq/remoting';
+import { constantTimeEquals, type Credentials } from '@batonmq/remoting';
 import { StatusError } from '../errors';
+
+/**
+ * The forms of `x-mq-date-time`, which is all that a client signs: `20260131T235959Z`, or RFC 3339 (Rust). Any other text
+ * could be that of a remoting request. The age is not checked: Java, Go, Python and C# send local time as if it were
+ * UTC, and Java and C# count years in the calendar of their locale.
+ */
+const DATE_TIME = /^(\d{5,8}T\d{6}Z|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d))$/;
 
 /**
  * Authenticates a client by its `authorization` header:
@@ -22,6 +29,9 @@ export class ClientAuthenticator {
       throw new StatusError('UNAUTHORIZED', 'the request is not signed', {
         hint: 'give the client an access key and its secret',
       });
+    }
+    if (!DATE_TIME.test(dateTime)) {
+      throw new StatusError('UNAUTHORIZED', 'x-mq-date-time is not a date like 20260131T235959Z');
     }
     const known = this.signer(accessKey, Signature, dateTime);
     if (known !== undefined) return known;

@@ -1,14 +1,7 @@
-import { BrokerUsers, NodeAccess, constantTimeEquals, readAuthSettings, type Account } from '@batonmq/auth';
+import { BrokerUsers, NodeAccess, readAuthSettings, type Account } from '@batonmq/auth';
 import type { Host, Lifecycle } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
-import {
-  RequestSigner,
-  accessKeyOf,
-  signatureOf,
-  type Credentials,
-  type RemotingCommand,
-  type RequestInterceptor,
-} from '@batonmq/remoting';
+import { accessKeyOf, type Credentials, type RemotingCommand, type RequestInterceptor } from '@batonmq/remoting';
 import type { Call } from '../call';
 import type { Session } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
@@ -26,12 +19,10 @@ export class ProxyAccess implements Lifecycle {
   readonly identity: ClientAuthenticator;
   private readonly users: BrokerUsers;
   private readonly node: NodeAccess;
-  private readonly signer: RequestSigner;
 
   /** @throws AuthError BAD_SETTING */
   constructor(host: Host, config: ProxySettings, brokers: Pick<Brokers, 'invoke' | 'names'>, catalog?: RequestCatalog) {
     const keys = authKeysOf(config);
-    this.signer = new RequestSigner(host.checksums);
     // Keyed by broker name instead of master address, so that cached users survive a failover.
     const users = (this.users = new BrokerUsers(
       host,
@@ -40,7 +31,8 @@ export class ProxyAccess implements Lifecycle {
       readAuthSettings(keys).authorizationEnabled,
     ));
     const { rocketmqHome, rocketMQClusterName: clusterName } = config;
-    this.node = new NodeAccess(host, keys, { rocketmqHome, clusterName, users, catalog });
+    // No node sends requests to a proxy.
+    this.node = new NodeAccess(host, keys, { rocketmqHome, clusterName, users, catalog, isOwnAddress: () => false });
     this.identity = new ClientAuthenticator(host, this.node.accounts);
   }
 
@@ -113,11 +105,9 @@ export class ProxyAccess implements Lifecycle {
    * that: a whitelist admits requests whatever user they name.
    */
   verifiedSignerOf(request: RemotingCommand): Credentials | undefined {
-    const user = this.accountOf(accessKeyOf(request))?.user;
-    if (!user?.password) return undefined;
-    const expected = this.signer.expected(Buffer.from(user.password), request);
-    if (!constantTimeEquals(expected, signatureOf(request) ?? '')) return undefined;
-    return { accessKey: user.username, secretKey: user.password };
+    const signer = this.node.authorizer.signerOf(request);
+    if (typeof signer === 'string' || !signer.user.password) return undefined;
+    return { accessKey: signer.user.username, secretKey: signer.user.password };
   }
 
   private callerOf({ credentials }: Call): Account {

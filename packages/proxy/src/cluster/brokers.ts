@@ -63,7 +63,9 @@ export class Brokers extends MasterTable {
   private clientFor({ via, credentials = via ? undefined : this.own }: CallContext): Pick<RemotingClient, 'invoke'> {
     const client = via ?? this.client;
     if (credentials === undefined) return client;
-    return { invoke: (address, request, ms) => client.invoke(address, this.signer.sign(credentials, request), ms) };
+    return {
+      invoke: (address, request, ms) => client.invoke(address, this.signer.signFor(address, credentials, request), ms),
+    };
   }
 
   private release(brokerName: string, request: OutgoingRequest, response: RemotingCommand, context: CallContext): void {

@@ -1,5 +1,5 @@
 import { NodeAccess, readAclFiles, trustedAddresses, userRequests, type PlainAcl } from '@batonmq/auth';
-import { brokerConfig, part } from '@batonmq/config';
+import { brokerAddresses, brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { capability } from '../../capability';
@@ -37,11 +37,13 @@ export const accessControl = capability(declaration, (core, settings) => {
   // A registration makes the name servers refresh their cached users.
   table.onChange(() => registration.registerNow());
   let migrated: PlainAcl | undefined;
+  const advertised = brokerAddresses(core.config).address;
   const access = new NodeAccess(host, settings, {
     ...settings,
     clusterName: settings.brokerClusterName,
     catalog: core.catalog,
     users,
+    isOwnAddress: (address) => address === advertised,
   });
   const isNamed = trustedAddresses(settings.haTrustedAddresses);
   group.allowPlainText(isNamed);

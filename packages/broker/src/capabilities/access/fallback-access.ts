@@ -1,5 +1,5 @@
 import { Directory, NodeAccess, type Account } from '@batonmq/auth';
-import type { BrokerConfig } from '@batonmq/config';
+import { brokerAddresses, type BrokerConfig } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
 import { JsonFile } from '../../core/metadata/json-file';
@@ -22,5 +22,13 @@ export function fallbackAccess(host: Host, config: BrokerConfig, catalog?: Reque
     return users.account(username);
   };
   const { brokerClusterName: clusterName, rocketmqHome, enableLmq } = config;
-  return new NodeAccess(host, config, { clusterName, rocketmqHome, enableLmq, catalog, users: { account } });
+  const isOwnAddress = (address: string): boolean => address === brokerAddresses(config).address;
+  return new NodeAccess(host, config, {
+    clusterName,
+    rocketmqHome,
+    enableLmq,
+    catalog,
+    isOwnAddress,
+    users: { account },
+  });
 }

@@ -5,6 +5,7 @@ import {
   RemotingServer,
   RequestCode,
   RequestRouter,
+  signAsNode,
   signWith,
   writeJson,
   type ExtFields,
@@ -53,9 +54,14 @@ function setup(keys: Record<string, string>, { nameServerChecks = false } = {}) 
   void new FallbackForwarder({ ...host, log }, values, fallbackAccess({ ...host, log }, values)).start();
 
   const send: { code: number; header: ExtFields } = { code: RequestCode.SEND_MESSAGE_V2, header: { b: 'orders' } };
-  async function invoke(from: keyof typeof hosts, accessKey?: string, request = send): Promise<number> {
+  async function invoke(
+    from: keyof typeof hosts,
+    accessKey?: string,
+    request = send,
+    sign: typeof signAsNode = signWith,
+  ): Promise<number> {
     const client = new RemotingClient(hosts[from]);
-    if (accessKey !== undefined) client.signWith(signWith(host.checksums, { accessKey, secretKey: 'secret' }));
+    if (accessKey !== undefined) client.signWith(sign(host.checksums, { accessKey, secretKey: 'secret' }));
     const response = client.invoke(`${broker.address}:10911`, request, 9000);
     await world.run(10_000);
     return (await response).code;
@@ -91,6 +97,12 @@ describe('the fallback forwarder with access control', () => {
     expect([await invoke('untrustedPeer', 'shop'), await invoke('friend', 'shop')]).toEqual([16, 0]);
     keepUsers('branch');
     expect([await invoke('friend', 'shop'), await invoke('friend', 'branch')]).toEqual([16, 0]);
+  });
+
+  it('leaves it to another node to find the master', async () => {
+    const { invoke, signers } = setup(ON);
+    expect(await invoke('friend', 'shop', undefined, signAsNode)).toBe(14);
+    expect(signers).toEqual([]);
   });
 
   it('forwards END_TRANSACTION only if it names a topic', async () => {

@@ -15,6 +15,7 @@ import {
   RequestCode,
   RequestRouter,
   ResponseCode,
+  isSignedByNode,
   understandsGoAway,
   type Peer,
   type RemotingCommand,
@@ -110,8 +111,9 @@ export class FallbackForwarder implements Lifecycle {
     const servedBy = this.catalog.get(request.code)?.servedBy;
     // Consumers register with every replica, so the master knows them. Once this broker is back, it must get them too.
     if (servedBy === 'all-brokers') return this.broker ? RESTARTING : { code: ResponseCode.SUCCESS };
-    if (!this.broker && ForwardingHeader.field(request, 'hop') !== undefined) {
-      // Forwarded by another replica, which looks up the new master itself. A request is never forwarded twice.
+    if (!this.broker && (ForwardingHeader.field(request, 'hop') !== undefined || isSignedByNode(request))) {
+      // Another node looks up the new master itself. A request is never forwarded twice, and a node's signature is
+      // valid only here.
       return { ...RESTARTING, header: ForwardingHeader.encode({ notMaster: true }) };
     }
     if (servedBy === 'master' || servedBy === 'replica') {

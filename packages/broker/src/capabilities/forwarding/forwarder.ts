@@ -26,6 +26,7 @@ import {
   type RemotingClient,
   type RemotingCommand,
   type Response,
+  type Sign,
 } from '@batonmq/remoting';
 import { canDeduplicate } from '../../core/send-id';
 
@@ -53,7 +54,7 @@ export interface ForwarderOptions {
   /** Default: the standard requests. */
   readonly catalog?: RequestCatalog;
   /** Signs the forwarder's own requests, if its client does not. */
-  readonly sign?: ((request: OutgoingRequest) => OutgoingRequest) | undefined;
+  readonly sign?: Sign | undefined;
   /** Total timeout of a request in ms, including the wait for a master. */
   readonly forwardTimeout: number;
   /**
@@ -181,7 +182,9 @@ export class Forwarder {
 
   private release({ address }: Master, request: OutgoingRequest, response: RemotingCommand): void {
     const { brokerName, forwardTimeout, sign } = this.options;
-    releasePopped(request, response, brokerName, (one) => this.invoke(address, sign?.(one) ?? one, forwardTimeout))
+    releasePopped(request, response, brokerName, (one) =>
+      this.invoke(address, sign?.(one, address) ?? one, forwardTimeout),
+    )
       // The messages then reappear after their invisible time.
       .catch(() => {});
   }

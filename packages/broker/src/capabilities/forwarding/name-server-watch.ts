@@ -1,6 +1,6 @@
 import { NameServers, responseCodeOf } from '@batonmq/cluster-client';
 import { textOf, type Cancel, type Host } from '@batonmq/host';
-import { ResponseCode, type OutgoingRequest, type RemotingClient } from '@batonmq/remoting';
+import { ResponseCode, type RemotingClient, type Sign } from '@batonmq/remoting';
 import type { MasterWatch } from './forwarder';
 
 const FRESH_MS = 50;
@@ -12,7 +12,7 @@ export interface NameServerWatchOptions {
   /** The address of the supervised broker. */
   readonly ownAddress: string;
   /** Signs with the cluster's credentials. Applied per request, because the client also forwards users' requests. */
-  readonly sign?: ((request: OutgoingRequest) => OutgoingRequest) | undefined;
+  readonly sign?: Sign | undefined;
 }
 
 /** Looks up the master of a replica group on the name servers, on demand. */

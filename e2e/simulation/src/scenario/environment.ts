@@ -40,7 +40,8 @@ export class Environment {
   readonly history = new History();
   readonly disruptions = new Disruptions(() => this.cluster.world.now());
   readonly losses = new Losses(this.disruptions);
-  private readonly logs: WrittenRecords[];
+  /** One for each of `groups`. */
+  readonly logs: WrittenRecords[];
   readonly violations = new Set<string>();
   readonly allowedErrorLogs: RegExp[] = [];
   /** Messages sent before this virtual time may have expired. */

@@ -3,6 +3,7 @@ import { RemotingClient } from '@batonmq/remoting';
 import { Prng } from '@batonmq/simulator';
 import { BROKER_NAME } from '@batonmq/testing';
 import { WireClient, expectOk } from '../clients/wire-client';
+import type { WrittenRecord } from '../model/written-records';
 import type { Environment } from './environment';
 import { CLUSTER_USER, type Setting } from './settings';
 import { Traffic } from './traffic';
@@ -126,6 +127,11 @@ export class WorkloadContext {
   masterAddress(brokerName = BROKER_NAME): string {
     const masters = this.environment.masters(brokerName);
     return this.random.pick(masters.length > 0 ? masters : (this.environment.groups.get(brokerName) ?? [])).address;
+  }
+
+  /** Every record that a master of the first replica group has written, oldest first. */
+  writtenRecords(): readonly WrittenRecord[] {
+    return this.environment.logs[0]?.all ?? [];
   }
 
   has(setting: Setting): boolean {

@@ -4,6 +4,7 @@ import { compaction } from './compaction';
 import { fifoPop } from './fifo-pop';
 import { filters } from './filters';
 import { groups } from './groups';
+import { hostileTenant } from './hostile-tenant';
 import { liteExclusive, liteExpiry, liteTopics } from './lite-topics';
 import { offsetResets } from './offset-resets';
 import { pop, priorities } from './pop';
@@ -52,4 +53,5 @@ export const workloads: readonly Workload[] = [
   groups,
   users,
   offsetResets,
+  hostileTenant,
 ];

@@ -1,0 +1,40 @@
+import type { BrokerCore } from '@batonmq/broker';
+import type { TrustedOffset } from '@batonmq/message';
+import { runScenario } from '../../src';
+
+const VICTIMS = ['transactions', 'timers', 'delay-levels'];
+
+async function violationsWith(mutate: (core: BrokerCore) => void): Promise<string> {
+  const { violations } = await runScenario(
+    {
+      cluster: { seed: 1, brokers: 2, controllers: 1 },
+      settings: ['acl'],
+      workloads: ['hostile-tenant', ...VICTIMS],
+      rounds: [{ durationMs: 3000, faults: [], quiet: [] }],
+      drainLimitMs: 15_000,
+    },
+    ({ brokers }) => brokers.forEach((node) => node.onCreated(({ core }) => mutate(core))),
+  );
+  return violations.join('\n');
+}
+
+it('a hostile tenant exceeds its memory budget, and harms no other', async () => {
+  const cores: BrokerCore[] = [];
+  expect(await violationsWith((core) => cores.push(core))).toBe('');
+  expect(cores.some(({ tenants }) => tenants.memory.rejections > 0)).toBe(true);
+});
+
+it.each<[string, (core: BrokerCore) => void, RegExp]>([
+  [
+    'bytes that look like a record are one',
+    ({ store }) => (store.indexedRecordAt = (offset) => store.recordAtTrustedOffset(offset as number as TrustedOffset)),
+    /obtained a message that it did not send/,
+  ],
+  [
+    'the topic behind an offset or a producer group is not authorized',
+    (core) => Object.defineProperty(core, 'publishers', { get: () => undefined, set: () => {} }),
+    /^transactions: /m,
+  ],
+])('it detects the mutant: %s', async (_name, mutate, expected) => {
+  expect(await violationsWith(mutate)).toMatch(expected);
+});

@@ -88,6 +88,32 @@ interopSuite('the unpacked distribution', ['namespaces', 'script'], () => {
     },
   );
 
+  it('the secure example replicates, fails over, and serves only known users with a certificate', async () => {
+    const section = readFileSync(join(ROOT, 'docs/access-control.md'), 'utf8').split('## A secure example\n')[1]!;
+    const [, start, , createTopic] = section.split(/```(?:sh)?\n/);
+    const admin = (command: string, user = 'ROCKETMQ_HOME=secure', tls = '--tlsConfig secure/client.conf') =>
+      `${user} sh bin/mqadmin ${command} ${tls}`;
+    const state = admin('getSyncStateSet -a 127.0.0.1:9878 -b broker-a');
+    const send = (port: number): string => `sendMessage -n 127.0.0.1:${port} -t Orders -p text`;
+    await sandbox.run(`(${start}) >nohup.out 2>&1`);
+    await until('grep -c "The broker.*boot success" logs/rocketmqlogs/broker.log', /^2/);
+    const [, master] = await until(state, /MasterAddr\s+\S+:(\d+)[^]*SyncStateSetNums\s+2/);
+    await until(createTopic!, /success/);
+
+    await sandbox.run('grep -v -e client.crt -e client.key secure/client.conf >no-certificate.conf');
+    for (const port of [9876, 8080]) {
+      await until(admin(send(port)), /SEND_OK/);
+      await until(admin(send(port), ''), /not signed by a known user/);
+      for (const tls of ['', '--tlsConfig no-certificate.conf'])
+        expect((await sandbox.run(admin(send(port), undefined, tls))).code).not.toBe(0);
+    }
+
+    await sandbox.run(`pkill -9 -f 'broker-n[${master === '30911' ? 0 : 1}].conf'`);
+    await until(state, new RegExp(`MasterAddr\\s+\\S+:${master === '30911' ? 30921 : 30911}`));
+    await until(admin(send(8080)), /SEND_OK/);
+    expect(readFileSync(join(home, 'nohup.out'), 'utf8')).not.toMatch(/"level"|ignored|no effect/);
+  });
+
   it('runs mqproxy -pm local from the default files', async () => {
     await sandbox.run('(sh bin/mqnamesrv & sh bin/mqproxy -n localhost:9876 -pm local &) >nohup.out 2>&1');
     await until('cat logs/rocketmqlogs/proxy.log', /broker\[broker-a.*boot success[^]*startup successfully/);

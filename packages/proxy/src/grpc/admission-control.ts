@@ -5,9 +5,10 @@ import { StatusError } from '../errors';
 import { Caller } from './caller';
 import type { GrpcCall } from './transport';
 
-/** Authenticates calls and limits their concurrency. */
+/** Authenticates calls and limits their concurrency. No user may run more calls than remain free. */
 export class AdmissionControl {
   private running = 0;
+  private readonly runningByUser = new Map<string, number>();
 
   constructor(
     private readonly host: { readonly clock: Clock; readonly log: Logger },
@@ -29,9 +30,9 @@ export class AdmissionControl {
     }
     this.running += 1;
     try {
-      return await serve(
-        this.identity === undefined ? new Caller(call, this.host.clock) : await this.authenticate(call),
-      );
+      return await (this.identity === undefined
+        ? serve(new Caller(call, this.host.clock))
+        : this.withinShare(await this.authenticate(call), serve));
     } finally {
       this.running -= 1;
     }
@@ -44,5 +45,24 @@ export class AdmissionControl {
       caller.credentials = await this.identity.check(caller.header('authorization'), caller.header('x-mq-date-time'));
     }
     return caller;
+  }
+
+  private async withinShare<T>(call: Call, serve: (call: Call) => Promise<T>): Promise<T> {
+    const { runningByUser } = this;
+    const user = call.credentials?.accessKey ?? '';
+    const held = runningByUser.get(user) ?? 0;
+    if (held > 0 && held >= this.maxRunning - this.running) {
+      throw new StatusError('TOO_MANY_REQUESTS', `${held} calls of ${user} are already in progress`, {
+        hint: 'add another proxy',
+      });
+    }
+    runningByUser.set(user, held + 1);
+    try {
+      return await serve(call);
+    } finally {
+      const left = (runningByUser.get(user) ?? 0) - 1;
+      if (left > 0) runningByUser.set(user, left);
+      else runningByUser.delete(user);
+    }
   }
 }

@@ -1,0 +1,24 @@
+import { codeOf, nodeHost, silentLog } from '@batonmq/host';
+import { AdmissionControl } from './admission-control';
+import type { GrpcCall } from './transport';
+
+it('leaves room for other users, and returns a share when its calls end', async () => {
+  const identity = { check: async (accessKey: string) => ({ accessKey, secretKey: '' }) };
+  const admission = new AdmissionControl(nodeHost(silentLog), identity, 10);
+  const running: Promise<void>[] = [];
+  let finish = (): void => {};
+  const finished = new Promise<void>((resolve) => (finish = resolve));
+  const start = (user: string): Promise<string | undefined> =>
+    new Promise((resolve) => {
+      const serve = (): Promise<void> => (resolve('admitted'), finished);
+      const call = { header: () => user } as unknown as GrpcCall;
+      running.push(admission.admit(call, serve).catch((error: unknown) => resolve(codeOf(error))));
+    });
+
+  for (let count = 0; count < 5; count++) expect(await start('greedy')).toBe('admitted');
+  expect(await start('greedy')).toBe('TOO_MANY_REQUESTS');
+  expect(await start('other')).toBe('admitted');
+  finish();
+  await Promise.all(running);
+  expect(await start('greedy')).toBe('admitted');
+});

@@ -96,7 +96,7 @@ export class PopFixture {
   private makeRuntime(): StateRuntime {
     const { host, store } = this;
     const deps = {
-      ...{ host, store, replication: undefined, metadata: { isForeign: false } },
+      ...{ host, store, replication: undefined },
       acks: { rejection: () => undefined },
       topics: { reserve: () => {} },
       admission: { addReader: () => {} },

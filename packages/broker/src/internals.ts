@@ -4,6 +4,7 @@
 export { Forwarder } from './capabilities/forwarding/forwarder';
 export { hopRule, type IncomingRequest, type RoleState } from './capabilities/forwarding/hop-rule';
 export { TimerStore } from './capabilities/timer/files/timer-store';
+export { EndTransaction } from './capabilities/transaction/end-transaction';
 export { TransactionLeader } from './capabilities/transaction/transaction-leader';
 export { encodeTimerCheckpoint } from './capabilities/timer/files/timer-checkpoint';
 export { TimerLeader } from './capabilities/timer/timer-leader';

@@ -1,5 +1,6 @@
 import { systemRecord } from '@batonmq/broker';
 import { encodeTimerCheckpoint } from '@batonmq/broker/internals';
+import { allowErrorLogs } from '../error-logs';
 import { OneBroker, bodies, pair } from '../timer/timed-runs';
 
 const SNAPSHOT = '/store/config/state/delayed-messages.snapshot';
@@ -86,6 +87,36 @@ describe("RocketMQ's files", () => {
     expect(bodies(one.messages(PROGRESS_TOPIC)).at(-1)).toBe('{"1":2}');
   });
 
+  it('are still imported after a start has failed on one of them', async () => {
+    allowErrorLogs(/metadata file is damaged/);
+    const one = await halfDone(pair('DELAY', '1'));
+    await one.stop();
+    useByJava(one, '/store/config/delayOffset.json', '{');
+    filesOf(one).replace('/store/config/delayOffset.json.bak', '{');
+    await expect(one.start()).rejects.toThrow(/delayOffset/);
+    filesOf(one).replace('/store/config/delayOffset.json', '{"offsetTable":{1:2}}');
+    await one.start();
+    await one.world.run(25_000);
+    expect(bodies(one.messages('T'))).toEqual(['delivered']);
+  });
+
+  it.each([true, false])('a delay of just the roll window is delivered once (Java took over: %s)', async (isByJava) => {
+    const one = new OneBroker(1, { timerRollWindowSlot: '100', messageIndexEnable: 'false' });
+    await one.start();
+    await one.send('T', 'a', pair('TIMER_DELAY_SEC', '101'));
+    if (isByJava) {
+      // Java has not rolled it, and has passed the slot in which we would.
+      await one.stop();
+      await one.world.run(80_000);
+      const version = { stateVersion: 0, timestamp: 0, counter: 0 };
+      const check = { readTimeMs: one.wallMs, timerLogEnd: 52, position: 1, handled: 1, version };
+      useByJava(one, '/store/config/timercheck', encodeTimerCheckpoint(check));
+      await one.start();
+    }
+    await one.world.run(110_000);
+    expect(bodies(one.messages('T'))).toEqual(['a']);
+  });
+
   it('are imported after a Java broker has delivered a timer message', async () => {
     const one = await halfDone(pair('TIMER_DELAY_SEC', '20'));
     await one.stop();
@@ -97,4 +128,21 @@ describe("RocketMQ's files", () => {
     await one.world.run(5000);
     expect(bodies(one.messages('T'))).toEqual(['delivered']);
   });
+});
+
+it('delivers the other timer messages while one is damaged, and that one after its repair', async () => {
+  const one = new OneBroker(1);
+  await one.start();
+  await one.send('T', 'damaged', pair('TIMER_DELAY_SEC', '2'));
+  await one.send('T', 'intact', pair('TIMER_DELAY_SEC', '3'));
+  const { store } = one.broker!;
+  const [offset, read] = [store.logOffsetOf('rmq_sys_wheel_timer', 0, 0), store.recordAtTrustedOffset.bind(store)];
+  const damage = jest
+    .spyOn(store, 'recordAtTrustedOffset')
+    .mockImplementation((at) => (at === offset ? undefined : read(at)));
+  await one.world.run(100_000);
+  expect(bodies(one.messages('T'))).toEqual(['intact']);
+  damage.mockRestore();
+  await one.world.run(130_000);
+  expect(bodies(one.messages('T'))).toEqual(['intact', 'damaged']);
 });

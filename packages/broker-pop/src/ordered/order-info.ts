@@ -20,7 +20,7 @@ type Row = OrderedBatchJson & { readonly g?: number };
 type OrderInfoTable = Record<string, Record<string, Row>>;
 
 export interface OrderInfoDeps extends History, Pick<BrokerCore, 'store' | 'state'> {
-  readonly host: Pick<BrokerCore['host'], 'clock'>;
+  readonly host: Pick<BrokerCore['host'], 'clock' | 'log'>;
   readonly offsets: GroupOffsets & History['offsets'];
   /** consumerOrderInfo.json. */
   readonly orderFile: Pick<ReturnType<BrokerCore['file']>, 'read' | 'save'>;

@@ -103,21 +103,26 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
 
   // ---- lifecycle ----
 
-  /** @param imported the progress in the files of a Java broker that used the store last @throws HostError */
-  async start(imported: Progress | undefined): Promise<void> {
-    if (imported !== undefined) {
-      this.snapshots.discard();
-      this.applier.setProgress(imported, this.deps.store.log.maxOffset(), true);
-    }
+  /** Durably takes the progress in the files of a Java broker that used the store last. @throws HostError */
+  async importFiles(): Promise<void> {
+    const imported = this.machine.java?.importFiles();
+    if (imported === undefined) return;
+    this.snapshots.discard();
+    this.applier.setProgress(imported, this.deps.store.log.maxOffset(), true);
     this.load();
-    if (imported !== undefined) await this.snapshots.save();
+    await this.snapshots.save();
+  }
+
+  /** @throws HostError */
+  start(): void {
+    if (!this.isLoaded) this.load();
     this.isRunning = true;
     this.schedule(0);
   }
 
-  /** Does nothing while an earlier save is running, so that a slow disk accumulates none. @throws HostError */
+  /** Call every five seconds. @throws HostError */
   async save(): Promise<void> {
-    if (this.isCurrent && !this.snapshots.isSaving) await this.snapshots.save();
+    if (this.isCurrent && this.snapshots.isDue()) await this.snapshots.save();
   }
 
   async stop(): Promise<void> {

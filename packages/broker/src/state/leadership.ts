@@ -82,6 +82,8 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
       const { progress } = leader;
       if (progress !== this.logged && this.append(progress)) this.logged = progress;
     }
+    if (typeof waitMs !== 'number' || Number.isNaN(waitMs))
+      throw new TypeError(`expected step to return the milliseconds until the next one, found ${waitMs}`);
     return leader.progress === this.logged ? waitMs : Math.min(waitMs, RETRY_MS);
   }
 

@@ -32,6 +32,9 @@ const CHECKSUM_CHARS = 8;
 
 /** The snapshot of one state machine: a CRC-32 in hex, a space, and JSON. Methods throw HostError. */
 export class SnapshotFile<Progress, Snapshot> {
+  /** The size of the last version that was written. */
+  bytes = 0;
+
   constructor(
     private readonly host: Pick<Host, 'files' | 'checksums'>,
     readonly path: string,
@@ -53,6 +56,7 @@ export class SnapshotFile<Progress, Snapshot> {
     const { files } = this.host;
     const json = Buffer.from(JSON.stringify(state));
     const bytes = Buffer.concat([Buffer.from(this.prefixOf(json)), json]);
+    this.bytes = bytes.length;
     const directory = parentDirectory(this.path);
     const staged = `${this.path}.next`;
     files.makeDirs(directory);

@@ -4,6 +4,8 @@ import type { LogApplier } from './log-applier';
 import { SnapshotFile, type LogPoint, type SavedState } from './snapshot-file';
 import type { StateMachine } from './state-machine';
 
+const BYTES_PER_ROUND = 1 << 20;
+
 export interface SnapshotsDeps {
   readonly host: Pick<Host, 'files' | 'checksums' | 'log'>;
   readonly store: MessageStore;
@@ -24,6 +26,7 @@ export class Snapshots<Progress, Snapshot> {
   private saving: Promise<void> | undefined;
   /** Changes whenever the state is replaced, which abandons a save in progress. */
   private generation = 0;
+  private rounds = 0;
 
   constructor(
     private readonly deps: SnapshotsDeps,
@@ -88,8 +91,11 @@ export class Snapshots<Progress, Snapshot> {
     }
   }
 
-  get isSaving(): boolean {
-    return this.saving !== undefined;
+  /** Whether to save in this round. A slow disk accumulates no saves, and a large snapshot is saved less often. */
+  isDue(): boolean {
+    if (this.saving !== undefined || ++this.rounds * BYTES_PER_ROUND < this.file.bytes) return false;
+    this.rounds = 0;
+    return true;
   }
 
   private async write(): Promise<void> {

@@ -14,7 +14,6 @@ interface StateRuntimeDeps extends Pick<BrokerCore, 'host' | 'store'> {
   readonly replication: { epochAt(offset: number): number } | undefined;
   readonly topics: Pick<BrokerCore['topics'], 'reserve'>;
   readonly admission: Pick<BrokerCore['admission'], 'addReader'>;
-  readonly metadata: Pick<BrokerCore['metadata'], 'isForeign'>;
   readonly metadataSync: Pick<BrokerCore['metadataSync'], 'pollJavaMaster' | 'forgetProgress'>;
   readonly checkpointer: Pick<BrokerCore['checkpointer'], 'add'>;
 }
@@ -114,13 +113,19 @@ export class StateRuntime implements Lifecycle {
     return new Map(all.filter((entry): entry is [string, number] => entry[1] !== undefined));
   }
 
-  /** Call once the store is running. @throws HostError; BrokerError METADATA_UNREADABLE */
+  /**
+   * Call if a Java broker has used the store last, before anything erases the evidence of that.
+   * @throws HostError; BrokerError METADATA_UNREADABLE
+   */
+  async importFiles(): Promise<void> {
+    for (const state of this.states.values()) await state.importFiles();
+  }
+
+  /** Call once the store is running. @throws HostError */
   async start(): Promise<void> {
-    const { isForeign } = this.deps.metadata;
     // Repeats what has failed within dispatch.
     for (const reader of this.readers) this.deps.checkpointer.add(() => reader.catchUp());
-    for (const state of this.states.values())
-      await state.start(isForeign ? state.machine.java?.importFiles() : undefined);
+    for (const state of this.states.values()) state.start();
   }
 
   /** Call before the store stops. */

@@ -5,6 +5,7 @@ import { Countdown, aheadByMs } from '../../state/countdown';
 import { readQueue } from '../../state/log-reader';
 import type { LeaderLog, Now } from '../../state/state-machine';
 import { deleteKeyOf, deletes, isDelivered } from './delivered-copies';
+import type { TimedRecord } from './files/timer-store';
 import { timedRecordOf } from './timer-copy';
 import type { TimerOutput } from './timer-output';
 
@@ -40,6 +41,8 @@ export class FutureTimers {
     private readonly deps: { readonly store: MessageStore; readonly topics: TopicDeletions },
     private readonly log: LeaderLog,
     private readonly output: TimerOutput,
+    /** Whether the wheel has yet to deliver or roll a record. */
+    private readonly isPending: (record: TimedRecord) => boolean,
   ) {}
 
   /** Call after the clock stepped back. */
@@ -123,6 +126,7 @@ export class FutureTimers {
     const record = message && timedRecordOf(message);
     // If the clock has moved ahead again, the wheel delivers the message.
     if (message === undefined || record === undefined || !isFuture(record.dueMs, now)) return true;
+    if (!this.isPending(record)) return true;
     if (isForDeletedTopic(topics, record.topic, offset) || isDelivered(store, message, record.topic, false))
       return true;
     return this.output.deliverAtOnce(message);

@@ -2,7 +2,7 @@ import type { MessageStore } from '@batonmq/broker-store';
 import type { Logger } from '@batonmq/host';
 import { TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
 import type { LeaderLog, StateFiles, StateMachine } from '../../state/state-machine';
-import type { TimerLogRange, TimerStore } from './files/timer-store';
+import type { TimerSnapshot, TimerStore } from './files/timer-store';
 import { timedRecordOf } from './timer-copy';
 import type { TimerJava } from './timer-java';
 import type { TimerLeader } from './timer-leader';
@@ -19,7 +19,7 @@ export interface PendingTimersDeps {
 }
 
 /** Links the messages of the timer topic into the wheel, and drops the slots that the master has finished. */
-export class PendingTimers implements StateMachine<TimerProgress, TimerLogRange, TimerLeader> {
+export class PendingTimers implements StateMachine<TimerProgress, TimerSnapshot, TimerLeader> {
   readonly name = 'timer-messages';
   readonly inputs = [{ topic: TIMER_TOPIC }];
   readonly files: StateFiles<TimerProgress>;
@@ -53,12 +53,12 @@ export class PendingTimers implements StateMachine<TimerProgress, TimerLogRange,
     this.deps.metrics.dropped(this.deps.timers.dropDone(progress, previous));
   }
 
-  snapshot(): TimerLogRange {
-    return this.deps.timers.range;
+  snapshot(): TimerSnapshot {
+    return this.deps.timers.snapshot();
   }
 
-  restore(range: TimerLogRange | undefined, progress: TimerProgress | undefined): void {
-    if (range !== undefined) return this.deps.timers.restore(range, progress);
+  restore(snapshot: TimerSnapshot | undefined): void {
+    if (snapshot !== undefined) return this.deps.timers.restore(snapshot);
     this.java.forgetLinks();
     this.deps.timers.reset();
   }

@@ -1,4 +1,4 @@
-import { pair, propertyOf, type StoredMessage } from '@batonmq/message';
+import { numberOf, pair, propertyOf, type StoredMessage } from '@batonmq/message';
 import { DELETE_BODY_CRC, deleteKey } from '../../core/timed-properties';
 import type { SlotReader } from './files/slot-reader';
 import { NODE_BIT, isMarker, type TimerNode } from './files/timer-node';
@@ -24,7 +24,9 @@ export interface SlotRange {
 export interface SlotPorts {
   readonly hasBudget: boolean;
   /** Reads an entry's message; undefined if it has expired or its topic was deleted. */
-  message(entry: TimerEntry, slotMs: number): StoredMessage | undefined;
+  message(entry: TimerEntry, slotMs: number): StoredMessage | 'damaged' | undefined;
+  /** Moves a damaged message to a later slot. @returns false if it should wait here */
+  postpone(entry: TimerEntry): boolean;
   /** @returns false if the store is rejecting writes */
   deliver(message: StoredMessage, roll: boolean): boolean;
   deleted(): void;
@@ -51,7 +53,7 @@ export class SlotDelivery {
   }
 
   /**
-   * @returns `blocked` if the store is rejecting writes, or the next message must be rolled and may not
+   * @returns `blocked` if the store is rejecting writes, or the next message is damaged, or must be rolled and may not
    * @throws StoreError STORE_CORRUPT; HostError
    */
   step(maxMessages: number, mayRoll: boolean): 'done' | 'more' | 'blocked' {
@@ -64,9 +66,12 @@ export class SlotDelivery {
       if (entry === undefined) break;
       if (entry.roll && !mayRoll) return 'blocked';
       const message = ports.message(entry, range.slotMs);
-      if (list === markers) this.addMarker(message);
-      else if (message === undefined || this.deliver(message, entry)) this.doneBelow = entry.phy + 1;
-      else return 'blocked';
+      // A damaged delete marker could refer to any message, and a postponed message would leave its marker behind.
+      if (message === 'damaged') {
+        if (list === markers || this.deleteKeys.size > 0 || !ports.postpone(entry)) return 'blocked';
+      } else if (list === markers) this.addMarker(message);
+      else if (message !== undefined && !this.deliver(message, entry)) return 'blocked';
+      if (list === messages) this.doneBelow = entry.phy + 1;
       list.pop();
     }
     return messages.length > 0 ? 'more' : 'done';
@@ -85,7 +90,12 @@ export class SlotDelivery {
       this.deleteKeys.add(pair(own('REAL_TOPIC'), own('TIMER_DEL_UNIQKEY')) + own(DELETE_BODY_CRC));
   }
 
-  private deliver(message: StoredMessage, { roll }: TimerEntry): boolean {
+  private deliver(message: StoredMessage, entry: TimerEntry): boolean {
+    // A postponed message that is not due yet was to be rolled.
+    const isPostponed = message.physicalOffset !== entry.phy;
+    const isEarly = isPostponed && (numberOf(message.properties, 'TIMER_OUT_MS') ?? 0) > this.range.slotMs;
+    const roll =
+      entry.roll || isEarly || (isPostponed && propertyOf(message.properties, 'TIMER_DEL_UNIQKEY') !== undefined);
     this.hasRolled ||= roll;
     if (!this.isDeleted(message)) return this.ports.deliver(message, roll);
     this.ports.deleted();

@@ -1,7 +1,9 @@
 import { CLOCK_TOLERANCE_MS } from '@batonmq/broker-store';
 import { numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
+import { MAX_CLOCK_SKEW_MS } from '../../state/countdown';
 import type { Leader, LeaderLog, Now } from '../../state/state-machine';
-import { targetsOf } from './delivered-copies';
+import { isDelivered, targetsOf } from './delivered-copies';
+import type { TimedRecord } from './files/timer-store';
 import type { Slot } from './files/timer-wheel';
 import { FutureTimers } from './future-timers';
 import { SlotDelivery } from './slot-delivery';
@@ -51,6 +53,8 @@ export class TimerLeader implements Leader<TimerProgress> {
   private round: Round | undefined;
   private delivery: SlotDelivery | undefined;
   private lastWallMs = 0;
+  /** The slot that the previous master may have begun without recording it. */
+  private readonly firstInheritedMs: number | undefined;
 
   constructor(
     private readonly deps: TimerOutputDeps,
@@ -59,22 +63,23 @@ export class TimerLeader implements Leader<TimerProgress> {
     public progress: TimerProgress | undefined,
   ) {
     this.output = new TimerOutput(deps, log);
-    this.future = new FutureTimers(deps, log, this.output);
+    this.future = new FutureTimers(deps, log, this.output, (record) => this.isPending(record));
+    this.firstInheritedMs = deps.timers.wheel.slots[0]?.timeMs;
   }
 
   /** Whether a delete marker that is appended now is certain to come before the delivery of its message. */
   allowsRecall(marker: Pick<StoredMessage, 'properties'>): boolean {
-    const { store, timers } = this.deps;
+    const { store } = this.deps;
     const slotMs = numberOf(marker.properties, 'TIMER_OUT_MS') ?? 0;
     if (this.round !== undefined && this.dueMs(slotMs) <= this.round.wallMs) return false;
     if (!this.future.allowsRecall(propertyOf(marker.properties, 'TIMER_DEL_UNIQKEY') ?? '', slotMs)) return false;
-    if (slotMs >= deliveredBeforeMs(this.progress)) return true;
+    const targets = targetsOf(store, marker);
+    const topic = propertyOf(marker.properties, 'REAL_TOPIC') ?? '';
+    if (targets.some((message) => isDelivered(store, message, topic, false))) return false;
+    const mayBeBegun = slotMs === this.firstInheritedMs && slotMs < this.deps.host.clock.wallMs() + MAX_CLOCK_SKEW_MS;
+    if (slotMs >= deliveredBeforeMs(this.progress) && !mayBeBegun) return true;
     // A clock was ahead, so only the message's offset tells. If the key index lacks it, the recall fails.
-    const isPending = (message: StoredMessage): boolean => {
-      const record = timedRecordOf(message);
-      return record !== undefined && record.phy >= doneBelow(this.progress, timers.assignSlot(record).slotMs);
-    };
-    return targetsOf(store, marker).some(isPending);
+    return targets.map(timedRecordOf).some((record) => record !== undefined && this.isPending(record));
   }
 
   step(now: Now): number {
@@ -88,6 +93,10 @@ export class TimerLeader implements Leader<TimerProgress> {
     if (timerStopDequeue) return POLL_MS;
     const pollMs = this.deps.timers.wheel.slots.length > 0 ? POLL_MS : IDLE_MS;
     return Math.min(pollMs, this.deliverDue(now), this.future.run(now) ? 0 : Infinity);
+  }
+
+  private isPending(record: TimedRecord): boolean {
+    return record.phy >= doneBelow(this.progress, this.deps.timers.assignSlot(record).slotMs);
   }
 
   private dueMs(slotMs: number): number {

@@ -6,12 +6,16 @@ import type { LeaderLog } from '../../state/state-machine';
 import { isDelivered } from './delivered-copies';
 import { slotTime } from './files/slot-assignment';
 import type { TimerStore } from './files/timer-store';
+import { postponedBy, reminderOf } from './postponed-timers';
+import { RolledTwins } from './rolled-twins';
 import type { SlotPorts, TimerEntry } from './slot-delivery';
 import { NEVER_IN_WHEEL, bareCopyOf, copyOf, timedRecordOf } from './timer-copy';
 import type { TimerCounts } from './timer-status';
 
 /** A Java master cannot have delivered slots that become due this long after a takeover. */
 const JAVA_DOUBT_MS = 60_000;
+/** How long delivery waits for the repair of a damaged message, so that it stays in order. */
+const REPAIR_MS = 5000;
 
 export interface TimerOutputDeps {
   readonly host: Pick<Host, 'clock' | 'log'>;
@@ -25,6 +29,9 @@ export interface TimerOutputDeps {
 export class TimerOutput implements SlotPorts {
   /** The messages that are due before this time may have a copy from a Java master, which has no origin mark. */
   private readonly javaDoubtUntilMs: number;
+  private readonly twins = new RolledTwins();
+  /** The monotonic time since which every message has been unreadable. */
+  private damagedSinceMs: number | undefined;
 
   constructor(
     private readonly deps: TimerOutputDeps,
@@ -37,22 +44,38 @@ export class TimerOutput implements SlotPorts {
     return this.log.hasBudget;
   }
 
-  /** @throws Error if a message that has not expired cannot be read: it must wait for its repair */
-  message({ phy }: TimerEntry, slotMs: number): StoredMessage | undefined {
+  message(entry: TimerEntry, slotMs: number): StoredMessage | 'damaged' | undefined {
     const { store, topics, host, counts } = this.deps;
-    if (phy < store.log.minOffset()) {
-      if (counts.dropped++ === 0) host.log.error({ phy, slotMs }, 'timer message is missing from the commit log');
-      return undefined;
-    }
-    const bytes = store.recordAtTrustedOffset(phy);
-    const message = bytes && decodeMessage(bytes);
+    const { phy } = entry;
+    const hasExpired = phy < store.log.minOffset();
+    const message = hasExpired ? undefined : this.read(phy);
+    if (message === undefined && !hasExpired) return 'damaged';
+    this.damagedSinceMs = undefined;
+    const postponed = message && postponedBy(message);
+    if (postponed !== undefined) return this.message(postponed, slotMs);
     const record = message && timedRecordOf(message);
-    if (record === undefined) throw new Error(`the timer message at offset ${phy} cannot be read`);
-    return isForDeletedTopic(topics, record.topic, phy) ? undefined : message;
+    if (record !== undefined) return isForDeletedTopic(topics, record.topic, phy) ? undefined : message;
+    if (counts.dropped++ === 0) host.log.error({ phy, slotMs }, 'timer message is missing from the commit log');
+    return undefined;
+  }
+
+  postpone(entry: TimerEntry): boolean {
+    const { clock, log } = this.deps.host;
+    const reminder = this.read(entry.phy);
+    const target = (reminder && postponedBy(reminder)) ?? entry;
+    const hasWaited = clock.monotonicMs() - (this.damagedSinceMs ??= clock.monotonicMs()) >= REPAIR_MS;
+    if ((target === entry && !hasWaited) || this.log.put(reminderOf(target, clock.wallMs())) !== 'stored') return false;
+    log.warn({ phy: target.phy }, 'a timer message is damaged; postponed until it is repaired');
+    return true;
   }
 
   deliver(message: StoredMessage, roll: boolean): boolean {
-    return this.put(message, roll, String(slotTime(message.storeTimestamp, this.deps.timers.shape.precisionMs)));
+    const { timers } = this.deps;
+    if (!roll && this.twins.take(message)) return true;
+    if (!this.put(message, roll, String(slotTime(message.storeTimestamp, timers.shape.precisionMs)))) return false;
+    const record = roll ? undefined : timedRecordOf(message);
+    if (record !== undefined && timers.isLinkedTwice(record)) this.twins.add(message);
+    return true;
   }
 
   /** Delivers a message ahead of its slot. @returns false if the store is rejecting writes */
@@ -62,6 +85,15 @@ export class TimerOutput implements SlotPorts {
 
   deleted(): void {
     this.deps.counts.deleted++;
+  }
+
+  private read(phy: number): StoredMessage | undefined {
+    const bytes = this.deps.store.recordAtTrustedOffset(phy);
+    try {
+      return bytes && decodeMessage(bytes);
+    } catch {
+      return undefined;
+    }
   }
 
   private put(message: StoredMessage, roll: boolean, enqueueMs: string): boolean {

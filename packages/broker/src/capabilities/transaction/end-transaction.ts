@@ -1,3 +1,4 @@
+import type { MessageInput } from '@batonmq/broker-store';
 import type { Requests } from '@batonmq/protocol';
 import {
   RequestRejected,
@@ -10,6 +11,8 @@ import {
 } from '@batonmq/remoting';
 import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
+import { messagesWithKey } from '../../core/messages-with-key';
+import { originOf } from '../../core/record-marks';
 import { sendersMayPublish } from '../../core/sent-by';
 import { rejectionOf } from '../../core/put-rejection';
 import { halfOf, toReal, type Half } from './half-message';
@@ -130,7 +133,7 @@ export class EndTransaction {
     if (commit) {
       const placed = putHooks.place(toReal(message));
       if ('code' in placed) return this.deferEnd(leader, half, placed);
-      if (!leader.log.isInherited(placed)) {
+      if (!this.isCommitted(leader, half, placed)) {
         const result = store.put(placed);
         if (result.status !== 'PUT_OK') return this.deferEnd(leader, half, rejectionOf(result.status, result.reason));
         end = result.endOffset;
@@ -140,6 +143,16 @@ export class EndTransaction {
     if (commit) this.counts.commit(half.realTopic, this.deps.host.clock.wallMs() - message.bornTimestamp);
     else this.counts.rollBack(half.realTopic);
     return this.whenSafe(end, message);
+  }
+
+  /** Whether an earlier master stored the real message, but not the op message. */
+  private isCommitted({ log }: TransactionLeader, half: Half, real: MessageInput): boolean {
+    if (half.physicalOffset >= log.inheritedEnd) return false;
+    if (log.isInherited(real)) return true;
+    // A check can come so much later that another failover has happened since.
+    const key = propertyOf(real.properties, 'UNIQ_KEY');
+    const candidates = key === undefined ? [] : messagesWithKey(this.deps.store, real.topic, key);
+    return candidates.some((record) => originOf(record) === half.physicalOffset);
   }
 
   private whenSafe(end: number, message: StoredMessage): Promise<Response> {

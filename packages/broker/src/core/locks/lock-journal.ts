@@ -30,7 +30,9 @@ export class LockJournal<Row> {
   private readonly topic: string;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'store' | 'state'> & { readonly host: Pick<BrokerCore['host'], 'clock'> },
+    private readonly core: Pick<BrokerCore, 'store' | 'state'> & {
+      readonly host: Pick<BrokerCore['host'], 'clock' | 'log'>;
+    },
     options: LockJournalOptions<Row>,
   ) {
     const { name, topic, file } = options;
@@ -60,8 +62,13 @@ export class LockJournal<Row> {
       ...(file && {
         java: {
           importFiles: () => {
-            const rows = file.read().slice(0, MAX_IMPORTED_ROWS);
-            return rows.length > 0 ? rows : undefined;
+            const rows = file.read();
+            if (rows.length > MAX_IMPORTED_ROWS)
+              core.host.log.warn(
+                { name, locks: rows.length, kept: MAX_IMPORTED_ROWS },
+                'too many locks to import; the others are released',
+              );
+            return rows.length > 0 ? rows.slice(0, MAX_IMPORTED_ROWS) : undefined;
           },
           prepareExport: () => {
             const rows = [...this.table];

@@ -47,3 +47,16 @@ export function assignSlot(dueMs: number, writeMs: number, shape: WheelShape): S
   const ahead = near ? Math.floor(windowSlots / 2) : windowSlots;
   return { slotMs: writeMs + ahead * precisionMs, roll: true };
 }
+
+/** How much later than its store time a Java broker is assumed to enqueue a message, at most. */
+const JAVA_ENQUEUE_LAG_MS = 60_000;
+
+/**
+ * Whether a message is rolled here but perhaps not by a Java broker, which starts the window when it enqueues the message.
+ * A delay of two days is such a case by default.
+ */
+export function isAtWindowEnd(dueMs: number, writeMs: number, { precisionMs, windowSlots }: WheelShape): boolean {
+  const windowMs = windowSlots * precisionMs;
+  const beyond = dueMs - writeMs - windowMs;
+  return beyond >= 0 && beyond < Math.min(JAVA_ENQUEUE_LAG_MS, windowMs / 10);
+}

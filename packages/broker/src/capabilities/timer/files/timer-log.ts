@@ -1,11 +1,10 @@
 import type { Files, Logger } from '@batonmq/host';
-import { FileSeries, OpenFiles } from '@batonmq/broker-store';
+import { FileSeries, OpenFiles, StoreError } from '@batonmq/broker-store';
 import { BLANK_NODE_BYTES, NODE_BYTES, NodeView, blankNode, lastNodePosition, writeNode } from './timer-node';
 
 const MAX_OPEN_FILES = 4;
 /** Maximum nodes buffered until `write`. */
 const GROUP_NODES = 1024;
-const SCAN_BYTES = NODE_BYTES * 20_000;
 /** Slot lists are traversed backwards, so the read window ends at the requested node. */
 const WINDOW_BYTES = 8192;
 
@@ -32,10 +31,15 @@ export class TimerLog {
     this.series = new FileSeries(files, this.open, directory, fileSize);
   }
 
-  /** Lists the files, and forgets what is buffered. Call `truncate` next. @throws StoreError STORE_CORRUPT; HostError */
-  load(log: Logger): void {
+  /** Opens the files, and discards the nodes at and after `end`. @throws StoreError STORE_CORRUPT; HostError */
+  load(log: Logger, end: number): void {
     this.reopen();
-    this.series.load(false, log);
+    const { series } = this;
+    series.load(false, log);
+    if (end > 0 && !series.has(series.startOf(end - 1)) && !series.has(end))
+      throw new StoreError('STORE_CORRUPT', `expected a timer log of ${end} bytes, but its last file is missing`);
+    series.truncate(end, false);
+    this.end = end;
   }
 
   /** Deletes all files. @throws HostError */
@@ -115,58 +119,6 @@ export class TimerLog {
     const length = position + NODE_BYTES - this.windowStart;
     this.windowEnd = this.windowStart;
     if (series.has(fileStart)) this.windowEnd += series.read(this.window, 0, length, this.windowStart);
-  }
-
-  /**
-   * Visits nodes from the start of the file containing `from`, up to the first invalid one.
-   * @returns the end of the valid nodes
-   */
-  scan(from: number, visit: (position: number, node: NodeView) => void, until = Infinity): number {
-    const { series, view } = this;
-    const chunk = Buffer.alloc(Math.min(SCAN_BYTES, series.fileSize));
-    const first = series.starts.findLast((start) => start <= from) ?? series.first;
-    let end = first ?? 0;
-    for (const start of series.starts) {
-      if (start < (first as number)) continue;
-      if (start !== end) break;
-      const stop = this.scanFile(start, chunk, view, until, visit);
-      end = stop.at;
-      if (stop.why !== 'blank') break;
-      end = start + series.fileSize;
-    }
-    return end;
-  }
-
-  private scanFile(
-    start: number,
-    chunk: Buffer,
-    view: NodeView,
-    until: number,
-    visit: (position: number, node: NodeView) => void,
-  ): { at: number; why: 'blank' | 'bad' } {
-    const { fileSize } = this.series;
-    for (let at = start; ;) {
-      const length = this.series.read(chunk, 0, Math.min(chunk.length, start + fileSize - at), at);
-      const chunkStart = at;
-      for (;;) {
-        if (at >= until) return { at, why: 'bad' };
-        const left = chunkStart + length - at;
-        // A node that spans the chunk boundary is reread with the next chunk.
-        if (left < NODE_BYTES && at !== chunkStart && chunkStart + length < start + fileSize) break;
-        const kind = view.read(chunk, at - chunkStart, length);
-        if (kind !== 'node') return { at, why: kind };
-        visit(at, view);
-        at += NODE_BYTES;
-      }
-    }
-  }
-
-  /** Discards the nodes at and after `position`. @throws HostError */
-  truncate(position: number): void {
-    this.series.truncate(position, false);
-    this.end = position;
-    this.groupBytes = 0;
-    this.windowEnd = 0;
   }
 
   /**

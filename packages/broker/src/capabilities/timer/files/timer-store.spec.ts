@@ -48,14 +48,14 @@ it('lists each slot in log order, across timer log files', async () => {
   expect(listsOf(await filled(new MemoryDisk(), 30))).toEqual(expected);
 });
 
-it.each([0, 7, 8, 9, 16])('returns to the range that it had after %i messages', async (count) => {
+it.each([0, 7, 8, 9, 16])('returns to the snapshot that it had after %i messages', async (count) => {
   const disk = new MemoryDisk();
   const timers = await filled(disk, count);
-  const [range, lists] = [timers.range, listsOf(timers)];
+  const [snapshot, lists] = [timers.snapshot(), listsOf(timers)];
   for (let i = count; i < 30; i++) timers.link(record(i), undefined);
   await timers.sync(0);
   const again = open(disk);
-  again.restore(range, undefined);
+  again.restore(snapshot);
   expect(listsOf(again)).toEqual(lists);
   again.link(record(40), undefined);
   expect(listsOf(again).flat()).toHaveLength(count + 1);
@@ -72,9 +72,8 @@ it('notices every flipped bit that would change a delivery', async () => {
     file.readSync(one, 0, 1, 5 * NODE_BYTES + byte);
     file.writeSync(Buffer.of((one[0] as number) ^ 2), 0, 1, 5 * NODE_BYTES + byte);
     const again = open(disk);
-    const digest = (): number => (again.restore(timers.range, undefined), again.digest(undefined));
-    const found = await Promise.resolve().then(digest).catch(String);
-    expect([byte, found]).not.toEqual([byte, timers.digest(undefined)]);
+    again.restore(timers.snapshot());
+    expect(() => listsOf(again)).toThrow(/does not have the list/);
   }
 });
 
@@ -114,9 +113,9 @@ it('has the same pending messages whether it followed the log, was restored, or 
         followed.dropDone(progress, previous);
       }
       followed.log.write();
-      const [digest, range] = [followed.digest(progress), followed.range];
+      const [digest, snapshot] = [followed.digest(progress), followed.snapshot()];
       const [restored, rebuilt] = [open(disk), open()];
-      restored.restore(range, progress);
+      restored.restore(snapshot);
       for (const one of records) rebuilt.link(one, progress);
       expect([restored.digest(progress), rebuilt.digest(progress)]).toEqual([digest, digest]);
     }),

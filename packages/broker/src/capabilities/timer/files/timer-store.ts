@@ -1,8 +1,7 @@
-import { StoreError } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
 import { javaHash } from '@batonmq/message';
 import { ALL_SLOTS, doneBelow, type TimerProgress } from '../timer-progress';
-import { assignSlot, slotTime, type WheelShape } from './slot-assignment';
+import { assignSlot, isAtWindowEnd, slotTime, type SlotAssignment, type WheelShape } from './slot-assignment';
 import { SlotReader } from './slot-reader';
 import { TimerLog } from './timer-log';
 import { NODE_BIT, changeOf, hashOf, isMarker, sumOf, type TimerNode } from './timer-node';
@@ -28,13 +27,15 @@ export interface TimedRecord {
   readonly remove: boolean;
 }
 
-/** The positions in the timer log between which all pending nodes lie. */
-export interface TimerLogRange {
-  readonly from: number;
+/** What is in memory. The timer log is append-only, so its part up to `end` completes the state. */
+export interface TimerSnapshot {
   readonly end: number;
+  /** `TimerWheel.pack`, in base64. */
+  readonly slots: string;
+  readonly counts: readonly (readonly [topicHash: number, count: number])[];
 }
 
-export const isDone = (progress: TimerProgress | undefined, node: TimerNode): boolean =>
+const isDone = (progress: TimerProgress | undefined, node: TimerNode): boolean =>
   node.phy < doneBelow(progress, node.slotMs, isMarker(node));
 
 /**
@@ -62,8 +63,8 @@ export class TimerStore {
     return this.wheel.shape;
   }
 
-  get range(): TimerLogRange {
-    return { from: this.wheel.oldest?.first ?? this.log.end, end: this.log.end };
+  snapshot(): TimerSnapshot {
+    return { end: this.log.end, slots: this.wheel.pack().toString('base64'), counts: [...this.counts] };
   }
 
   /** Deletes the timer log. */
@@ -73,21 +74,16 @@ export class TimerStore {
     this.syncedEnd = 0;
   }
 
-  /** Returns to an earlier `range`. @throws StoreError STORE_CORRUPT if the timer log no longer has it */
-  restore({ from, end }: TimerLogRange, progress: TimerProgress | undefined): void {
-    const { log, wheel } = this;
+  /**
+   * Returns to a snapshot without reading the lists. Each is verified when it is read.
+   * @throws StoreError STORE_CORRUPT if the timer log is too short
+   */
+  restore({ end, slots, counts }: TimerSnapshot): void {
     this.clear();
-    log.load(this.host.log);
-    const link = (position: number, node: TimerNode & { readonly previous: number }): void => {
-      const slot = wheel.slot(node.slotMs);
-      if (position < from || (slot === undefined && isDone(progress, node))) return;
-      if (slot !== undefined && node.previous !== slot.last) throw damaged(position);
-      this.add(node, position);
-    };
-    const reached = log.scan(from, link, end);
-    if (reached !== end) throw damaged(reached);
-    log.truncate(end);
+    this.log.load(this.host.log, end);
     this.syncedEnd = end;
+    this.wheel.unpack(Buffer.from(slots, 'base64'));
+    for (const [topicHash, count] of counts) this.counts.set(topicHash, count);
   }
 
   /** The slot for a record; identical on all replicas. */
@@ -95,9 +91,23 @@ export class TimerStore {
     return assignSlot(record.dueMs, slotTime(record.storeTimestamp, this.shape.precisionMs), this.shape);
   }
 
+  /** Whether a record is linked into the slot in which it is due as well as into that in which it is rolled. */
+  isLinkedTwice({ dueMs, storeTimestamp }: TimedRecord): boolean {
+    return isAtWindowEnd(dueMs, slotTime(storeTimestamp, this.shape.precisionMs), this.shape);
+  }
+
   /** Adds a record to its slot. @returns false if `progress` covers it */
   link(record: TimedRecord, progress: TimerProgress | undefined): boolean {
-    const { slotMs, roll } = this.assignSlot(record);
+    const isLinked = this.linkAt(record, this.assignSlot(record), progress);
+    if (!this.isLinkedTwice(record)) return isLinked;
+    // A Java master's progress passes the first slot whether or not it has rolled the message.
+    const due = { slotMs: slotTime(record.dueMs, this.shape.precisionMs), roll: false };
+    return this.linkAt(record, due, progress) || isLinked;
+  }
+
+  private linkAt(record: TimedRecord, { slotMs, roll }: SlotAssignment, progress: TimerProgress | undefined): boolean {
+    // An earlier attempt has failed at the second slot.
+    if (this.wheel.slot(slotMs)?.lastPhy === record.phy) return true;
     const { phy, size, topic } = record;
     const bits = NODE_BIT.always | (roll ? NODE_BIT.roll : 0) | (record.remove ? NODE_BIT.remove : 0);
     const node = { slotMs, bits, phy, size, topicHash: javaHash(topic) };
@@ -150,8 +160,8 @@ export class TimerStore {
   async sync(minPhy: number): Promise<void> {
     const { log } = this;
     log.write();
-    const { from, end } = this.range;
-    log.removeExpired(minPhy, Math.min(from, this.syncedEnd));
+    const { end } = log;
+    log.removeExpired(minPhy, Math.min(this.wheel.oldest?.first ?? end, this.syncedEnd));
     if (end !== this.syncedEnd) await log.sync(this.syncedEnd);
     this.syncedEnd = Math.min(end, log.end);
   }
@@ -172,6 +182,3 @@ export class TimerStore {
     this.counts.clear();
   }
 }
-
-const damaged = (position: number): StoreError =>
-  new StoreError('STORE_CORRUPT', `the timer log has no valid node at ${position}`);

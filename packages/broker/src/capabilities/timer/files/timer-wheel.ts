@@ -27,6 +27,9 @@ export interface Slot {
   hash: number;
 }
 
+const PACKED = ['timeMs', 'first', 'last', 'firstPhy', 'lastPhy', 'count', 'hash'] as const;
+const PACKED_BYTES = 8 * PACKED.length;
+
 /** Bytes for a position in the wheel file. */
 export interface SlotRun {
   readonly at: number;
@@ -103,6 +106,25 @@ export class TimerWheel {
     this.byTime = [];
     this.changed.clear();
     this.saving.clear();
+  }
+
+  /** All slots as little-endian doubles; there can be 172,800 of them. */
+  pack(): Buffer {
+    const bytes = Buffer.allocUnsafe(this.live.size * PACKED_BYTES);
+    let at = 0;
+    for (const slot of this.live.values()) for (const field of PACKED) at = bytes.writeDoubleLE(slot[field], at);
+    return bytes;
+  }
+
+  /** Fills an empty wheel with the result of `pack`. */
+  unpack(bytes: Buffer): void {
+    for (let at = 0; at < bytes.length; at += PACKED_BYTES) {
+      const fields = PACKED.map((field, i) => [field, bytes.readDoubleLE(at + 8 * i)]);
+      const slot = Object.fromEntries(fields) as Slot;
+      this.live.set(slot.timeMs, slot);
+      this.changed.add(slot.timeMs);
+    }
+    this.byTime = [...this.live.values()].sort((a, b) => a.timeMs - b.timeMs);
   }
 
   /** The slots that have changed since the last `markSaved`, or all of them, ordered by file position. */

@@ -35,10 +35,10 @@ const RESPONSE_DIFFERENCES = {
   EXPORT_ROCKSDB_CONFIG_TO_JSON: 'code 3, Java 1',
   POP_ROLLBACK: 'code 3, Java 0',
   NOTIFY_MIN_BROKER_ID_CHANGE: 'code 3, Java 1',
-  // Not implemented. No mqadmin command sends them.
-  QUERY_CORRECTION_OFFSET: 'code 3, Java 0',
-  UPDATE_AND_GET_GROUP_FORBIDDEN: 'code 3, Java 0',
-  RESUME_CHECK_HALF_MESSAGE: 'code 3, Java 1',
+  SWITCH_TIMER_ENGINE: 'code 3, Java 29',
+  // Added in RocketMQ 5.5.1.
+  DELETE_TOPIC_IN_BROKER_LIST: 'code 0, Java 3',
+  DELETE_SUBSCRIPTION_GROUP_LIST: 'code 0, Java 3',
 };
 
 const ALSO_SUB = ['Topic:Orders Get|Sub', 'Topic:Orders Get'];

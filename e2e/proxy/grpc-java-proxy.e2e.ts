@@ -23,7 +23,8 @@ interopSuite("RocketMQ's own proxy 5.5.0 in front of our brokers", ['jdk', 'mave
     directory = await temporaryDirectory('java-proxy');
     cluster = new LocalCluster({ directory, nameServers: 1, brokers: 2, brokerProperties: BROKER });
     await cluster.start();
-    await typedTopics(cluster.namesrvAddress, { ...KINDS, traffic: 'MIXED' }, ['java', 'traffic']);
+    // The group `traffic` is new to the brokers: the proxy's lookup must create it.
+    await typedTopics(cluster.namesrvAddress, { ...KINDS, traffic: 'MIXED' }, ['java']);
     proxy = await JavaProxy.start(`${directory}/java-proxy`, cluster.namesrvAddress);
   }, 1_500_000);
 

@@ -71,6 +71,7 @@ describe('bad input produces a one-line error', () => {
       `listenPort=${port}`,
       'bindAddress=127.0.0.1',
       'brokerIP1=127.0.0.1',
+      'namesrvAddr=127.0.0.1:1',
       `storePathRootDir=${join(directory, name)}`,
       ...more,
     ]);
@@ -154,6 +155,7 @@ describe('bad input produces a one-line error', () => {
       `listenPort=${second}`,
       'bindAddress=127.0.0.1',
       'brokerIP1=127.0.0.1',
+      'namesrvAddr=127.0.0.1:1',
       `storePathRootDir=${join(directory, 'locked')}`,
     ]);
     const one = start('mqbroker', ['-c', conf]);

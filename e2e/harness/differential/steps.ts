@@ -244,7 +244,8 @@ const administration: Step[] = [
   ).map((one): Step => ({ ...one, to: 'slave' })),
   step(R.CloneGroupOffset, { srcGroup: group, destGroup: 'poppers', topic, offline: true }),
   step(R.QueryCorrectionOffset, { topic, compareGroup: group }),
-  step(R.UpdateAndGetGroupForbidden, { topic, group }),
+  step(R.UpdateAndGetGroupForbidden, { topic: 'Listed', group, readable: false }),
+  step(R.ResumeCheckHalfMessage, { topic, msgId: 'unknown' }),
   step(
     R.UpdateAndCreateStaticTopic,
     { ...settings, topic: 'Static' },
@@ -304,7 +305,9 @@ const deletions: Step[] = [
   step(R.AuthDeleteUser, user),
   step(R.UnregisterClient, { clientID: clientId, consumerGroup, producerGroup }),
   step(R.DeleteSubscriptionGroup, { groupName: group, cleanOffset: true }),
+  step(R.DeleteSubscriptionGroupList, {}, { groupNameList: ['poppers'], cleanOffset: true }),
   step(R.DeleteTopicInBroker, { topic }),
+  step(R.DeleteTopicInBrokerList, {}, { topicList: ['Listed'] }),
   step(R.DeleteTopicInNamesrv, { topic }),
 ];
 

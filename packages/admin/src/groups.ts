@@ -133,7 +133,13 @@ export class GroupAdmin {
       Requests.GetConsumeStats,
       { consumerGroup, topic },
     );
-    return { queues: queuesOfTable(offsetTable), consumeTps };
+    // For a static topic, brokers report -1 where the group has committed nothing.
+    const queues = queuesOfTable(offsetTable).map((queue) => ({
+      ...queue,
+      consumerOffset: Math.max(0, queue.consumerOffset),
+      pullOffset: Math.max(0, queue.pullOffset),
+    }));
+    return { queues, consumeTps };
   }
 
   /** Age in ms of the oldest message that the group has not consumed, by queue id, at one broker. */

@@ -11,6 +11,9 @@ const OPTIONS: ClassicOptions = {
   haHousekeepingInterval: 20_000,
   slaveTimeout: 3000,
   inSyncReplicas: 1,
+  minInSyncReplicas: 1,
+  enableAutoInSyncReplicas: false,
+  haMaxGapNotInSync: 256 << 20,
   brokerAddr: '',
   haServerAddr: '',
   brokerRole: 'ASYNC_MASTER',
@@ -120,6 +123,37 @@ it('with access control, only allowlisted slaves receive the log', async () => {
   expect(slave.log.texts()).toEqual(['for both']);
   pair.master.service.trustOnly((remote) => remote.startsWith('10.1.0.2:'));
   await pair.level();
+});
+
+describe('enableAutoInSyncReplicas', () => {
+  const keys = { brokerRole: 'SYNC_MASTER', inSyncReplicas: 2, enableAutoInSyncReplicas: true } as const;
+
+  it('waits for a slave only while it is connected', async () => {
+    const pair = new Pair(2, keys);
+    await pair.form();
+    const [slave] = pair.slaves as [Node];
+    slave.machine.kill();
+    expect(await pair.put('here only')).toBe('ok');
+    slave.heard = [];
+    await pair.bootSlave(slave);
+    expect(await pair.put('on both')).toBe('ok');
+    expect(slave.log.texts()).toEqual(['here only', 'on both']);
+  });
+
+  it('stops waiting for a slave that lags by haMaxGapNotInSync', async () => {
+    const pair = new Pair(2, { ...keys, haMaxGapNotInSync: 1000 });
+    await pair.form();
+    pair.slaves[0]?.machine.crash({ silent: true });
+    expect([await pair.put('small'), await pair.put('x'.repeat(1000))]).toEqual(['timeout', 'ok']);
+  });
+
+  it('rejects sends below minInSyncReplicas', async () => {
+    const pair = new Pair(2, { ...keys, inSyncReplicas: 3, minInSyncReplicas: 2 });
+    await pair.form();
+    expect(await pair.put('on both')).toBe('ok');
+    pair.slaves[0]?.machine.kill();
+    await pair.until('sends are rejected', () => pair.master.service.canAccept() === 'not-enough-in-sync');
+  });
 });
 
 it('SYNC_MASTER waits for inSyncReplicas brokers, and reports when they are missing', async () => {

@@ -90,6 +90,7 @@ export class LiteService implements LifecycleHooks {
     const group = this.catalog.requireGroup(name, parent);
     if (this.core.groups.get(name)?.consumeEnable !== true)
       throw new RequestRejected(ResponseCode.NO_PERMISSION, `subscription group no permission, ${name}`);
+    this.core.groups.forbidden.requireReadable(name, parent);
     return { state, session: state.open(group) };
   }
 

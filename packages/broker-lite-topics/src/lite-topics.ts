@@ -19,6 +19,7 @@ import { invalid } from './topics/catalog';
 
 const { AckMessage, ChangeMessageInvisibleTime, Notification, PopMessage, PullMessage, SearchOffsetByTimestamp } =
   Requests;
+const { CloneGroupOffset, InvokeBrokerToResetOffset } = Requests;
 
 const declaration = { keys, requests: [Requests.PopLiteMessage, Requests.LiteSubscriptionCtl, ...adminRequests] };
 
@@ -58,11 +59,30 @@ export const liteTopics = capability(declaration, (core, settings) => {
       (request) => service.catalog.group(PopMessage.header.field(request, 'consumerGroup') ?? ''),
       ({ header }) => Promise.reject(invalid(`${header.consumerGroup} is a lite group; use a lite consumer`)),
     ),
+    // The progress of a lite group is in its cursors, which consumer offsets do not move.
+    variant(
+      InvokeBrokerToResetOffset,
+      (request) => service.catalog.group(InvokeBrokerToResetOffset.header.field(request, 'group') ?? ''),
+      ({ header }) => Promise.reject(hasNoOffsets(header.group)),
+    ),
+    variant(
+      CloneGroupOffset,
+      (request) => liteGroupIn(service, CloneGroupOffset.header.of(request)),
+      ({ header }) => Promise.reject(hasNoOffsets(liteGroupIn(service, header) ?? '')),
+    ),
   ]);
   core.requests.handleMatching((request) => variants.get(request.code)?.(request));
   core.metrics.add(...liteMetrics(service));
   return service;
 });
+
+const liteGroupIn = ({ catalog }: LiteService, groups: { srcGroup: string; destGroup: string }): string | undefined =>
+  [groups.srcGroup, groups.destGroup].find((name) => catalog.group(name));
+
+const hasNoOffsets = (group: string) =>
+  invalid(
+    `${group} is a lite group and has no offsets by queue; subscribe to a lite topic with an offset option instead`,
+  );
 
 /** Returns the code of a request, and a matcher that selects `handle` if `marker` returns something truthy. */
 function variant<T extends RequestType>(

@@ -1,4 +1,5 @@
 import { capability, ensureTopic, readThrough, type BrokerCore } from '@batonmq/broker';
+import { isLmqTopic } from '@batonmq/broker-store';
 import { NameServers, Routes, readableQueues } from '@batonmq/cluster-client';
 import { brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
@@ -30,6 +31,7 @@ const keys = part(brokerConfig, 'pop', [
   'initPopOffsetByCheckMsgInMem',
   'retrieveMessageFromPopRetryTopicV1',
   'enableRetryTopicV2',
+  'useSeparateRetryQueue',
   'popFromRetryProbability',
   'popFromRetryProbabilityForPriority',
   'priorityOrderAsc',
@@ -77,11 +79,12 @@ export const pop = capability(declaration, (core, settings) => {
     {
       ...core,
       modes,
-      queuesOf: (topic) =>
-        routes.of(topic).then(
-          (route) => readableQueues(topic, route),
-          () => undefined,
-        ),
+      queuesOf: async (topic) => {
+        // An LMQ has no route: its only queue is on the broker that is asked.
+        if (core.config.enableLmq && isLmqTopic(topic)) return [{ topic, brokerName: settings.brokerName, queueId: 0 }];
+        const route = await routes.of(topic).catch(() => undefined);
+        return route && readableQueues(topic, route);
+      },
       clientsOf: (group) => clientsOf(core, group),
     },
     () => settings,
@@ -130,7 +133,11 @@ function partsOf(core: BrokerCore): PopDeps {
         ? Number(groups.get(group)?.attributes['priority.factor'] ?? 100)
         : 0,
     recordStart: (start) => core.offsetChanges.start(start),
-    makeTopic: (name, queues) => void ensureTopic(topics, name, queues),
+    makeTopic: (name, queues) => {
+      const topic = ensureTopic(topics, name, queues);
+      if (queues > Math.max(1, topic.readQueueNums))
+        topics.put({ ...topic, readQueueNums: queues, writeQueueNums: queues });
+    },
     // Without a controller no slave takes over, so a dead one must not stop consumers.
     whenConfirmed: (logEnd, done) =>
       acks.whenSafe(logEnd, core.config.enableControllerMode, ({ code, remark = `code ${code}` }) =>

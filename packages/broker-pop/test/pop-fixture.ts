@@ -33,6 +33,7 @@ const SETTINGS: PopSettings = {
   popFromRetryProbabilityForPriority: 0,
   priorityOrderAsc: true,
   enableRetryTopicV2: false,
+  useSeparateRetryQueue: false,
   retrieveMessageFromPopRetryTopicV1: true,
   popResponseReturnActualRetryTopic: false,
   initPopOffsetByCheckMsgInMem: true,
@@ -123,7 +124,12 @@ export class PopFixture {
         ...{ host, store, queues: store, role, state: this.state },
         orderFile: { read: () => undefined, save: () => Promise.resolve() },
         topics: { get: (name) => topics.get(name), deletedAt: () => undefined },
-        groups: { find: () => ({ consumeEnable: true }), get: () => ({}), deletedAt: () => undefined },
+        groups: {
+          find: () => ({ consumeEnable: true }),
+          get: () => ({}),
+          deletedAt: () => undefined,
+          forbidden: { requireReadable: () => {} },
+        },
         offsets: {
           lastReset: () => undefined,
           groupsOf: () => [],

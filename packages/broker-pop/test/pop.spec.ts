@@ -40,6 +40,17 @@ describe('pop', () => {
     expect(work.bodies()).toEqual([]);
   });
 
+  it('delivers the messages behind a gap once, while earlier batches are in flight', async () => {
+    await work.send('t', 0, 'a', 'missing', 'b', 'c');
+    const read = work.store.getMessages.bind(work.store);
+    jest.spyOn(work.store, 'getMessages').mockImplementation((...args) => {
+      if (args[0] !== 't' || args[2] !== 1) return read(...args);
+      return { ...read(...args), status: 'OFFSET_FOUND_NULL', messages: [], count: 0, nextBeginOffset: 2 };
+    });
+    const one = (): string[] => work.bodies({ queueId: '0', maxMsgNums: '1' });
+    expect([one(), one(), one(), one()]).toEqual([['a'], ['b'], ['c'], []]);
+  });
+
   it('is not stalled by a checkpoint that is due in years', async () => {
     await work.send('t', 0, 'a');
     const id = { topic: 't', group: 'other', queueId: 0, startOffset: 0, popTime: 4e12, brokerName: 'broker-a' };

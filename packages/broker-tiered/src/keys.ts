@@ -1,4 +1,15 @@
-import { choice, flag, int, long, optionalText, ratio, schema, text, type ValuesOf } from '@batonmq/config';
+import {
+  choice,
+  flag,
+  int,
+  long,
+  onlyDefault,
+  optionalText,
+  ratio,
+  schema,
+  text,
+  type ValuesOf,
+} from '@batonmq/config';
 
 /** The configuration keys of tiered storage. @source org.apache.rocketmq.tieredstore.MessageStoreConfig */
 export const tieredKeys = schema('tiered storage', {
@@ -25,6 +36,10 @@ export const tieredKeys = schema('tiered storage', {
     unit: 'hours',
     doc: 'retention in the object store; fileReservedTime is that on the local disk',
   }),
+  tieredStoreDeleteFileEnable: onlyDefault(
+    flag(true, { fileOnly: true, doc: 'deletes expired objects' }),
+    'expired objects are always deleted; raise tieredStoreFileReservedTime, and remove the key',
+  ),
   tieredStoreDeleteFileInterval: int(3_600_000, {
     min: 100,
     unit: 'ms',

@@ -36,6 +36,7 @@ it.each([
   [{ objectStoreBucket: 's3://batonmq/orders' }, 'without a scheme or folder'],
   [{ objectStoreAccessKey: 'broker' }, 'must be set together'],
   [{ tieredSnapshotSecret: 'short' }, 'at least 16 characters'],
+  [{ tieredStoreDeleteFileEnable: 'false' }, 'raise tieredStoreFileReservedTime'],
   [{ tieredStorageLevel: 'FORCE' }, 'DISABLE, NOT_IN_DISK'],
 ])('rejects %j', (keys, message) => {
   expect(() => coreOf({ ...ENABLED, ...keys })).toThrow(message);

@@ -156,6 +156,30 @@ describe('transactions', () => {
     expect((await pull('Undecided')).code).toBe(ResponseCode.PULL_NOT_FOUND);
   });
 
+  it('checks a discarded transaction again on request, and no other message (323)', async () => {
+    const resume = async (physical: number | string, topic: string): Promise<number> => {
+      const msgId = Number(physical).toString(16).padStart(32, '0');
+      return (await broker.invoke(RequestCode.RESUME_CHECK_HALF_MESSAGE, { topic, msgId })).code;
+    };
+    const rolledBack = await sendHalf('Resumed', 'rolled back', '', 'away');
+    await end(rolledBack, ROLLBACK, 'away');
+    await heartbeat();
+    await sendHalf('Resumed', 'late');
+    let discarded: number | undefined;
+    await broker.until('it is discarded', async () => {
+      const { body = Buffer.alloc(0) } = await broker.pull('TRANS_CHECK_MAX_TIME_TOPIC', 0);
+      discarded = decodeMessages(body).find((message) => String(message.body) === 'late')?.physicalOffset;
+      return discarded !== undefined;
+    });
+    decide = () => COMMIT;
+    expect(await resume(rolledBack.physical, 'Resumed')).toBe(ResponseCode.SYSTEM_ERROR);
+    expect(await resume(discarded as number, 'Other')).toBe(ResponseCode.SYSTEM_ERROR);
+    expect(await resume(discarded as number, 'TRANS_CHECK_MAX_TIME_TOPIC')).toBe(ResponseCode.SUCCESS);
+    await broker.until('it is committed', async () => (await pull('Resumed')).code === ResponseCode.SUCCESS);
+    expect(bodiesOf(await pull('Resumed'))).toEqual(['late']);
+    expect(asked.filter(({ extFields }) => extFields['msgId'] === 'key-late').length).toBeGreaterThan(3);
+  });
+
   it('recovers open and ended transactions after a restart', async () => {
     const [open, ended] = [await sendHalf('Again', 'open', '', 'away'), await sendHalf('Again', 'ended', '', 'away')];
     await end(ended, COMMIT, 'away');

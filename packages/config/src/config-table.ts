@@ -19,7 +19,8 @@ function kindOf({ kind, unit }: KeySpec<unknown>): string {
   return cell(unit === undefined ? kind : `${kind}, ${unit}`);
 }
 
-function meaning({ doc, accepted, reason }: KeySpec<unknown>): string {
+function meaning({ doc, accepted, reason, remedy }: KeySpec<unknown>): string {
+  if (remedy !== undefined) return cell(`${doc}. *Only the default:* ${remedy}`);
   return cell(accepted === undefined ? doc : `${doc}. *No effect:* ${reason ?? ''}`);
 }
 

@@ -2,7 +2,7 @@ export { ConfigError, type ConfigErrorCode, type ConfigErrorDetails } from './co
 export { formatProperties, parseProperties } from './properties';
 export { loadConfigFile } from './load-config-file';
 export { readEnvironment, type EnvironmentSettings } from './java-options';
-export { choice, flag, int, long, optionalText, ratio, text } from './key-spec';
+export { choice, flag, int, long, onlyDefault, optionalText, ratio, text } from './key-spec';
 export { asAddressList, asHost } from './address-keys';
 export { part, schema } from './schema';
 export { defaultOf, defaultsOf, readConfig, readValue } from './read-config';

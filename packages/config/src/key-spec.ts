@@ -18,6 +18,8 @@ export interface KeyOptions {
   /** The key is parsed and validated, but BatonMQ does not use it; `reason` explains why. */
   readonly accepted?: 'no effect';
   readonly reason?: string;
+  /** Only the default is accepted, because ignoring another value would be unsafe. Says why, and what to do. */
+  readonly remedy?: string;
   /** The value contains a secret and is never printed. */
   readonly secret?: boolean;
   /**
@@ -154,6 +156,23 @@ export function choice<const T extends string>(
       const expected = `one of ${words.join(', ')}`;
       if (otherwise === undefined) return { ok: false, expected };
       return { ok: true, value: otherwise, warning: `"${value}" is read as ${otherwise}; expected ${expected}` };
+    },
+  };
+}
+
+/**
+ * Restricts a key of RocketMQ to its default. For features that BatonMQ lacks, where a start without them could lose or hide
+ * data, or weaken security.
+ * @param remedy the reason and what to do
+ */
+export function onlyDefault<T>(spec: KeySpec<T>, remedy: string): KeySpec<T> {
+  const expected = `${spec.fallback === undefined || spec.fallback === '' ? 'no value' : String(spec.fallback)} (${remedy})`;
+  return {
+    ...spec,
+    remedy,
+    read(value) {
+      const result = spec.read(value);
+      return !result.ok || result.value === spec.fallback ? result : { ok: false, expected };
     },
   };
 }

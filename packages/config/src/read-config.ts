@@ -66,7 +66,7 @@ export function readConfig(
     const spec = known.get(key);
     if (spec === undefined) {
       const nearest = nearestKey(key, known.keys());
-      const securityKey = securityKeyIn(key, text);
+      const securityKey = isSuperseded(key, properties) ? undefined : securityKeyIn(key, text);
       if (nearest !== undefined && known.get(nearest)?.securitySensitive)
         misspelt ??= misspeltSecurityKeyError(key, nearest, source);
       else if (securityKey !== undefined) misspelt ??= unknownSecurityKeyError(securityKey, source);
@@ -83,6 +83,12 @@ export function readConfig(
   }
   warnings.push(...unknownKeysWarning(unknownKeys, source));
   return { values, warnings, hints, misspelt };
+}
+
+/** The switch of early 5.x proxies often remains in a file that also has the present ones. */
+function isSuperseded(key: string, properties: ReadonlyMap<string, string>): boolean {
+  const isOn = (name: string): boolean => properties.get(name)?.trim().toLowerCase() === 'true';
+  return key === 'enableACL' && isOn('authenticationEnabled') && isOn('authorizationEnabled');
 }
 
 function securityKeyIn(key: string, text: string): string | undefined {

@@ -5,7 +5,7 @@ import { brokerConfig, controllerConfig } from './schemas';
 import { controllerStorePath, storePaths } from './store-paths';
 import { validateBroker } from './validate-broker';
 
-const broker = (lines: string) => readConfig(brokerConfig, parseProperties(lines), 'x').values;
+const broker = (lines: string) => readConfig(brokerConfig, parseProperties(`namesrvAddr=n:1\n${lines}`), 'x').values;
 const mode = 'enableControllerMode=true\ncontrollerAddr=127.0.0.1:9877\n';
 
 describe('validateBroker', () => {
@@ -15,6 +15,8 @@ describe('validateBroker', () => {
     ['controllerAddr=h:1', 1],
     ['allAckInSyncStateSet=true', 1],
     ['minInSyncReplicas=2', 1],
+    ['namesrvAddr=', 1],
+    [`${mode}enableAutoInSyncReplicas=true`, 1],
   ])('accepts "%s" with %d remarks', (lines, remarks) => {
     expect(validateBroker(broker(lines))).toHaveLength(remarks);
   });
@@ -23,6 +25,7 @@ describe('validateBroker', () => {
     [`${mode}enableDLegerCommitLog=true`, 'enableDLegerCommitLog', /exclude each other/],
     [`${mode}duplicationEnable=true`, 'duplicationEnable', /exclude each other/],
     ['enableDLegerCommitLog=true', 'enableDLegerCommitLog', /not supported.*enableControllerMode/],
+    [`${mode}namesrvAddr=`, 'namesrvAddr', /is missing.*NAMESRV_ADDR/],
     ['enableControllerMode=true', 'controllerAddr', /is missing.*controllerAddr=host:port;host:port/],
     ['enableControllerMode=true\ncontrollerAddr= ; ', 'controllerAddr', /is missing/],
     ['enableControllerMode=true\ncontrollerAddr=127.0.0.1', 'controllerAddr', /"127.0.0.1" that is not an address/],

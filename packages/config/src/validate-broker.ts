@@ -4,6 +4,8 @@ import { brokerAddresses } from './broker-addresses';
 import { ConfigError } from './config-error';
 import { type BrokerConfig } from './schemas';
 
+const NAME_THE_NAME_SERVERS = 'set namesrvAddr=host:port;host:port, or use -n or NAMESRV_ADDR';
+
 /** The keys that {@link validateBroker} reads. */
 export type ValidatedKeys = Pick<
   BrokerConfig,
@@ -13,6 +15,7 @@ export type ValidatedKeys = Pick<
   | 'brokerName'
   | 'controllerAddr'
   | 'duplicationEnable'
+  | 'enableAutoInSyncReplicas'
   | 'enableControllerMode'
   | 'enableDLegerCommitLog'
   | 'fetchControllerAddrByDnsLookup'
@@ -67,6 +70,13 @@ function checkMode(config: ValidatedKeys): void {
       'it must be one domain:port',
     );
   }
+  if (config.namesrvAddr === undefined) {
+    throw invalid(
+      'namesrvAddr',
+      'is missing: this replica could be elected master, and no client would find it',
+      NAME_THE_NAME_SERVERS,
+    );
+  }
 }
 
 function checkAddresses(key: string, list: string): void {
@@ -89,6 +99,12 @@ function checkPorts(config: ValidatedKeys): void {
 
 function warningsFor(config: ValidatedKeys): string[] {
   const warnings: string[] = [];
+  if (config.namesrvAddr === undefined) {
+    warnings.push(`without name servers, clients and replicas cannot find this broker: ${NAME_THE_NAME_SERVERS}`);
+  }
+  if (config.enableControllerMode && config.enableAutoInSyncReplicas) {
+    warnings.push('enableAutoInSyncReplicas has no effect in controller mode; allAckInSyncStateSet=true does the same');
+  }
   if (!config.enableControllerMode && config.controllerAddr !== '') {
     warnings.push('controllerAddr has no effect without enableControllerMode=true');
   }

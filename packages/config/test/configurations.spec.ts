@@ -168,3 +168,26 @@ test.each([
   const { warnings, hints } = readConfig(used, parseProperties(line), 'x');
   expect([...warnings, ...hints]).toEqual([expect.stringMatching(remark)]);
 });
+
+test.each([
+  ['messageStorePlugIn=org.apache.rocketmq.tieredstore.TieredMessageStore', /tieredStorageLevel=NOT_IN_DISK/],
+  ['storeType=defaultRocksDB', /rocksDBConfigToJson/],
+  ['configManagerVersion=v2', /as a slave/],
+  ['popConsumerKVServiceEnable=true', /unacknowledged pops/],
+  ['timerRocksDBEnable=true', /timer messages/],
+  ['timerWheelSnapshotFlush=true', /timer messages/],
+  ['transRocksDBEnable=true', /open transactions/],
+  ['readOnlyCommitLogStorePaths=/old', /storePathCommitLog/],
+  ['socksProxyConfig={"0.0.0.0/0":{"addr":"socks:1080"}}', /bypass/],
+])('%s stops the start, since ignoring it is unsafe', (line, remedy) => {
+  expect(() => readConfig([brokerConfig, remotingClientConfig], parseProperties(line), 'x')).toThrow(remedy);
+});
+
+test("accepts the proxy's keys of RocketMQ's ACL 2.0 guide, also next to the switch of earlier releases", () => {
+  const lines = [
+    'authenticationMetadataProvider=org.apache.rocketmq.proxy.auth.ProxyAuthenticationMetadataProvider',
+    'authorizationMetadataProvider=org.apache.rocketmq.proxy.auth.ProxyAuthorizationMetadataProvider',
+    ...['enableACL', 'authenticationEnabled', 'authorizationEnabled'].map((key) => `${key}=true`),
+  ];
+  expect(readConfig(accessConfig, parseProperties(lines.join('\n')), 'x').misspelt).toBeUndefined();
+});

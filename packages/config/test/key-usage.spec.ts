@@ -57,7 +57,9 @@ describe('keys', () => {
     'of %s are used or marked as having no effect',
     (name, { keys }) => {
       const read = namesRead(sourceText(ELSEWHERE[name]));
-      const silent = Object.entries(keys).filter(([key, spec]) => spec.accepted === undefined && !read.has(key));
+      const silent = Object.entries(keys).filter(
+        ([key, spec]) => (spec.accepted ?? spec.remedy) === undefined && !read.has(key),
+      );
       expect(silent.map(([key]) => key)).toEqual([]);
     },
   );

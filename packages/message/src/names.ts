@@ -29,7 +29,10 @@ export const TRANS_CHECK_MAX_TIME_TOPIC = 'TRANS_CHECK_MAX_TIME_TOPIC';
 export const TRACE_TOPIC = 'RMQ_SYS_TRACE_TOPIC';
 
 const NAME = /^[%|a-zA-Z0-9_-]+$/;
+/** The half and op topics of a Java broker with `transRocksDBEnable`. */
+const ROCKSDB_TRANSACTION_TOPICS = ['RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC', 'RMQ_SYS_ROCKSDB_TRANS_OP_HALF_TOPIC'];
 const SYSTEM_TOPICS = new Set([
+  ...ROCKSDB_TRANSACTION_TOPICS,
   DEFAULT_TOPIC,
   SCHEDULE_TOPIC,
   HALF_TOPIC,
@@ -43,6 +46,7 @@ const SYSTEM_TOPICS = new Set([
 ]);
 // RocketMQ allows sending to the timer topic, which lets a client forge a message for any topic.
 const NOT_FOR_CLIENTS = new Set([
+  ...ROCKSDB_TRANSACTION_TOPICS,
   SCHEDULE_TOPIC,
   TIMER_TOPIC,
   HALF_TOPIC,

@@ -52,10 +52,16 @@ export function statusOf(error: unknown): WrittenStatus {
   return { code: isLate ? Code.PROXY_TIMEOUT : Code.INTERNAL_SERVER_ERROR, message: textOf(error) };
 }
 
-/** Returns the status shared by all entries, or MULTIPLE_RESULTS. */
+/**
+ * Returns the status shared by all entries, or MULTIPLE_RESULTS. An error starts with the name of its code, as in RocketMQ: Java
+ * applications can tell some errors apart only by the text.
+ */
 export function commonStatus(all: readonly WrittenStatus[]): WrittenStatus {
   const [first] = all;
   if (first === undefined) return { code: Code.INTERNAL_SERVER_ERROR, message: 'there is no result' };
-  if (all.every(({ code }) => code === first.code)) return first;
-  return { code: Code.MULTIPLE_RESULTS, message: 'the results differ: see each entry' };
+  const isShared = all.every(({ code }) => code === first.code);
+  const { code, message } = isShared ? first : { code: Code.MULTIPLE_RESULTS, message: 'see each entry' };
+  if (code === Code.OK) return first;
+  const name = Object.entries(Code).find(([, value]) => value === code)?.[0];
+  return { code, message: `${name}: ${message}` };
 }

@@ -224,3 +224,15 @@ describe('a lite topic', () => {
     expect(response).toMatchObject({ code: 13, remark: expect.stringContaining('one by one') });
   });
 });
+
+it('rejects changes of consumer offsets for a lite group, which would have no effect', async () => {
+  const { cluster, run } = await liteFixture();
+  const operator = new RemotingClient(cluster.client('operator'));
+  for (const request of [
+    Requests.InvokeBrokerToResetOffset.request({ topic: PARENT, group: 'gateway', queueId: -1, timestamp: 0 }),
+    Requests.CloneGroupOffset.request({ topic: PARENT, srcGroup: 'other', destGroup: 'gateway' }),
+  ]) {
+    const { remark } = await run(operator.invoke(cluster.master?.address ?? '', request, 3000));
+    expect(remark).toContain('gateway is a lite group');
+  }
+});

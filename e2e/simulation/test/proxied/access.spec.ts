@@ -44,6 +44,21 @@ describe('a proxy with access control', () => {
     expect(shown()).toHaveLength(1);
   });
 
+  it('requires permission for the LMQs that a 5.x producer dispatches to', async () => {
+    await at.user('chat', allow('Topic:Orders'), allow('Topic:%LMQ%own'));
+    const sendTo = (INNER_MULTI_DISPATCH: string) => {
+      const systemProperties = { messageId: 'id', messageType: 1, bornTimestamp: { seconds: 1 } };
+      const message = {
+        topic: TOPIC,
+        body: Buffer.from('x'),
+        systemProperties,
+        userProperties: { INNER_MULTI_DISPATCH },
+      };
+      return at.client('chat').invoke('SendMessage', { messages: [message] });
+    };
+    expect([await sendTo('%LMQ%own'), await sendTo('%LMQ%own,%LMQ%other')]).toEqual(['OK', 'FORBIDDEN']);
+  });
+
   it('applies a new permission immediately on both ports', async () => {
     await at.user('late');
     expect(await at.client('late').invoke('QueryRoute', { topic: TOPIC })).toBe('FORBIDDEN');

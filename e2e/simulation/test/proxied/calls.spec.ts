@@ -65,6 +65,32 @@ describe('a 5.x client', () => {
     expect(Number((await invoke<Offset>('GetOffset', request)).offset)).toBe(from + 2);
   });
 
+  it('sends and receives application properties that RocketMQ does not reserve', async () => {
+    const userProperties = {
+      TRANSACTION_ID: '1',
+      REDIRECT: '2',
+      TRACE_CONTEXT: '3',
+      CHECK_IMMUNITY_TIME_IN_SECONDS: '4',
+    };
+    const systemProperties = { messageId: 'with-properties', messageType: NORMAL, bornTimestamp: { seconds: 1 } };
+    const messages = [{ topic: TOPIC, body: Buffer.from('x'), systemProperties, userProperties }];
+    const { entries } = await invoke<Sent>('SendMessage', { messages });
+    expect(entries).toMatchObject([{ messageId: 'with-properties', transactionId: 'with-properties' }]);
+    expect(await settle(cluster, client.receive(32))).toContainEqual({
+      message: expect.objectContaining({ userProperties }),
+    });
+  });
+
+  it('finds the name of the code in the error of an ack', async () => {
+    const entries = [{ messageId: 'id', receiptHandle: 'no handle' }];
+    const { status } = await invoke('AckMessage', { group: GROUP, topic: TOPIC, entries });
+    expect(status).toMatchObject({ message: expect.stringMatching(/^INVALID_RECEIPT_HANDLE: /) });
+  });
+
+  it('is not advised to create a topic that would reject its messages', async () => {
+    await expect(invoke('QueryRoute', { topic: { name: 'Missing' } })).rejects.toThrow(/message\.type=<.*TRANSACTION>/);
+  });
+
   it('recalls a delayed message', async () => {
     const deliveryTimestamp = { seconds: Math.floor(nowMs() / 1000) + 30 };
     const { entries } = await send(LATER, DELAY, { deliveryTimestamp });

@@ -1,4 +1,5 @@
 import { Admin } from '@batonmq/admin';
+import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { settle } from '../switches/traffic';
 import { TwoGroups } from './two-groups';
 
@@ -20,6 +21,25 @@ it('a static topic is remapped from two groups to one: offsets continue and old 
   expect((await groups.send('broker-b', 'fixed', moving, 'after')).extFields['queueOffset']).toBe('10000');
   expect(String((await groups.pull('broker-b', 'fixed', moving, 0)).body)).toContain('before');
   expect(String((await groups.pull('broker-b', 'fixed', moving, 10_000)).body)).toContain('after');
+  // RocketMQ's tools look at the queue's previous broker only if the offset is negative.
+  const stats = await groups.invoke('broker-b', RequestCode.GET_CONSUME_STATS, {
+    consumerGroup: 'new',
+    topic: 'fixed',
+  });
+  expect(new Set(String(stats.body).match(/"consumerOffset":-?\d+/g))).toEqual(new Set(['"consumerOffset":-1']));
+  // A consumer learns of a reset at its next pull, as a logical offset.
+  const consumer = { topic: 'fixed', queueId: String(moving), consumerGroup: 'reset' };
+  const pull = () =>
+    groups.invoke('broker-b', RequestCode.PULL_MESSAGE, {
+      ...{ ...consumer, queueOffset: '10000', maxMsgNums: '1', sysFlag: '5', commitOffset: '10000' },
+      ...{ subscription: '*', subVersion: '0' },
+    });
+  await pull();
+  await groups.invoke('broker-b', RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, { topic: 'fixed', group: 'reset' });
+  expect(await pull()).toMatchObject({ code: ResponseCode.PULL_OFFSET_MOVED, extFields: { nextBeginOffset: '10001' } });
+  expect((await groups.invoke('broker-b', RequestCode.QUERY_CONSUMER_OFFSET, consumer)).extFields['offset']).toBe(
+    '10001',
+  );
   const again = await settle(cluster, admin.staticTopics.move('fixed', ['broker-b']));
   expect(again.moves).toEqual([]);
 });

@@ -23,6 +23,7 @@ export interface ClassicOptions extends Pick<
   | 'haHousekeepingInterval'
   | 'slaveTimeout'
   | 'inSyncReplicas'
+  | 'minInSyncReplicas'
   | 'brokerAddr'
   | 'haServerAddr'
 > {
@@ -32,13 +33,12 @@ export interface ClassicOptions extends Pick<
   readonly brokerId: number;
   /** The master's HA address (`ip:port`). Default: the one that the name servers return. */
   readonly haMasterAddress?: string | undefined;
+  /** A send waits only for as many brokers as are in sync, and is rejected if those are fewer than `minInSyncReplicas`. */
+  readonly enableAutoInSyncReplicas: boolean;
+  /** A connected slave is in sync while it lags by less than this. */
+  readonly haMaxGapNotInSync: number;
 }
 
-/**
- * `haStatus` reports a slave that lags by this many bytes as out of sync.
- * @source haMaxGapNotInSync
- */
-const MAX_GAP_IN_SYNC = 256 * 1024 * 1024;
 const MAX_WAITING = 1 << 20;
 const EXPIRE_EVERY_MS = 20;
 const RETRY_DELAY_MS = 500;
@@ -167,11 +167,14 @@ export class ClassicReplication implements ReplicaGroup {
   }
 
   canAccept(): Acceptance {
-    return this.isSlave || this.stopped ? 'not-master' : 'ok';
+    if (this.isSlave || this.stopped) return 'not-master';
+    return this.adaptsToSlaves && this.inSyncCount < this.options.minInSyncReplicas ? 'not-enough-in-sync' : 'ok';
   }
 
   onReplicated(endOffset: number, callback: ReplicatedCallback): void {
-    if (this.canAccept() !== 'ok') return callback('not-master');
+    if (this.canAccept() === 'not-master') return callback('not-master');
+    // An append can put a silent slave out of sync.
+    if (this.adaptsToSlaves) this.slavesChanged();
     if (endOffset <= this.ackedEnd) return callback('ok');
     if (this.waiters.size >= MAX_WAITING) return callback('timeout');
     this.waiters.add(endOffset, this.host.clock.monotonicMs() + this.options.slaveTimeout, callback);
@@ -214,7 +217,7 @@ export class ClassicReplication implements ReplicaGroup {
   runtimeInfo(): Buffer {
     const { client, server, log } = this;
     const maxOffset = log.maxOffset();
-    const links = server.slaves.map((slave) => ({ slave, inSync: maxOffset - slave.ack < MAX_GAP_IN_SYNC }));
+    const links = server.slaves.map((slave) => ({ slave, inSync: this.isInSync(slave) }));
     return runtimeInfoBody(this.host.clock, {
       master: !this.isSlave,
       maxOffset,
@@ -237,11 +240,31 @@ export class ClassicReplication implements ReplicaGroup {
     return this.options.brokerRole === 'SYNC_MASTER' && this.options.inSyncReplicas >= 2;
   }
 
+  private get adaptsToSlaves(): boolean {
+    return this.options.enableAutoInSyncReplicas && this.waitsForSlaves;
+  }
+
+  private isInSync({ ack }: { readonly ack: number }): boolean {
+    return this.log.maxOffset() - ack < this.options.haMaxGapNotInSync;
+  }
+
+  /** Including the master. */
+  private get inSyncCount(): number {
+    return 1 + this.server.slaves.filter((slave) => this.isInSync(slave)).length;
+  }
+
+  /** The brokers that must have a message, including the master. @source CommitLog.calcNeedAckNums */
+  private get requiredCopies(): number {
+    const { inSyncReplicas, minInSyncReplicas } = this.options;
+    if (!this.adaptsToSlaves) return inSyncReplicas;
+    return Math.max(minInSyncReplicas, Math.min(inSyncReplicas, this.inSyncCount));
+  }
+
   private slavesChanged(): void {
     if (!this.waitsForSlaves) return;
-    const rule = { allAckInSyncStateSet: false, inSyncReplicas: this.options.inSyncReplicas, minInSyncReplicas: 1 };
+    const rule = { allAckInSyncStateSet: false, inSyncReplicas: this.requiredCopies, minInSyncReplicas: 1 };
     const acks = this.server.slaves.map(({ ack }) => ack);
-    this.ackedEnd = Math.max(this.ackedEnd, ackedOffset(rule, Infinity, acks));
+    this.ackedEnd = Math.max(this.ackedEnd, ackedOffset(rule, this.log.maxOffset(), acks));
     this.waiters.resolveUpTo(this.ackedEnd);
   }
 

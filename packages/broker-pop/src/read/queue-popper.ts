@@ -63,7 +63,7 @@ export class QueuePopper {
     }
     const { result, start } = this.read(call, topic, queueId, from, popped);
     if (result.count > 0) this.deliver(call, topic, queueId, start, result, popped);
-    else if (result.nextBeginOffset > start) this.skipFiltered(call, topic, queueId, result.nextBeginOffset);
+    else if (result.nextBeginOffset > start) this.advance(call, topic, queueId, result.nextBeginOffset);
     popped.rest += Math.max(0, result.maxOffset - result.nextBeginOffset);
   }
 
@@ -79,7 +79,7 @@ export class QueuePopper {
     from: number,
     popped: PopAccumulator,
   ): { result: GetResult; start: number } {
-    const { store, offsets, out, retryTopics } = this.deps;
+    const { store, out, retryTopics } = this.deps;
     const count = call.maxCount - popped.count;
     const room = MAX_RESPONSE_BYTES - popped.bytes;
     const get = (at: number): GetResult => {
@@ -90,7 +90,7 @@ export class QueuePopper {
     const isLost = ['OFFSET_TOO_SMALL', 'OFFSET_OVERFLOW_BADLY', 'OFFSET_FOUND_NULL'].includes(result.status);
     if (!isLost) return { result, start: from };
     const start = result.nextBeginOffset;
-    offsets.commit(topic, call.group, queueId, start);
+    this.advance(call, topic, queueId, start);
     return { result: get(start), start };
   }
 
@@ -156,8 +156,8 @@ export class QueuePopper {
     }
   }
 
-  /** Advances the group past messages that its filter excluded. */
-  private skipFiltered(call: PopCall, topic: string, queueId: number, next: number): void {
+  /** Moves the group past filtered or missing messages, but not before the batches in flight are committed. */
+  private advance(call: PopCall, topic: string, queueId: number, next: number): void {
     const { inFlightBatches, offsets } = this.deps;
     if (call.order) offsets.commit(topic, call.group, queueId, next);
     else inFlightBatches.add(topic, call.group, queueId, next, 0);

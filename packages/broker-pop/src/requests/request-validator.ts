@@ -16,7 +16,10 @@ interface TopicFacts {
 /** The broker state that requests are validated against. */
 export interface RequestValidatorDeps {
   readonly topics: { get(name: string): TopicFacts | undefined };
-  readonly groups: { find(name: string): { readonly consumeEnable: boolean } | undefined };
+  readonly groups: {
+    find(name: string): { readonly consumeEnable: boolean } | undefined;
+    readonly forbidden: { requireReadable(group: string, topic: string): void };
+  };
   readonly role: { readonly isMaster: boolean };
   readonly store: QueueReader;
   readonly queues: QueueReader;
@@ -89,6 +92,7 @@ export class RequestValidator {
       );
     if (!group.consumeEnable)
       throw new RequestRejected(ResponseCode.NO_PERMISSION, `subscription group no permission, ${consumerGroup}`);
+    groups.forbidden.requireReadable(consumerGroup, topic);
   }
 
   /** @param end the largest valid offset, relative to the queue's max offset */

@@ -21,7 +21,7 @@ export interface RedeliveryDeps extends Pick<RetryTopicDeps, 'topics' | 'groups'
   readonly retryTopics: RetryTopics;
   readonly points: CheckpointWriter;
   readonly counts: PopCounts;
-  /** Creates a topic if it does not exist. */
+  /** Creates a topic, or adds queues to it. */
   readonly makeTopic: (name: string, queues: number) => void;
   /** Called when a message that `revive` was waiting for has been loaded, or has failed to load. */
   readonly onLoaded: () => void;
@@ -29,6 +29,8 @@ export interface RedeliveryDeps extends Pick<RetryTopicDeps, 'topics' | 'groups'
 
 export interface RedeliverySettings {
   readonly skipWhenCKRePutReachMaxTimes: boolean;
+  /** A retry keeps its queue id, and so its priority. */
+  readonly useSeparateRetryQueue: boolean;
 }
 
 /** A checkpoint whose invisible time is over. */
@@ -95,7 +97,7 @@ export class Redelivery {
 
   /** @returns as `revive`, or why the store rejects this message */
   private copy({ point }: ExpiredCheckpoint, offset: number): number | string | undefined {
-    const { store, host, offsets, retryTopics, makeTopic, counts } = this.deps;
+    const { store, host, topics, offsets, retryTopics, makeTopic, counts } = this.deps;
     const { topic, group, queueId } = point;
     const message = this.read(point, offset);
     if (message === undefined) {
@@ -106,10 +108,12 @@ export class Redelivery {
     if (isForeignRetry(message, group)) return 0;
     const original = originalTopic(topic, group);
     const [retryTopic] = retryTopics.of(original, group);
-    makeTopic(retryTopic, 1);
-    if (offsets.query(retryTopic, group, 0) === undefined)
-      offsets.commit(retryTopic, group, 0, retryTopics.initialOffset(retryTopic, group, 0));
-    const retry = toRetryMessage(message, retryTopic, point);
+    const queues = this.settings().useSeparateRetryQueue ? topics.get(original)?.writeQueueNums || 1 : 1;
+    const retryQueueId = queueId < queues ? queueId : 0;
+    makeTopic(retryTopic, queues);
+    if (offsets.query(retryTopic, group, retryQueueId) === undefined)
+      offsets.commit(retryTopic, group, retryQueueId, retryTopics.initialOffset(retryTopic, group, retryQueueId));
+    const retry = toRetryMessage(message, retryTopic, retryQueueId, point);
     let result = store.put(retry);
     if (result.status === 'PROPERTIES_SIZE_EXCEEDED')
       result = store.put({ ...retry, properties: withoutProperty(retry.properties, '1ST_POP_TIME') });

@@ -19,6 +19,7 @@ const SCHEDULING_PROPERTIES = [
 export function toRetryMessage(
   message: StoredMessage,
   retryTopic: string,
+  queueId: number,
   { popTime, suspend, group }: CheckPoint,
 ): MessageInput {
   const properties = decodeProperties(message.properties);
@@ -26,7 +27,7 @@ export function toRetryMessage(
   if (message.reconsumeTimes === 0 || !properties.has('1ST_POP_TIME')) properties.set('1ST_POP_TIME', String(popTime));
   return {
     topic: retryTopic,
-    queueId: 0,
+    queueId,
     flag: message.flag,
     sysFlag: message.sysFlag,
     bornTimestamp: message.bornTimestamp,

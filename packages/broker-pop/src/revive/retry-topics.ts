@@ -13,7 +13,7 @@ export interface RetryTopicSettings {
 
 export interface RetryTopicDeps {
   readonly store: QueueReader;
-  readonly topics: History['topics'] & { get(name: string): unknown };
+  readonly topics: History['topics'] & { get(name: string): { readonly writeQueueNums: number } | undefined };
   readonly groups: History['groups'] & { get(name: string): unknown };
   readonly offsets: { groupsOf(topic: string): string[] };
 }

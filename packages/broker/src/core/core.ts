@@ -25,6 +25,7 @@ import { MetadataApplier } from './metadata/metadata-applier';
 import { MetadataLog } from './metadata/metadata-log';
 import { SnapshotServer } from './metadata/snapshot-server';
 import { OffsetChanges } from './offsets/offset-changes';
+import { SlaveCommits } from './offsets/slave-commits';
 import { Tables } from './metadata/tables';
 import { ConsumerOffsets } from './offsets/consumer-offsets';
 import { MessageFilters } from './filters/message-filters';
@@ -77,6 +78,7 @@ export class BrokerCore implements Lifecycle {
   readonly groups: SubscriptionGroups;
   readonly offsets: ConsumerOffsets;
   readonly offsetChanges: OffsetChanges;
+  readonly slaveCommits: SlaveCommits;
   /** Attributes what is kept for clients to their users, and budgets its memory. */
   readonly tenants: Tenants;
   readonly clients: ClientRegistry;
@@ -212,6 +214,7 @@ export class BrokerCore implements Lifecycle {
     });
     this.metadataSync = new MetadataSync(this);
     this.checkpointer = new Checkpointer(host, this.store);
+    this.slaveCommits = new SlaveCommits(this, this.file('slaveCommits.json'));
   }
 
   /** Returns a live view of a capability's keys, with defaults for those not configured. */
@@ -248,6 +251,7 @@ export class BrokerCore implements Lifecycle {
     this.replication?.loadEpochs();
     this.groups.load();
     this.offsets.load();
+    this.slaveCommits.load();
     this.tables.start();
     this.store.fence(true);
     await this.store.start();

@@ -19,7 +19,13 @@ export function replicaGroupOf(
     const replication = new ReplicationService(host, haOptions(config), store.log, remoting);
     return { group: replication, replication };
   }
-  const { brokerRole, brokerId, haMasterAddress } = config;
-  const options = Object.assign(haOptions(config), { brokerRole, brokerId, haMasterAddress });
+  const { brokerRole, brokerId, haMasterAddress, enableAutoInSyncReplicas, haMaxGapNotInSync } = config;
+  const options = Object.assign(haOptions(config), {
+    brokerRole,
+    brokerId,
+    haMasterAddress,
+    enableAutoInSyncReplicas,
+    haMaxGapNotInSync,
+  });
   return { group: new ClassicReplication(host, options, store.log, remoting), replication: undefined };
 }

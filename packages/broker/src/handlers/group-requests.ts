@@ -1,6 +1,6 @@
-import { groupNameProblem } from '@batonmq/message';
+import { groupNameProblem, topicNameProblem } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../core/core';
 import { subscriptionGroup, type SubscriptionGroup } from '../core/groups/subscription-groups';
 import type { MetadataChange } from '../core/metadata/metadata-table';
@@ -8,11 +8,19 @@ import { fullTableResponse } from '../core/replicated-table';
 import { pageResponse } from '../core/table-pages';
 import { masterOnly } from './topic-requests';
 
-export type GroupRequestDeps = Pick<BrokerCore, 'host' | 'groups' | 'offsetChanges' | 'role' | 'metadataLog'>;
+export type GroupRequestDeps = Pick<
+  BrokerCore,
+  'host' | 'topics' | 'groups' | 'offsetChanges' | 'role' | 'metadataLog'
+>;
 
 /** Consumer groups (broker.md 4). @source AdminBrokerProcessor */
 export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps): void {
-  const { host, groups, offsetChanges, role, metadataLog } = deps;
+  const { host, topics, groups, offsetChanges, role, metadataLog } = deps;
+  /** A group from a Java broker may have any name. */
+  const requireValidName = (name: string): void => {
+    const problem = groups.get(name) === undefined ? groupNameProblem(name) : undefined;
+    if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
+  };
   const update = (value: unknown): MetadataChange => {
     const wanted = value as Partial<SubscriptionGroup>;
     const problem = groupNameProblem(wanted.groupName ?? '');
@@ -35,18 +43,33 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     return { code: ResponseCode.SUCCESS };
   });
 
-  router.handle(Requests.DeleteSubscriptionGroup, async ({ header: { groupName, cleanOffset } }) => {
+  const remove = async (names: readonly string[], cleanOffset: boolean): Promise<Response> => {
     masterOnly(role);
-    const problem = groups.get(groupName) === undefined ? groupNameProblem(groupName) : undefined;
-    if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
-    await metadataLog.commit([...groups.deletion(groupName), ...(cleanOffset ? offsetChanges.removal(groupName) : [])]);
+    if (names.length === 0) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, 'the list of groups is empty');
+    for (const name of names) requireValidName(name);
+    await metadataLog.commit([...groups.deletion(...names), ...(cleanOffset ? offsetChanges.removal(...names) : [])]);
     return { code: ResponseCode.SUCCESS };
+  };
+  router.handle(Requests.DeleteSubscriptionGroup, ({ header }) => remove([header.groupName], header.cleanOffset));
+  router.handle(Requests.DeleteSubscriptionGroupList, ({ body }) =>
+    remove([...new Set(body.groupNameList)], body.cleanOffset),
+  );
+
+  router.handle(Requests.UpdateAndGetGroupForbidden, async ({ header: { group, topic, readable }, reply }) => {
+    if (readable !== undefined) {
+      masterOnly(role);
+      if (!readable) requireValidName(group);
+      const problem = readable || topics.get(topic) ? undefined : topicNameProblem(topic);
+      if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
+      await metadataLog.commit([groups.forbidden.change(group, topic, readable)]);
+    }
+    return reply({}, { group, topic, readable: groups.forbidden.isReadable(group, topic) });
   });
 
   router.handle(
     Requests.GetAllSubscriptionGroupConfig,
     ({ header }) =>
-      pageResponse(groups, header, { header: { totalGroupNum: String(groups.size) }, body: { forbiddenTable: {} } }) ??
+      pageResponse(groups, header, { header: { totalGroupNum: String(groups.size) } }) ??
       fullTableResponse(host.timers, groups.content()),
   );
 

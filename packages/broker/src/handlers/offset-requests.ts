@@ -7,8 +7,10 @@ import { fullTableResponse } from '../core/replicated-table';
 
 export type OffsetRequestDeps = Pick<
   BrokerCore,
-  'host' | 'store' | 'queues' | 'topics' | 'groups' | 'offsets' | 'offsetChanges' | 'role'
+  'host' | 'store' | 'queues' | 'topics' | 'groups' | 'offsets' | 'offsetChanges' | 'slaveCommits' | 'role'
 >;
+
+const MAX_LONG = 2n ** 63n - 1n;
 
 const offsetResponse = (offset: number): Response => ({
   code: ResponseCode.SUCCESS,
@@ -20,7 +22,7 @@ const offsetResponse = (offset: number): Response => ({
  * @source ConsumerManageProcessor
  */
 export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDeps): void {
-  const { host, store, queues, topics, groups, offsets, role } = deps;
+  const { host, store, queues, topics, groups, offsets, slaveCommits, role } = deps;
 
   router.handle(Requests.QueryConsumerOffset, ({ header }) => {
     const { consumerGroup, topic, queueId, setZeroIfNotFound } = header;
@@ -36,12 +38,13 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
   });
 
   router.handle(Requests.UpdateConsumerOffset, ({ header: { consumerGroup, topic, queueId, commitOffset } }) => {
-    if (role.current === 'slave')
+    if (role.current === 'slave' && !slaveCommits.isWithoutMaster)
       throw new RequestRejected(
         ResponseCode.SYSTEM_BUSY,
         '[REJECTREQUEST]system busy: a slave syncs its offsets from the master',
       );
-    if (groups.get(consumerGroup) === undefined)
+    // Only the master would have created the group, at the consumer's first heartbeat.
+    if ((slaveCommits.isWithoutMaster ? groups.find(consumerGroup) : groups.get(consumerGroup)) === undefined)
       throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `Group ${consumerGroup} not exist!`);
     if (topics.get(topic) === undefined)
       throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `Topic ${topic} not exist!`);
@@ -53,6 +56,7 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
         `offset ${commitOffset} is past the end of the recreated topic ${topic}`,
       );
     offsets.commit(topic, consumerGroup, queueId, commitOffset);
+    slaveCommits.record(topic, consumerGroup, queueId, commitOffset);
     return { code: ResponseCode.SUCCESS };
   });
 
@@ -73,6 +77,21 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
   router.handle(Requests.GetEarliestMsgStoreTime, ({ header: { topic, queueId }, reply }) => {
     const timestamp = queues.earliestTime(topic, queueId);
     return reply({ timestamp });
+  });
+
+  router.handle(Requests.QueryCorrectionOffset, ({ header: { topic, compareGroup, filterGroups = '' }, reply }) => {
+    const excluded = new Set(filterGroups.split(','));
+    const compared = offsets.groupsOf(topic).filter((group) => !excluded.has(group));
+    const correctionOffsets = new Map<number, number | bigint>();
+    for (let queueId = 0; queueId < (topics.get(topic)?.readQueueNums ?? 0); queueId += 1) {
+      const first = queues.minOffsetInQueue(topic, queueId);
+      const lowest = compared
+        .flatMap((group) => offsets.query(topic, group, queueId) ?? [])
+        .reduce((least, offset) => (offset >= first ? Math.min(least, offset) : least), Infinity);
+      const own = excluded.has(compareGroup) ? undefined : offsets.query(topic, compareGroup, queueId);
+      if (lowest < Infinity) correctionOffsets.set(queueId, lowest > (own ?? Infinity) ? MAX_LONG : lowest);
+    }
+    return reply({}, { correctionOffsets });
   });
 
   router.handle(Requests.GetAllConsumerOffset, ({ request }) => {

@@ -48,14 +48,8 @@ export function routeTopicRequests(router: RequestRouter, deps: TopicRequestDeps
     );
   });
 
-  router.handle(Requests.DeleteTopicInBroker, async ({ header: { topic } }) => {
-    masterOnly(deps.role);
-    if ((topics.get(topic) === undefined && topicNameProblem(topic) !== undefined) || isOwn(deps, topic))
-      throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `the topic "${topic}" cannot be deleted`);
-    rejectSharedRetryTopic(deps, topic);
-    await topics.delete([topic]);
-    return { code: ResponseCode.SUCCESS };
-  });
+  router.handle(Requests.DeleteTopicInBroker, ({ header }) => deleteTopics(deps, [header.topic]));
+  router.handle(Requests.DeleteTopicInBrokerList, ({ body }) => deleteTopics(deps, body.topicList));
 
   router.handle(Requests.GetAllTopicConfig, ({ header: { metadataQuery: query, ...page }, request }) => {
     if (query !== undefined) {
@@ -82,6 +76,19 @@ export function routeTopicRequests(router: RequestRouter, deps: TopicRequestDeps
     const topicList = [...topics.all()].map((one) => one.topicName).filter((name) => isOwn(deps, name));
     return reply({}, { topicList });
   });
+}
+
+/** Deletes all of the topics, or none if one of them cannot be deleted. @throws RequestRejected */
+async function deleteTopics(deps: TopicRequestDeps, names: readonly string[]): Promise<Response> {
+  masterOnly(deps.role);
+  if (names.length === 0) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, 'the list of topics is empty');
+  for (const topic of names) {
+    if ((deps.topics.get(topic) === undefined && topicNameProblem(topic) !== undefined) || isOwn(deps, topic))
+      throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `the topic "${topic}" cannot be deleted`);
+    rejectSharedRetryTopic(deps, topic);
+  }
+  await deps.topics.delete(names);
+  return { code: ResponseCode.SUCCESS };
 }
 
 /** Topics that clients may not change: system topics, and those named after the cluster and the broker. */

@@ -67,9 +67,10 @@ export const brokerAccessKeys = {
 function builtInClass(doc: string): KeySpec<string | undefined> {
   const spec = optionalText({ ...noJavaClasses, doc });
   const expected =
-    'a class in org.apache.rocketmq.auth (Java plug-ins cannot run; remove the key to use the built-in checks)';
+    'a class in org.apache.rocketmq.auth or org.apache.rocketmq.proxy.auth (Java plug-ins cannot run; remove the key to use the built-in checks)';
   return {
     ...spec,
-    read: (name) => (/^(org\.apache\.rocketmq\.auth\.|$)/.test(name) ? spec.read(name) : { ok: false, expected }),
+    read: (name) =>
+      /^(org\.apache\.rocketmq\.(proxy\.)?auth\.|$)/.test(name) ? spec.read(name) : { ok: false, expected },
   };
 }

@@ -158,6 +158,7 @@ export const brokerPopKeys = {
     doc: 'probability that a pop by priority reads the retry topic first',
   }),
   priorityOrderAsc: flag(true, { doc: 'the higher priority is popped first; false: the lower' }),
+  useSeparateRetryQueue: flag(false, { doc: 'a redelivered pop message keeps its queue id, and so its priority' }),
   popResponseReturnActualRetryTopic: flag(false, { doc: 'pop responses carry the actual retry topic name' }),
   popInflightMessageThreshold: long(10000, { min: 1, unit: 'messages', doc: 'maximum in-flight messages per queue' }),
   enablePopMessageThreshold: flag(false, { doc: 'enforces popInflightMessageThreshold' }),
@@ -167,7 +168,5 @@ export const brokerPopKeys = {
   popReviveMaxReturnSizePerRead: int(16384, { min: 1, unit: 'B', doc: 'bytes of one read while reviving' }),
   popReviveMaxAttemptTimes: int(16, { min: 1, doc: 'attempts to revive a message' }),
   popConsumerFSServiceInit: flag(true, { doc: 'initializes the pop service that stores its state in topics' }),
-  popConsumerKVServiceInit: flag(false, { ...noRocksDb, doc: 'initializes the RocksDB pop service' }),
-  popConsumerKVServiceEnable: flag(false, { ...noRocksDb, doc: 'uses the RocksDB pop service' }),
   popConsumerKVServiceLog: flag(false, { ...noRocksDb, doc: 'enables logging in the RocksDB pop service' }),
 };

@@ -41,11 +41,6 @@ export const brokerIdentityKeys = {
   configBlackList: text('configBlackList;brokerConfigPath', {
     doc: 'keys that may not change at run time; rocketmqHome never may',
   }),
-  configManagerVersion: text('v1', {
-    accepted: 'no effect',
-    reason: 'metadata is kept in files (v1) only',
-    doc: 'where metadata is kept',
-  }),
 };
 
 export const registrationKeys = {
@@ -83,11 +78,6 @@ export const registrationKeys = {
   enableCreateSysGroup: flag(true, { doc: 'creates the system consumer groups' }),
   enableRegisterProducer: flag(true, { doc: 'tracks connected producers' }),
   recoverConcurrently: flag(false, { ...noThreads, doc: 'recovers queues with several threads' }),
-  messageStorePlugIn: text('', {
-    accepted: 'no effect',
-    reason: 'there are no store plug-ins; tieredStorageLevel enables tiered storage',
-    doc: 'store plug-in classes',
-  }),
 };
 
 /** Controller mode. @source BrokerConfig */

@@ -4,6 +4,7 @@ import { brokerAccessKeys } from './access-keys';
 import { brokerMetricsKeys, brokerTransactionKeys } from './broker-service-keys';
 import { brokerThreadKeys } from './broker-thread-keys';
 import { liteKeys } from './lite-keys';
+import { rejectedBrokerKeys } from './rejected-keys';
 
 /** Broker keys, excluding the store keys. @source BrokerConfig, AuthConfig */
 export const brokerKeys = {
@@ -17,4 +18,5 @@ export const brokerKeys = {
   ...brokerTransactionKeys,
   ...brokerAccessKeys,
   ...brokerMetricsKeys,
+  ...rejectedBrokerKeys,
 };

@@ -23,10 +23,9 @@ export const haKeys = {
   haHousekeepingInterval: int(20000, { min: 1, unit: 'ms', doc: 'idle timeout of an HA connection' }),
   haTransferBatchSize: int(1024 ** 2, { min: 1, unit: 'B', doc: 'most log bytes in one HA frame; RocketMQ has 32768' }),
   haMaxGapNotInSync: int(256 * 1024 ** 2, {
-    ...controllerDecides,
     min: 0,
     unit: 'B',
-    doc: 'lag up to which a slave counts as in sync',
+    doc: 'lag below which a slave counts as in sync, outside controller mode',
   }),
   haMaxTimeSlaveNotCatchup: long(15000, {
     min: 1,
@@ -45,12 +44,11 @@ export const haKeys = {
   minInSyncReplicas: int(1, {
     min: 0,
     unit: 'replicas',
-    doc: 'minimum SyncStateSet size; below it, sends are rejected',
+    doc: 'minimum SyncStateSet size, or replicas in sync with enableAutoInSyncReplicas; below it, sends are rejected',
   }),
   allAckInSyncStateSet: flag(false, { doc: 'a send waits for every member of the SyncStateSet' }),
   enableAutoInSyncReplicas: flag(false, {
-    ...controllerDecides,
-    doc: 'lowers inSyncReplicas when replicas are unavailable',
+    doc: 'outside controller mode: lowers inSyncReplicas, as far as minInSyncReplicas, while slaves are out of sync',
   }),
   syncMasterFlushOffsetWhenStartup: flag(false, {
     ...controllerDecides,

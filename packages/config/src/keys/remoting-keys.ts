@@ -1,5 +1,5 @@
 import { asHost } from '../address-keys';
-import { flag, int, long, text } from '../key-spec';
+import { flag, int, long, onlyDefault, text } from '../key-spec';
 import { noNetty, noThreads } from './no-effect';
 
 /** @source NettyServerConfig. `listenPort` is 0 in the class; components set their own. */
@@ -82,7 +82,10 @@ export const remotingClientKeys = {
   clientPooledByteBufAllocatorEnable: flag(false, { ...noNetty, doc: 'pooled buffers' }),
   clientCloseSocketIfTimeout: flag(true, { doc: 'closes the connection on which a request timed out' }),
   useTLS: flag(false, { securitySensitive: true, defaultText: '`tls.enable`', doc: 'TLS towards peers' }),
-  socksProxyConfig: text('{}', { doc: 'SOCKS5 proxies: JSON from CIDR to addr, username, password', secret: true }),
+  socksProxyConfig: onlyDefault(
+    text('{}', { doc: 'SOCKS5 proxies: JSON from CIDR to addr, username, password', secret: true }),
+    'connections would bypass the proxy; route them in the network, and remove the key',
+  ),
   writeBufferHighWaterMark: int(0, {
     min: 0,
     unit: 'B',

@@ -14,15 +14,6 @@ const pathKeys = {
     defaultText: '`<storePathRootDir>/commitlog`',
     doc: 'commit log directories, comma-separated',
   }),
-  readOnlyCommitLogStorePaths: optionalText({
-    fileOnly: true,
-    doc: 'read-only commit log directories, comma-separated',
-  }),
-  storeType: choice(['default', 'defaultRocksDB'], 'default', {
-    ...noRocksDb,
-    otherwise: 'default',
-    doc: 'where consume queues are kept',
-  }),
 };
 
 const sizeKeys = {

@@ -21,16 +21,10 @@ interface CommonOptions extends AccessFlags {
   readonly yes?: boolean;
   readonly dryRun?: boolean;
 }
+import { TWO_LETTERS } from './two-letter-options';
 
 const CLEAR = '\u001b[H\u001b[2J\u001b[3J';
 const DEFAULT_WATCH_S = 2;
-/** RocketMQ's two-letter short options, which GNU-style parsers do not accept. */
-const TWO_LETTERS: Readonly<Record<string, string>> = {
-  '-bn': '--brokerName',
-  '-qn': '--totalQueueNum',
-  '-mf': '--mapFile',
-  '-fr': '--forceReplace',
-};
 
 /** Runs one subcommand. @returns the exit code */
 export async function run(

@@ -41,11 +41,11 @@ export const resetOffsetByTime = subcommand({
     ...groupAndTopic,
     timestamp: requiredTime('-s, --timestamp <time>', 'now, ms since 1970, or yyyy-MM-dd#HH:mm:ss:SSS; -1: the end'),
     force,
-    cplus: flag('-c, --cplus', 'ignored (RocketMQ compatibility): works for all client languages'),
+    cplus: flag('--cplus', 'ignored (RocketMQ compatibility): works for all client languages'),
     broker: text('-b, --broker <address>', 'with -q: one broker'),
     queueId: integer('-q, --queue <id>', 'with -b: one queue'),
     offset: integer('-o, --offset <offset>', 'with -q: target offset, instead of a time'),
-    cluster: text('--cluster <name>', 'only the brokers of this cluster'),
+    cluster: text('-c, --cluster <name>', 'only the brokers of this cluster'),
   },
   async run(context, { group, topic, timestamp, broker, queueId, offset, cluster: name }) {
     if (queueId === undefined)

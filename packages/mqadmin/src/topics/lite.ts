@@ -13,7 +13,11 @@ const atEach = async <T>(masters: Promise<BrokerLocation[]>, read: (address: str
 const expirationText = (minutes: number): string => (minutes > 0 ? `${minutes} min` : 'never');
 
 export const getBrokerLiteInfo = subcommand({
-  flags: { ...brokerOrCluster, showDetail: flag('-d, --showDetail', 'also list the parent topics and their groups') },
+  flags: {
+    ...brokerOrCluster,
+    clusterName: text('-c, --cluster <name>', 'the brokers of a cluster'),
+    showDetail: flag('-d, --showDetail', 'also list the parent topics and their groups'),
+  },
   async run({ admin }, { showDetail, ...where }) {
     const brokers = await atEach(admin.brokers.masters(brokerSelectorOf(where)), (address) =>
       admin.liteTopics.broker(address),

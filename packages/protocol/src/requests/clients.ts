@@ -58,6 +58,7 @@ export const GetConsumerListByGroup = defineRequest({
   header: { consumerGroup: text() },
   response: { body: jsonBody(object({ consumerIdList: list(string) })) },
   servedBy: 'master',
+  classicSlaveFallback: true,
   retry: 'idempotent',
   anyGroup: true,
   permissions: [onGroup('consumerGroup', 'Sub', 'Get')],

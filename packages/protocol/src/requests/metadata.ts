@@ -2,7 +2,7 @@ import { RequestCode, flag, int32, optional, orElse, sentAs, text } from '@baton
 import { jsonBody } from '../bodies/codecs';
 import { dataVersion, groupConfig, topicConfig, type GroupConfig, type TopicConfig } from '../bodies/metadata';
 import { topicList } from '../bodies/routes';
-import { integer, list, maybe, number, object, or, string, unknown, largeTable } from '../bodies/schemas';
+import { boolean, integer, list, maybe, number, object, or, string, unknown, largeTable } from '../bodies/schemas';
 import { defineRequest } from '../define-request';
 import { onGroup, onTopic, readAllGroups, readAllTopics } from '../permissions';
 
@@ -75,6 +75,15 @@ export const DeleteTopicInBroker = defineRequest({
   permissions: [onTopic('topic', 'Delete')],
 });
 
+/** Since RocketMQ 5.5.1. */
+export const DeleteTopicInBrokerList = defineRequest({
+  code: RequestCode.DELETE_TOPIC_IN_BROKER_LIST,
+  body: jsonBody(object({ topicList: list(string) }), 2000),
+  servedBy: 'master',
+  retry: 'never',
+  permissions: [onTopic('body.topicList[]', 'Delete')],
+});
+
 export const GetAllTopicConfig = defineRequest({
   code: RequestCode.GET_ALL_TOPIC_CONFIG,
   header: {
@@ -129,6 +138,25 @@ export const DeleteSubscriptionGroup = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [onGroup('groupName', 'Delete')],
+});
+
+/** Since RocketMQ 5.5.1. */
+export const DeleteSubscriptionGroupList = defineRequest({
+  code: RequestCode.DELETE_SUBSCRIPTION_GROUP_LIST,
+  body: jsonBody(object({ groupNameList: list(string), cleanOffset: or(boolean, false) }), 2000),
+  servedBy: 'broker',
+  retry: 'never',
+  permissions: [onGroup('body.groupNameList[]', 'Delete')],
+});
+
+/** Forbids or allows a group to read a topic. Without `readable`, it only reports the state. */
+export const UpdateAndGetGroupForbidden = defineRequest({
+  code: RequestCode.UPDATE_AND_GET_GROUP_FORBIDDEN,
+  header: { group: text(), topic: text(), readable: optional(flag(false)) },
+  response: { body: jsonBody(object({ group: string, topic: string, readable: boolean })) },
+  servedBy: 'broker',
+  retry: 'never',
+  permissions: [onGroup('group', 'Update'), onTopic('topic', 'Update')],
 });
 
 export const GetSubscriptionGroupConfig = defineRequest({

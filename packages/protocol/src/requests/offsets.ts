@@ -18,6 +18,7 @@ export const QueryConsumerOffset = defineRequest({
   },
   response: { header: { offset: int64() } },
   servedBy: 'master',
+  classicSlaveFallback: true,
   retry: 'idempotent',
   permissions: [onTopic('topic', 'Sub', 'Get'), onGroup('consumerGroup', 'Sub', 'Get')],
 });
@@ -31,6 +32,7 @@ export const UpdateConsumerOffset = defineRequest({
     commitOffset: int64(),
   },
   servedBy: 'master',
+  classicSlaveFallback: true,
   retry: 'idempotent',
   permissions: [onTopic('topic', 'Sub', 'Update'), onGroup('consumerGroup', 'Sub', 'Update')],
 });
@@ -40,6 +42,7 @@ export const GetMaxOffset = defineRequest({
   header: { topic: text(), queueId: int32() },
   response: { header: { offset: int64() } },
   servedBy: 'master',
+  classicSlaveFallback: true,
   retry: 'idempotent',
   permissions: [onTopic('topic', 'Sub', 'Get')],
 });
@@ -49,6 +52,7 @@ export const GetMinOffset = defineRequest({
   header: { topic: text(), queueId: int32() },
   response: { header: { offset: int64() } },
   servedBy: 'master',
+  classicSlaveFallback: true,
   retry: 'idempotent',
   permissions: [onTopic('topic', 'Sub', 'Get')],
 });
@@ -65,6 +69,7 @@ export const SearchOffsetByTimestamp = defineRequest({
   },
   response: { header: { offset: int64() } },
   servedBy: 'master',
+  classicSlaveFallback: true,
   retry: 'idempotent',
   // RocketMQ requires Get, so consumers with only Sub permission could not start at the end of a queue.
   permissions: [onTopic('topic', 'Sub', 'Get')],
@@ -111,6 +116,23 @@ export const CloneGroupOffset = defineRequest({
   servedBy: 'master',
   retry: 'never',
   permissions: [onGroup('srcGroup', 'Get'), onGroup('destGroup', 'Update'), ifNamed(onTopic('topic', 'Update'))],
+});
+
+/**
+ * For each queue, the lowest valid offset of all groups except `filterGroups` (separated by commas); 2^63 - 1 if that is past the
+ * offset of `compareGroup`.
+ */
+export const QueryCorrectionOffset = defineRequest({
+  code: RequestCode.QUERY_CORRECTION_OFFSET,
+  header: { topic: text(), compareGroup: text(), filterGroups: optional(text()) },
+  response: { body: jsonBody(object({ correctionOffsets: unknown })) },
+  servedBy: 'broker',
+  retry: 'idempotent',
+  permissions: [
+    onTopic('topic', 'Get'),
+    onGroup('compareGroup', 'Get'),
+    { ...ifNamed(onGroup('filterGroups', 'Get')), split: ',' },
+  ],
 });
 
 export const GetAllConsumerOffset = defineRequest({

@@ -163,6 +163,7 @@ export const QueryAssignment = defineRequest({
     ),
   },
   servedBy: 'master',
+  classicSlaveFallback: true,
   retry: 'idempotent',
   anyGroup: true,
   permissions: [onTopic('body.topic', 'Sub'), onGroup('body.consumerGroup', 'Sub')],

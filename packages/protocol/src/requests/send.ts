@@ -141,6 +141,20 @@ export const EndTransaction = defineRequest({
   permissions: [ifNamed(onTopic('topic', 'Pub'))],
 });
 
+/** Reopens a transaction that was discarded after too many checks. */
+export const ResumeCheckHalfMessage = defineRequest({
+  code: RequestCode.RESUME_CHECK_HALF_MESSAGE,
+  header: {
+    /** TRANS_CHECK_MAX_TIME_TOPIC, or the topic that the message was sent to. RocketMQ 4 omits it. */
+    topic: optional(text()),
+    /** The offset message id of the copy in TRANS_CHECK_MAX_TIME_TOPIC. */
+    msgId: text(),
+  },
+  servedBy: 'master',
+  retry: 'at-least-once',
+  permissions: [onTopic('topic', 'Update')],
+});
+
 export const CheckTransactionState = defineRequest({
   code: RequestCode.CHECK_TRANSACTION_STATE,
   header: {

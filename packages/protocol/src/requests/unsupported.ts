@@ -1,44 +1,17 @@
-import { RequestCode, flag, optional, text } from '@batonmq/remoting';
+import { RequestCode } from '@batonmq/remoting';
 import { bytesBody } from '../bodies/codecs';
 import { defineRequest } from '../define-request';
-import {
-  ifNamed,
-  onGroup,
-  onTopic,
-  readAllTopics,
-  readCluster,
-  updateCluster,
-  type RequiredPermission,
-} from '../permissions';
+import { readAllTopics, readCluster, updateCluster, type RequiredPermission } from '../permissions';
 
 // RocketMQ requests that BatonMQ does not serve. They are declared so that a proxy in front of Java brokers can authorize them.
-
-export const QueryCorrectionOffset = defineRequest({
-  code: RequestCode.QUERY_CORRECTION_OFFSET,
-  header: { topic: text(), compareGroup: text(), filterGroups: optional(text()) },
-  servedBy: 'broker',
-  retry: 'idempotent',
-  permissions: [
-    onTopic('topic', 'Get'),
-    onGroup('compareGroup', 'Get'),
-    { ...ifNamed(onGroup('filterGroups', 'Get')), split: ',' },
-  ],
-});
-
-export const UpdateAndGetGroupForbidden = defineRequest({
-  code: RequestCode.UPDATE_AND_GET_GROUP_FORBIDDEN,
-  header: { group: text(), topic: text(), readable: optional(flag(false)) },
-  servedBy: 'broker',
-  retry: 'never',
-  permissions: [onGroup('group', 'Update'), onTopic('topic', 'Update')],
-});
 
 const unsupported = (code: number, ...permissions: RequiredPermission<never>[]) =>
   defineRequest({ code, body: bytesBody, servedBy: 'broker', retry: 'never', permissions });
 
 export const PopRollback = unsupported(RequestCode.POP_ROLLBACK, updateCluster);
+export const SwitchTimerEngine = unsupported(RequestCode.SWITCH_TIMER_ENGINE, updateCluster);
+export const AckLiteMessage = unsupported(RequestCode.ACK_LITE_MESSAGE, updateCluster);
 export const GetClientConfig = unsupported(RequestCode.GET_CLIENT_CONFIG, readCluster);
-export const ResumeCheckHalfMessage = unsupported(RequestCode.RESUME_CHECK_HALF_MESSAGE, readAllTopics, updateCluster);
 export const GetTopicConfigList = unsupported(RequestCode.GET_TOPIC_CONFIG_LIST, readAllTopics);
 export const GetTopicNameList = unsupported(RequestCode.GET_TOPIC_NAME_LIST, readAllTopics);
 export const TriggerDeleteFiles = unsupported(RequestCode.TRIGGER_DELETE_FILES, updateCluster);

@@ -1,3 +1,4 @@
+import { LMQ_PREFIX, PROPERTY } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import {
   commandOf,
@@ -23,6 +24,9 @@ const command = <T extends RequestType>(
 ): RemotingCommand => commandOf(type.request(fields, body));
 
 export const sendTo = (topic: string): RemotingCommand => command(Requests.SendMessageV2, { topic });
+
+/** The LMQs that a message is dispatched to besides its topic. */
+const lmqNamesIn = (names = ''): string[] => names.split(',').filter((name) => name.startsWith(LMQ_PREFIX));
 
 const topicOf = ({ topic, messageQueue }: ResourceNames): string => topicName(messageQueue?.topic ?? topic);
 const both = (request: ResourceNames) => ({ topic: topicOf(request), consumerGroup: groupName(request.group) });
@@ -53,7 +57,10 @@ export const requestsByCall: Readonly<Record<string, (request: never) => readonl
   Heartbeat: () => [],
   NotifyClientTermination: () => [],
   QueryRoute: onTopic(Requests.GetRouteInfoByTopic),
-  SendMessage: ({ messages }: SendMessageRequest) => messages.map(({ topic }) => sendTo(topicName(topic))),
+  SendMessage: ({ messages }: SendMessageRequest) =>
+    messages.flatMap(({ topic, userProperties }) =>
+      [topicName(topic), ...lmqNamesIn(userProperties[PROPERTY.lmqNames])].map(sendTo),
+    ),
   EndTransaction: onTopic(Requests.EndTransaction),
   RecallMessage: onTopic(Requests.RecallMessage),
   QueryAssignment: (request: ResourceNames) => [command(Requests.QueryAssignment, {}, both(request))],

@@ -9,7 +9,7 @@ export class Routes extends RouteCache {
     return this.get(topic).catch((error: unknown) => {
       if (codeOf(error) !== 'NO_ROUTE') throw error;
       throw new StatusError('TOPIC_NOT_FOUND', `there is no topic ${topic}`, {
-        hint: `create it: mqadmin updateTopic -n <name servers> -c <cluster> -t ${topic} -a +message.type=NORMAL`,
+        hint: `create it: mqadmin updateTopic -n <name servers> -c <cluster> -t ${topic} -a +message.type=<NORMAL, FIFO, DELAY or TRANSACTION>`,
       });
     });
   }

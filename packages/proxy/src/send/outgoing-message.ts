@@ -88,7 +88,7 @@ export function outgoingMessage(
     sysFlag: (system.bodyEncoding === Encoding.GZIP ? GZIPPED : 0) | (isTransactional ? PREPARED : 0),
     bornMs,
     type: typeOf(properties),
-    group: group ?? properties.get(PROPERTY.liteTopic),
+    group: properties.get('__SHARDINGKEY') ?? properties.get(PROPERTY.liteTopic),
     properties,
   };
 }

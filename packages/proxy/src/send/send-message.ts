@@ -167,7 +167,7 @@ function entryOf(message: OutgoingMessage, response: RemotingCommand, brokerName
   const transactionId =
     message.type === MessageType.TRANSACTION
       ? writeTransactionId({ brokerName, id, queueOffset, commitLogOffset: offsetInMessageId(msgId) })
-      : undefined;
+      : message.id;
 
   return { status: OK, messageId: message.id, offset: queueOffset, transactionId, recallHandle };
 }

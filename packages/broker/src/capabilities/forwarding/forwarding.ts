@@ -61,8 +61,9 @@ export const forwarding = capability(keys, (core, settings) => {
   function decide(request: RemotingCommand, client: Origin, limitMs?: number): ReturnType<RequestInterceptor> {
     const { code } = request;
     const { isMaster, epoch } = role;
+    const type = core.catalog.get(code);
     const arrival = {
-      needsMaster: core.catalog.get(code)?.servedBy === 'master',
+      needsMaster: type?.servedBy === 'master' && !(type.classicSlaveFallback && core.slaveCommits.isWithoutMaster),
       hop: ForwardingHeader.field(request, 'hop'),
     };
     switch (hopRule.decide(arrival, { isMaster, epoch, serves: isMaster && serves() })) {
@@ -88,7 +89,7 @@ export const forwarding = capability(keys, (core, settings) => {
   /** A slave serves the pull itself and forwards the offset commit in it to the master. */
   function forwardCommit(request: RemotingCommand): void {
     const pull = Requests.PullMessage.header.of(request);
-    if ((pull.sysFlag & COMMIT_FLAG) !== 0)
+    if ((pull.sysFlag & COMMIT_FLAG) !== 0 && !core.slaveCommits.isWithoutMaster)
       void forwarder.forward(commandOf(Requests.UpdateConsumerOffset.request(pull)));
   }
 

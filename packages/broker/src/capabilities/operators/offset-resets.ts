@@ -1,10 +1,11 @@
-import { Requests, pullRequests, variantOf } from '@batonmq/protocol';
+import { Requests, StaticTopicHeader, pullRequests, variantOf } from '@batonmq/protocol';
 import {
   RequestCode,
   RequestRejected,
   ResponseCode,
   type Incoming,
   type RemotingCommand,
+  type RequestHandler,
   type Response,
 } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
@@ -55,9 +56,9 @@ export class OffsetResets {
     return reply({}, { offsetTable });
   };
 
-  /** Interceptor for pulls and offset commits. */
-  readonly interceptor = (request: RemotingCommand): Response | undefined => {
-    const { offsets, offsetChanges, role } = this.core;
+  /** Returns the handler for a pull or commit in a queue whose consumer has not received its reset. */
+  readonly find = (request: RemotingCommand): RequestHandler | undefined => {
+    const { topics, offsetChanges, role } = this.core;
     if (!offsetChanges.hasResets || !role.isMaster) return undefined;
     const isPull = variantOf(pullRequests, request.code) !== undefined;
     if (!isPull && request.code !== RequestCode.UPDATE_CONSUMER_OFFSET) return undefined;
@@ -65,16 +66,26 @@ export class OffsetResets {
       request,
     );
     if (!offsetChanges.isPending(topic, consumerGroup, queueId)) return undefined;
-    if (!isPull) return { code: ResponseCode.SUCCESS, remark: 'offset reset in progress; commit ignored' };
+    // A reset moves physical queues. A request for a logical one comes here again once it is translated.
+    if (topics.extensions.some((one) => one.movesQueues(topic)) && StaticTopicHeader.field(request, 'logical'))
+      return undefined;
+    if (isPull) return () => this.deliver(topic, consumerGroup, queueId);
+    return () => ({ code: ResponseCode.SUCCESS, remark: 'offset reset in progress; commit ignored' });
+  };
+
+  private deliver(topic: string, consumerGroup: string, queueId: number): Response {
+    const { groups, offsets, offsetChanges } = this.core;
     offsetChanges.markDelivered(topic, consumerGroup, queueId);
     const header = Requests.PullMessage.response.header.encode({
       suggestWhichBrokerId: 0,
       nextBeginOffset: offsets.query(topic, consumerGroup, queueId) ?? 0,
       minOffset: Math.max(0, this.core.queues.minOffsetInQueue(topic, queueId)),
       maxOffset: this.core.queues.maxOffsetInQueue(topic, queueId),
+      topicSysFlag: 0,
+      groupSysFlag: groups.get(consumerGroup)?.groupSysFlag ?? 0,
     });
     return { code: ResponseCode.PULL_OFFSET_MOVED, header, remark: 'the consumer offset was reset' };
-  };
+  }
 
   private async targetOf(
     topic: string,

@@ -30,7 +30,7 @@ const declaration = {
  */
 export const operators = capability(declaration, (core) => {
   const resets = new OffsetResets(core);
-  core.requests.intercept(resets.interceptor);
+  core.requests.handleMatching(resets.find);
   core.requests.handle(Requests.InvokeBrokerToResetOffset, resets.reset);
   clientCalls(core.requests, core);
   overviews(core.requests, core);

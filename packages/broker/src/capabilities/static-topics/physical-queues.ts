@@ -14,7 +14,7 @@ import type { LogicQueueMappingItem } from './mapping';
 export const PHYSICAL = StaticTopicHeader.encode({ logical: false });
 
 type Where = Pick<LogicQueueMappingItem, 'bname' | 'queueId'>;
-type Deps = Pick<BrokerCore, 'store' | 'queues' | 'offsets'> & {
+type Deps = Pick<BrokerCore, 'store' | 'queues' | 'offsets' | 'offsetChanges' | 'slaveCommits'> & {
   readonly remoting: Pick<RemotingClient, 'invoke'>;
   readonly addresses: Pick<Routes, 'masterOf' | 'invalidate'>;
   readonly brokerName: string;
@@ -90,7 +90,12 @@ export class PhysicalQueues {
 
   /** @throws Error if the commit fails */
   async commit(topic: string, where: Where, consumerGroup: string, offset: number): Promise<void> {
-    if (this.isHere(where)) return this.deps.offsets.commit(topic, consumerGroup, where.queueId, offset);
+    if (this.isHere(where)) {
+      const { offsets, offsetChanges, slaveCommits } = this.deps;
+      if (offsetChanges.isPending(topic, consumerGroup, where.queueId)) return;
+      offsets.commit(topic, consumerGroup, where.queueId, offset);
+      return slaveCommits.record(topic, consumerGroup, where.queueId, offset);
+    }
     const header = Requests.UpdateConsumerOffset.header.encodeSome({ consumerGroup, commitOffset: offset });
     const { code, remark } = await this.invoke(topic, where, RequestCode.UPDATE_CONSUMER_OFFSET, header);
     if (code !== ResponseCode.SUCCESS) throw new Error(`${where.bname} returned code ${code}: ${remark ?? ''}`);

@@ -48,6 +48,7 @@ export const staticTopics = capability(declaration, (core, settings) => {
     all: () => table.details(),
     one: (topic) => ({ mappingDetail: table.get(topic) }),
     registered: () => ({ topicQueueMappingInfoMap: table.infos() }),
+    movesQueues: (topic) => table.get(topic) !== undefined,
   });
 
   return {

@@ -4,6 +4,7 @@ import { TRANS_CHECK_MAX_TIME_TOPIC, HALF_TOPIC, OP_TOPIC } from '@batonmq/messa
 import { capability } from '../../capability';
 import { EndTransaction } from './end-transaction';
 import { HalfMessages } from './half-messages';
+import { resumeCheck } from './resume-check';
 import { TransactionCheck } from './transaction-check';
 import { TransactionCounts, transactionMetrics } from './transaction-metrics';
 import { TransactionService } from './transaction-service';
@@ -18,7 +19,7 @@ const keys = part(brokerConfig, 'transactions', [
   'enableTransactionMetrics',
 ]);
 
-const declaration = { keys, requests: [Requests.EndTransaction] };
+const declaration = { keys, requests: [Requests.EndTransaction, Requests.ResumeCheckHalfMessage] };
 
 /** Adds transactional messages, which are delivered only after the producer commits them (broker.md 13). */
 export const transactions = capability(declaration, (core, settings) => {
@@ -32,6 +33,7 @@ export const transactions = capability(declaration, (core, settings) => {
   );
   core.putHooks.add(new HalfMessages(service, settings, core.putHooks));
   core.requests.handle(Requests.EndTransaction, new EndTransaction(core, service, counts).handle);
+  core.requests.handle(Requests.ResumeCheckHalfMessage, (incoming) => resumeCheck(core, incoming));
   return {
     lead: (_epoch, scope) => {
       service.lead(scope);

@@ -7,6 +7,7 @@ import { tableOf } from '../metadata/patch';
 import { TableVersion } from '../metadata/table-version';
 import { Tombstones, type DeletionListener } from '../metadata/tombstones';
 import type { TableDeps } from '../topics/topic-table';
+import { ForbiddenTopics } from './forbidden-topics';
 import { GroupAttributes } from './group-attributes';
 
 /** A group's configuration, in its disk and wire format (broker.md 4). */
@@ -73,6 +74,7 @@ const POLLED = { code: RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG, field: 'sub
 /** The consumer groups: config/subscriptionGroup.json. @source SubscriptionGroupManager */
 export class SubscriptionGroups {
   readonly attributes = new GroupAttributes();
+  readonly forbidden: ForbiddenTopics;
   private readonly tombstones: Tombstones;
   private readonly table: MetadataTable<SubscriptionGroup>;
   private readonly version: TableVersion;
@@ -83,7 +85,6 @@ export class SubscriptionGroups {
   ) {
     const { host, tables, metadata } = deps;
     const file = tables.file(FILE);
-    file.holds(() => ({ forbiddenTable: {} }));
     this.version = new TableVersion(host.clock, metadata, file);
     this.tombstones = new Tombstones(host.log, metadata, FILE, 'batonDeletedGroups', POLLED);
     this.table = metadata.journaledTable(
@@ -97,6 +98,8 @@ export class SubscriptionGroups {
     );
     this.table.onChange(() => this.version.increment());
     this.tombstones.cover(this.table);
+    this.forbidden = new ForbiddenTopics(metadata, FILE);
+    this.forbidden.table.onChange(() => this.version.increment());
   }
 
   keys(): IterableIterator<string> {
@@ -139,9 +142,9 @@ export class SubscriptionGroups {
     return this.table.change(group.groupName, group);
   }
 
-  /** The changes that delete a group. */
-  deletion(name: string): MetadataChange[] {
-    return this.tombstones.changes([name], this.deps.metadataLog.nextOffset);
+  /** The changes that delete groups. */
+  deletion(...names: readonly string[]): MetadataChange[] {
+    return [...this.tombstones.changes(names, this.deps.metadataLog.nextOffset), ...this.forbidden.removal(names)];
   }
 
   /** Adds a listener for confirmed deletions, on every replica. It must be idempotent and must not write to the log. */
@@ -160,11 +163,19 @@ export class SubscriptionGroups {
 
   /** The full table, for a response. */
   content(): JsonContent {
-    return { dataVersion: this.dataVersion, forbiddenTable: {}, subscriptionGroupTable: () => this.table.confirmed };
+    return {
+      dataVersion: this.dataVersion,
+      forbiddenTable: () => this.forbidden.table.confirmed,
+      subscriptionGroupTable: () => this.table.confirmed,
+    };
   }
 
   page(keys: readonly string[]): Record<string, unknown> {
     const rows = keys.map((name) => [name, this.table.confirmed.get(name)] as const);
-    return { dataVersion: this.dataVersion, subscriptionGroupTable: tableOf(rows) };
+    return {
+      dataVersion: this.dataVersion,
+      forbiddenTable: this.forbidden.rowsOf(keys),
+      subscriptionGroupTable: tableOf(rows),
+    };
   }
 }

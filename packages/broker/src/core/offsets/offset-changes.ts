@@ -84,9 +84,9 @@ export class OffsetChanges {
     this.deps.metadataLog.append([this.starts.change('', start), this.starts.change('', undefined)]);
   }
 
-  /** The changes that remove all offsets of a group. */
-  removal(group: string): MetadataChange[] {
-    return this.removals.changes([group], this.deps.metadataLog.nextOffset);
+  /** The changes that remove all offsets of groups. */
+  removal(...groups: readonly string[]): MetadataChange[] {
+    return this.removals.changes(groups, this.deps.metadataLog.nextOffset);
   }
 
   /** Whether a committed offset can only refer to a deleted topic of this name. It would skip messages of the new one. */

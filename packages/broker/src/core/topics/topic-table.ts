@@ -32,6 +32,8 @@ export interface TopicExtension {
   one(topic: string): Readonly<Record<string, unknown>>;
   /** Fields for the name server registration. */
   registered(): Readonly<Record<string, unknown>>;
+  /** Whether the topic's queues can continue those of another broker. */
+  movesQueues(topic: string): boolean;
 }
 
 export interface TableDeps {

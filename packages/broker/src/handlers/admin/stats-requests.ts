@@ -47,11 +47,13 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
       const pulled = given?.next;
       consumeTps += rates.perSecond(given);
       const config = topics.get(topic);
+      // -1 makes tools look for the offset at the queue's previous broker.
+      const none = topics.extensions.some((one) => one.movesQueues(topic)) ? -1 : 0;
       for (let queueId = 0; queueId < (config?.readQueueNums ?? 0); queueId += 1) {
         const brokerOffset = store.maxOffsetInQueue(topic, queueId);
-        const consumerOffset = Math.max(0, offsets.query(topic, header.consumerGroup, queueId) ?? 0);
+        const consumerOffset = Math.max(none, offsets.query(topic, header.consumerGroup, queueId) ?? none);
         const lastTimestamp = timeBefore(topic, queueId, consumerOffset);
-        const pullOffset = Math.max(consumerOffset, pulled?.[queueId] ?? 0);
+        const pullOffset = Math.max(consumerOffset, pulled?.[queueId] ?? none);
         offsetTable.set({ brokerName, queueId, topic }, { brokerOffset, consumerOffset, lastTimestamp, pullOffset });
       }
     }

@@ -32,6 +32,7 @@ export type PullDeps = Pick<
   | 'store'
   | 'queues'
   | 'offsetChanges'
+  | 'slaveCommits'
   | 'role'
   | 'topics'
   | 'groups'
@@ -105,6 +106,7 @@ export class PullProcessor {
     const commits = stage === 'new' && (pull.sysFlag & COMMIT_FLAG) !== 0 && pull.commitOffset >= 0;
     if (commits && !this.deps.offsetChanges.isOfDeletedTopic(pull.topic, pull.queueId, pull.commitOffset)) {
       this.deps.offsets.commit(pull.topic, pull.consumerGroup, pull.queueId, pull.commitOffset);
+      this.deps.slaveCommits.record(pull.topic, pull.consumerGroup, pull.queueId, pull.commitOffset);
     }
     const result = queues.read(
       pull.consumerGroup,
@@ -183,6 +185,7 @@ export class PullProcessor {
       );
     if (!group.consumeEnable)
       throw new RequestRejected(ResponseCode.NO_PERMISSION, `subscription group no permission, ${pull.consumerGroup}`);
+    groups.forbidden.requireReadable(pull.consumerGroup, pull.topic);
     const topic = topics.get(pull.topic);
     if (topic === undefined)
       throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${pull.topic}] not exist, apply first please!`);

@@ -1,0 +1,253 @@
+/** Differences from RocketMQ 5.5.0 that have one reason. docs/compatibility.md is generated from them. */
+export interface KnownDifference {
+  readonly what: string;
+  readonly reason: string;
+  /** Lines of `tableDifferences`, by table. `*` stands for any text. */
+  readonly tables?: Readonly<Record<string, readonly string[]>>;
+}
+
+const TABLES: readonly KnownDifference[] = [
+  {
+    what: 'Keys that are reported as unknown',
+    reason: 'BatonMQ has no thread pools, request queues or Netty.',
+    tables: {
+      key: [
+        ...['*ThreadPoolNums', '*QueueCapacity', '*PoolSize', '*LoopNum', 'remotingWaitTimeMillsIn*', 'print*InMillis'],
+        ...['enablePrintJstack', 'enableGrpcEpoll', 'popReviveConcurrency', 'sharedByteBufferNum'],
+      ],
+    },
+  },
+  {
+    what: 'Keys that are reported as unknown',
+    reason: 'They tune RocksDB, or add a copy of an index in it.',
+    tables: {
+      key: [
+        ...['*RocksDB*', '*Rocksdb*', 'persistConsumerOffsetIncrementally', 'transWriteOriginTransHalfEnable'],
+        'timerRecallToTimelineEnable',
+      ],
+    },
+  },
+  {
+    what: 'Keys that are reported as unknown',
+    reason: 'Recovery, lite delivery, recalls, redelivery and metrics export have no such variants.',
+    tables: {
+      key: [
+        ...[
+          'checkCommitLogOffsetOnRecover',
+          'commitLogRecoverMaxNum',
+          'enableLiteEventMode',
+          'popReviveSkipIfGroupAbsent',
+        ],
+        ...['appendTopicForTimerDeleteKey', 'timerRecallToTimeWheelEnable', 'timerWheelSnapshotIntervalMs'],
+        'metricsExportBatchMaxDataPoints',
+      ],
+    },
+  },
+  {
+    what: 'Keys that are reported as unknown',
+    reason: '`messageIndexEnable` switches the key index, and the cluster is `brokerClusterName`.',
+    tables: { key: ['indexFileReadEnable', 'indexFileWriteEnable', 'clusterName', 'configName'] },
+  },
+  {
+    what: 'Keys of tiered storage that are reported as unknown',
+    reason:
+      '[Tiered storage](tiered-storage.md) has its own format and keys, and is off unless `tieredStorageLevel` is set.',
+    tables: {
+      key: ['tiered*', 'readAhead*', 'commitLogRolling*', 'recordGetMessageResult'],
+      default: ['tieredStorageLevel'],
+    },
+  },
+  {
+    what: 'Keys of the proxy that are reported as unknown',
+    reason: 'Its caches and internal timeouts are fixed.',
+    tables: {
+      key: [
+        ...['*CacheExpiredSeconds', '*CacheMaxNum', '*CacheRefreshSeconds', '*ExpiredInSeconds', 'transactionData*'],
+        ...['grpcProxyRelayRequestTimeoutInSeconds', 'localProxyConnectTimeoutMs', 'lockTimeoutMsInHandleGroup'],
+        ...['longPollingReserveTimeInMillis', 'maxLiteRenewNumPerChannel', 'grpcMaxConcurrentCallsPerConnection'],
+      ],
+    },
+  },
+  {
+    what: 'Keys of the proxy that are reported as unknown',
+    reason: 'It has no address server, latency probes, own traces or collection of client metrics.',
+    tables: {
+      key: [
+        ...['namesrvDomain*', 'sendLatencyEnable', 'startDetectorEnable', 'detectInterval', 'detectTimeout'],
+        ...['traceOn', 'regionId', 'metricCollector*'],
+      ],
+    },
+  },
+  {
+    what: 'Keys outside the schema of the proxy',
+    reason: 'The `mqproxy` command reads them before it starts a proxy.',
+    tables: { key: ['proxyMode', 'brokerConfigPath'] },
+  },
+  {
+    what: 'Defaults that are only written differently',
+    reason: 'One side derives them at startup; the effective values are equal.',
+    tables: { default: ['listenPort', 'haListenPort', 'storePath*', 'controllerStorePath', 'proxyName', 'aclEnable'] },
+  },
+  {
+    what: 'Another default',
+    reason: '1 MiB, not 32 KiB: a slave writes its log once per frame.',
+    tables: { default: ['haTransferBatchSize'] },
+  },
+  {
+    what: 'Another default',
+    reason: 'true: RocketMQ’s default fails behind a port mapping.',
+    tables: { default: ['useEndpointPortFromRequest'] },
+  },
+  {
+    what: 'A notification ignores the filter',
+    reason: 'It can announce a message that the following pop skips.',
+    tables: { key: ['*MessageFilter*ForNotification'], field: ['NOTIFICATION.exp', 'NOTIFICATION.expType'] },
+  },
+  {
+    what: 'Header fields that are ignored',
+    reason: 'They belong to RocksDB.',
+    tables: {
+      field: ['CHECK_ROCKSDB_CQ_WRITE_PROGRESS.*', 'EXPORT_ROCKSDB_CONFIG_TO_JSON.*', 'QUERY_MESSAGE.lastKey'],
+    },
+  },
+  {
+    what: 'Header fields that are ignored',
+    reason: 'Brokers keep no offsets for broadcasting consumers behind a proxy.',
+    tables: { field: ['PULL_MESSAGE.requestSource', 'PULL_MESSAGE.proxyFrowardClientId'] },
+  },
+  {
+    what: 'Header fields that are ignored',
+    reason: 'The end of a queue is always its confirmed end; the others do not change a response.',
+    tables: {
+      field: ['GET_MAX_OFFSET.committed', 'CONSUME_MESSAGE_DIRECTLY.*SysFlag'],
+    },
+  },
+  {
+    what: 'Response fields that are not declared',
+    reason: 'The request is one-way; its answer is END_TRANSACTION.',
+    tables: { responseField: ['CHECK_TRANSACTION_STATE.*'] },
+  },
+  {
+    what: 'One more reserved property',
+    reason: 'It identifies a send that is retried after a failover.',
+    tables: { property: ['__SEND_ID'] },
+  },
+  {
+    what: 'Subcommands that BatonMQ’s mqadmin lacks',
+    reason: 'They read RocksDB or local files, or run until stopped; each names its alternative.',
+    tables: {
+      command: [
+        '*RocksDB*',
+        '*Rocksdb*',
+        'rocksDBConfigToJson',
+        'exportPopRecord',
+        'switchTimerEngine',
+        'dumpCompactionLog',
+        'startMonitoring',
+      ],
+    },
+  },
+  {
+    what: 'Options that BatonMQ’s mqadmin rejects',
+    reason: 'It plans static topics from the brokers’ present mappings, and never overwrites a conflicting one.',
+    tables: { option: ['*StaticTopic --mapFile', '*StaticTopic --forceReplace'] },
+  },
+  {
+    what: 'Options that BatonMQ’s mqadmin rejects',
+    reason: 'Not implemented; RocketMQ’s mqadmin can use them with BatonMQ’s brokers.',
+    tables: {
+      option: [
+        ...['brokerConsumeStats --timeoutMillis', 'queryMsgById --sendMessage', 'queryMsgById --unitName'],
+        ...['queryMsgByKey --lastKey', 'queryMsgByOffset --routeTopic', 'queryMsgByUniqueKey --*Time'],
+      ],
+    },
+  },
+  {
+    what: 'Long options with a space',
+    reason: 'They are spelled `--printLog`, `--machineRoom` and `--printMsg`; the short options are equal.',
+    tables: { option: ['clusterRT --print log', 'clusterRT --machine room', 'printMsgByQueue --print msg'] },
+  },
+];
+
+const BEHAVIOR: readonly KnownDifference[] = [
+  {
+    what: 'A new group gets offset 0 in an empty queue, not QUERY_NOT_FOUND',
+    reason: 'Otherwise it asks for the end of the queue next, and skips a message that arrives in between.',
+  },
+  {
+    what: 'A pull does not commit its offset while a reset is pending',
+    reason: 'That offset is from before the reset.',
+  },
+  {
+    what: 'The pull offset in a group’s statistics moves only when messages are returned',
+    reason: 'It is there to count the messages in flight.',
+  },
+  {
+    what: 'A rejected pop has no header fields',
+    reason: 'RocketMQ sends zeros, which clients do not read.',
+  },
+  {
+    what: 'A message that is popped or peeked from an LMQ names the LMQ as its topic',
+    reason: 'Its receipt handle refers to that queue.',
+  },
+  {
+    what: 'Remoting consumers see `__SEND_ID` and `WAIT` on messages of 5.x producers',
+    reason: 'The proxy sets them, so that a send waits for the replicas and can be retried safely.',
+  },
+  {
+    what: 'A pull past the end of a static topic that has not moved gets PULL_OFFSET_MOVED, not PULL_NOT_FOUND',
+    reason: 'It is the response of any other queue, and has the same next offset.',
+  },
+  {
+    what: 'A pull from an earlier broker of a static topic reports that broker’s first offset and the present end of the queue',
+    reason: 'RocketMQ reports where the queue moved, which understates the lag.',
+  },
+  {
+    what: 'The offset that a pull of a static topic commits is translated',
+    reason: 'It is a logical offset, and brokers keep physical ones.',
+  },
+  {
+    what: 'A search by time in a static topic skips earlier brokers that have no such message',
+    reason: 'Both offsets lead to the same message.',
+  },
+  {
+    what: 'The minimum offset of an empty `BatchCQ` queue is 0, not -1',
+    reason: 'It is 0 for every other empty queue, and clients start to pull from it.',
+  },
+  {
+    what: 'A topic that a group is forbidden to read (request 353) cannot be pulled, popped or peeked',
+    reason: 'RocketMQ checks only the pulls of push consumers. Allowing one topic leaves the group’s others forbidden.',
+  },
+  {
+    what: 'Request 308 leaves the offsets of `filterGroups` in place',
+    reason: 'It is a query, and needs only read permission.',
+  },
+  {
+    what: 'Request 323 accepts only a message in `TRANS_CHECK_MAX_TIME_TOPIC`',
+    reason: 'Another half message may belong to a transaction that was rolled back.',
+  },
+  {
+    what: 'Resetting or cloning the offsets of a lite group is rejected',
+    reason: 'It would not move the group.',
+  },
+  {
+    what: '`enableAutoInSyncReplicas` also works without `enableSlaveActingMaster`',
+    reason: 'There are no acting masters. A silent slave counts as in sync until `haHousekeepingInterval` has passed.',
+  },
+  {
+    what: 'A broker in controller mode does not start without `namesrvAddr`',
+    reason: 'It could be elected, and no client would find it.',
+  },
+  {
+    what: 'A proxy with access control needs `innerClientAuthenticationCredentials`, also in front of open brokers',
+    reason: 'It fetches users and policies as a Super user.',
+  },
+];
+
+/** Every difference from RocketMQ's tables, and the known differences in behavior. */
+export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [...BEHAVIOR, ...TABLES];
+
+/** The entries about tables, as `<table> <subject>` and a pattern for it. */
+export const tablePatterns = KNOWN_DIFFERENCES.flatMap(({ tables = {} }) =>
+  Object.entries(tables).flatMap(([table, subjects]) => subjects.map((subject) => `${table} ${subject}`)),
+).map((text) => ({ text, pattern: new RegExp(`^${text.replaceAll('.', '\\.').replaceAll('*', '.*')}$`) }));

@@ -5,6 +5,7 @@ import {
   SEND_ID,
   SendIds,
   outlivesCaller,
+  pollTimeOf,
   remainingPollTime,
   standardRequests,
   type RequestCatalog,
@@ -68,6 +69,8 @@ interface MasterCallerOptions {
   readonly backoffMs: readonly [number, number];
   /** How often masters are looked up while a response is outstanding. */
   readonly watchMs: number;
+  /** The same, once a request other than a long poll has been outstanding this long. Default: `watchMs`. */
+  readonly overdueWatchMs?: number;
   /** Source of the retry rules. Default: the standard requests. */
   readonly catalog?: RequestCatalog | undefined;
 }
@@ -75,7 +78,7 @@ interface MasterCallerOptions {
 interface ActiveCall {
   readonly lookup: MasterLookup;
   /** Set while a response is outstanding. */
-  attempt: { readonly target: MasterTarget; readonly sinceMs: number } | undefined;
+  attempt: { readonly target: MasterTarget; readonly sinceMs: number; readonly isLongPoll: boolean } | undefined;
   /** Ends the current attempt, lookup or delay. */
   interrupt(reason: unknown): void;
 }
@@ -95,6 +98,7 @@ export class MasterCaller {
   private readonly active = new Set<ActiveCall>();
   private readonly sendIds: SendIds;
   private unwatch: Cancel | undefined;
+  private watchCount = 0;
   private stopped: ClientError | undefined;
 
   constructor(
@@ -115,7 +119,7 @@ export class MasterCaller {
     this.checkActive(call);
     call.signal?.addEventListener('abort', abort);
     this.active.add(active);
-    this.unwatch ??= this.host.timers.every(this.options.watchMs, () => this.watch());
+    this.unwatch ??= this.host.timers.every(this.options.overdueWatchMs ?? this.options.watchMs, () => this.watch());
     try {
       return await this.retry(call, active);
     } finally {
@@ -210,7 +214,8 @@ export class MasterCaller {
     const timeoutMs = Math.min(call.attemptTimeoutMs ?? Infinity, Math.ceil(call.deadlineMs - sinceMs));
     return new Promise((resolve, reject) => {
       this.checkActive(call);
-      const attempt = (active.attempt = { target, sinceMs });
+      const type = (this.options.catalog ?? standardRequests).get(request.code);
+      const attempt = (active.attempt = { target, sinceMs, isLongPoll: pollTimeOf(type, request.header) > 0 });
       active.interrupt = (reason) => {
         active.attempt = undefined;
         reject(reason);
@@ -247,9 +252,16 @@ export class MasterCaller {
       this.unwatch?.();
       this.unwatch = undefined;
     }
-    const lateMs = this.host.clock.monotonicMs() - this.options.watchMs / 2;
+    const { watchMs, overdueWatchMs = watchMs } = this.options;
+    const nowMs = this.host.clock.monotonicMs();
+    const watchesAll = ++this.watchCount % Math.ceil(watchMs / overdueWatchMs) === 0;
     const lookups = new Set<MasterLookup>();
-    for (const { attempt, lookup } of this.active) if (attempt && attempt.sinceMs <= lateMs) lookups.add(lookup);
+    for (const { attempt, lookup } of this.active) {
+      if (attempt === undefined) continue;
+      const waitedMs = nowMs - attempt.sinceMs;
+      if ((watchesAll && waitedMs >= watchMs / 2) || (!attempt.isLongPoll && waitedMs >= overdueWatchMs))
+        lookups.add(lookup);
+    }
     void Promise.allSettled([...lookups].map((lookup) => lookup.refresh())).then(() => this.abandonReplaced());
   }
 }

@@ -162,3 +162,25 @@ describe('a remoting client behind a proxy, in a failover', () => {
     }
   });
 });
+
+it('the sends of gRPC clients wait for a master once per outage', async () => {
+  const { cluster, proxy } = await RelayedCluster.start();
+  const client = proxy.client('app');
+  const sendMs = async (): Promise<number> => {
+    const startMs = cluster.world.now();
+    const systemProperties = { messageId: 'id', messageType: 1, bornTimestamp: { seconds: 1 } };
+    const messages = [{ topic: { name: 'OnlyA' }, body: Buffer.from('x'), systemProperties }];
+    await settle(cluster, client.invoke('SendMessage', { messages }, 3000));
+    return cluster.world.now() - startMs;
+  };
+  await cluster.createTopic('OnlyA', 1);
+  for (let outage = 0; outage < 2; outage++) {
+    expect(await sendMs()).toBeLessThan(PROMPT_MS);
+    cluster.kill('broker-1');
+    for (let count = 0; count < 3; count++) expect(await sendMs()).toBeGreaterThan(2000);
+    await cluster.world.run(4000);
+    expect(await sendMs()).toBeLessThan(PROMPT_MS);
+    await cluster.start();
+    await cluster.world.run(1000);
+  }
+});

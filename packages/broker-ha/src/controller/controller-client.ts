@@ -22,6 +22,8 @@ const CALL_TIMEOUT_MS = 3000;
 /** Per attempt, so that a hung leader does not use up the whole deadline. */
 const TRY_TIMEOUT_MS = 1500;
 const RETRY_MS = 50;
+/** While the leader does not respond, the other controllers are asked at this interval whether they have replaced it. */
+const SUCCESSOR_POLL_MS = 250;
 
 /** Sends requests to the controller leader. Rediscovers it after CONTROLLER_NOT_LEADER or a lost connection. */
 export class ControllerClient {
@@ -87,16 +89,35 @@ export class ControllerClient {
   async callOnce(request: OutgoingRequest, timeoutMs = CALL_TIMEOUT_MS): Promise<RemotingCommand> {
     const leader = this.leaderAddress ?? (await this.findLeader());
     if (leader === undefined) throw new HaError('HA_CONTROLLER', this.noLeaderMessage());
-    const response = await this.invoke(leader, request, timeoutMs).catch((cause: unknown) => {
-      this.invalidateLeader(leader);
-      throw new HaError('HA_CONTROLLER', textOf(cause), { cause });
-    });
+    const response = await this.unlessReplaced(leader, this.invoke(leader, request, timeoutMs)).catch(
+      (cause: unknown) => {
+        this.invalidateLeader(leader);
+        throw new HaError('HA_CONTROLLER', textOf(cause), { cause });
+      },
+    );
     if (response.code === ResponseCode.CONTROLLER_NOT_LEADER) {
       this.invalidateLeader(leader);
       throw new HaError('HA_CONTROLLER', `${leader} is not the leader`);
     }
     this.suspect = undefined;
     return response;
+  }
+
+  /** A leader whose machine has failed closes no connection, and waiting for the timeout would prolong a failover. */
+  private unlessReplaced(leader: string, response: Promise<RemotingCommand>): Promise<RemotingCommand> {
+    return new Promise((resolve, reject) => {
+      const cancel = this.host.timers.every(SUCCESSOR_POLL_MS, () => {
+        for (const address of this.addresses.filter((one) => one !== leader)) void ask(address).catch(() => {});
+      });
+      const ask = async (address: string): Promise<void> => {
+        const { isLeader } = await this.metadataOf(address);
+        if (!isLeader) return;
+        if (this.leaderAddress === leader) this.setLeader(address);
+        cancel();
+        reject(new HaError('HA_CONTROLLER', `${address} has replaced the leader ${leader}`));
+      };
+      response.finally(cancel).then(resolve, reject);
+    });
   }
 
   private noLeaderMessage(): string {

@@ -17,6 +17,7 @@ const RELEASE_MS = 3000;
 export class Brokers extends MasterTable {
   private readonly caller: MasterCaller;
   private readonly signer: RequestSigner;
+  private readonly masterlessSinceMs = new Map<string, number>();
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'checksums' | 'random'>,
@@ -27,8 +28,20 @@ export class Brokers extends MasterTable {
   ) {
     super(host.log, nameServers);
     this.signer = new RequestSigner(host.checksums);
-    this.caller = new MasterCaller(host, { backoffMs: [20, 400], watchMs: 1000, catalog });
-    this.onNewMaster(() => this.caller.abandonReplaced());
+    this.caller = new MasterCaller(host, { backoffMs: [20, 400], watchMs: 1000, overdueWatchMs: 200, catalog });
+    this.onNewMaster(() => {
+      for (const name of this.masterlessSinceMs.keys()) if (this.hasMaster(name)) this.masterlessSinceMs.delete(name);
+      this.caller.abandonReplaced();
+    });
+  }
+
+  /** For how long a group has had no master, counted from the first call that found it so. 0 if it has one. */
+  masterlessMs(brokerName: string): number {
+    if (this.hasMaster(brokerName)) return 0;
+    const nowMs = this.host.clock.monotonicMs();
+    const sinceMs = this.masterlessSinceMs.get(brokerName) ?? nowMs;
+    this.masterlessSinceMs.set(brokerName, sinceMs);
+    return nowMs - sinceMs;
   }
 
   stop(): void {

@@ -26,6 +26,7 @@ import { RoundRobinSelector } from './queue-selector';
 
 /** Margin for the response to reach the client before its deadline. */
 const RESERVE_MS = 200;
+/** Limits the wait of one send, and that of all sends together while a group has no master. */
 const LONGEST_MS = 10_000;
 
 /** The message is stored, but not with the required durability. Clients treat this as a failure and retry. */
@@ -46,7 +47,7 @@ interface Entry {
 interface SendDeps {
   readonly host: Pick<Host, 'clock'>;
   readonly config: ProxySettings;
-  readonly brokers: Pick<Brokers, 'invoke' | 'hasMaster'>;
+  readonly brokers: Pick<Brokers, 'invoke' | 'hasMaster' | 'masterlessMs'>;
   readonly routes: Pick<Routes, 'of'>;
   readonly metadataCache: Pick<MetadataCache, 'knownTypesOf'>;
   readonly sessions: Pick<Sessions, 'addProducerTopic'>;
@@ -129,7 +130,8 @@ export class SendMessage {
       header: headerOf(message, brokerName, queueId),
       body: message.body,
     };
-    const response = await brokers.invoke(brokerName, request, context);
+    const mayRetry = (): boolean => brokers.masterlessMs(brokerName) < LONGEST_MS;
+    const response = await brokers.invoke(brokerName, request, { ...context, mayRetry });
     if (response.code === ResponseCode.SUCCESS) return entryOf(message, response, brokerName);
     const rejection = statusOf(brokerError(response, `message ${message.id}`));
     return STORED.has(response.code) ? { status: rejection, messageId: message.id } : { status: rejection };

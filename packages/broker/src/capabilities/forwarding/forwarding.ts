@@ -25,6 +25,10 @@ const LATE_MS = 5000;
 /** How long to hold a request for an epoch that this broker has not yet entered. A role change takes a few ms. */
 const HOLD_MS = 200;
 
+/** How long a new master holds requests while it has fewer than `minInSyncReplicas`: every election empties the set. */
+const REJOIN_MS = 2000;
+const REJOIN_POLL_MS = 10;
+
 const COMMIT_FLAG = 1;
 
 const notMaster: Response = {
@@ -49,6 +53,8 @@ export const forwarding = capability(keys, (core, settings) => {
       return settings.forwardTimeout;
     },
   });
+  /** Set while a new master waits for its slaves. */
+  let rejoining: Promise<void> | undefined;
   const drain = new Drain(host, () => forwarder.openCount);
 
   requests.intercept((request, peer) => {
@@ -75,6 +81,7 @@ export const forwarding = capability(keys, (core, settings) => {
         if (!isMaster) drain.recordActivity();
         return forwarder.forward(request, client);
       case 'serve':
+        if (rejoining !== undefined && arrival.needsMaster) return rejoining.then(() => decide(request, client));
         if (!isMaster && variantOf(pullRequests, code)) forwardCommit(request);
         return undefined;
     }
@@ -84,6 +91,13 @@ export const forwarding = capability(keys, (core, settings) => {
   async function hold(request: RemotingCommand, client: Origin, limitMs: number): Promise<Response | undefined> {
     const leftMs = limitMs - host.clock.monotonicMs();
     return leftMs > 0 && (await watch.next(host.timers, leftMs)) ? decide(request, client, limitMs) : notMaster;
+  }
+
+  async function waitForSlaves(): Promise<void> {
+    const endMs = host.clock.monotonicMs() + REJOIN_MS;
+    do await new Promise<void>((resolve) => void host.timers.after(REJOIN_POLL_MS, resolve));
+    while (group.canAccept() === 'not-enough-in-sync' && host.clock.monotonicMs() < endMs);
+    rejoining = undefined;
   }
 
   /** A slave serves the pull itself and forwards the offset commit in it to the master. */
@@ -97,6 +111,7 @@ export const forwarding = capability(keys, (core, settings) => {
   return {
     lead: () => {
       wasMaster = true;
+      if (group.canAccept() === 'not-enough-in-sync') rejoining ??= waitForSlaves();
       watch.changed();
     },
     follow: () => {

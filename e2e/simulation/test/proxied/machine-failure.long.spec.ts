@@ -1,0 +1,50 @@
+import { SimulatedCluster } from '@batonmq/testing';
+import { RawClient, switchMaster } from '../raw-client';
+import { createProxy } from './proxied-run';
+import { send } from './relayed-cluster';
+
+/** One group of three with the timing and the acknowledgements of deploy/conf/zones, and a client that never retries. */
+async function start(seed: number) {
+  const cluster = new SimulatedCluster({ seed, pace: 'default', brokerProperties: { minInSyncReplicas: '2' } });
+  await cluster.start();
+  await cluster.createTopic('Orders', 1);
+  const { nameServer } = createProxy(cluster);
+  const { remoting } = new RawClient(cluster);
+  const seen = { codes: new Set<number>(), longestMs: 0 };
+  void (async () => {
+    for (;;) {
+      const startMs = cluster.world.now();
+      seen.codes.add((await remoting.invoke(nameServer, send('broker-a'), 3000)).code);
+      seen.longestMs = Math.max(seen.longestMs, cluster.world.now() - startMs);
+      await new Promise<void>((resolve) => void cluster.world.after(20, resolve));
+    }
+  })();
+  await cluster.world.run(2000 + 330 * seed);
+  return { cluster, seen };
+}
+
+describe.each([1, 2, 3])('no send through the proxy fails (seed %i)', (seed) => {
+  it("when the master's machine fails, and the pause is under 1.5 s", async () => {
+    const { cluster, seen } = await start(seed);
+    cluster.crash(cluster.master!.name, { silent: true });
+    await cluster.world.run(5000);
+    expect([...seen.codes]).toEqual([0]);
+    expect(seen.longestMs).toBeLessThan(1500);
+  });
+
+  it('when the controller leader fails together with a slave', async () => {
+    const { cluster, seen } = await start(seed);
+    const leader = cluster.controllers.find(({ service }) => service?.status().role === 'leader')!;
+    for (const { name } of [leader, cluster.brokers.find((one) => one !== cluster.master)!])
+      cluster.crash(name, { silent: true });
+    await cluster.world.run(6000);
+    expect([...seen.codes]).toEqual([0]);
+  });
+
+  it('in a planned switch, although the new master begins with too few replicas', async () => {
+    const { cluster, seen } = await start(seed);
+    await switchMaster(cluster);
+    await cluster.world.run(1000);
+    expect([...seen.codes]).toEqual([0]);
+  });
+});

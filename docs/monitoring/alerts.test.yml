@@ -62,3 +62,14 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, node_id: a }
             exp_annotations: { summary: 'the uploads of a are more than 15 minutes behind' }
+  - name: a learner that is cut off from its master fires an alert, and an idle one does not
+    interval: 30s
+    input_series:
+      - { series: 'batonmq_slave_delay_milliseconds{instance="cut-off"}', values: '0+30000x10' }
+      - { series: 'batonmq_slave_delay_milliseconds{instance="idle"}', values: '5000x10' }
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: BatonMQReplicaStale
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: cut-off }
+            exp_annotations: { summary: 'cut-off was last caught up 3m 0s ago' }

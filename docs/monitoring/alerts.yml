@@ -36,6 +36,11 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: '{{ $labels.replica }} is {{ $value | humanize1024 }}B behind its master' }
+      - alert: BatonMQReplicaStale
+        expr: batonmq_slave_delay_milliseconds / 1000 > 60
+        for: 1m
+        labels: { severity: warning }
+        annotations: { summary: '{{ $labels.instance }} was last caught up {{ $value | humanizeDuration }} ago' }
       - alert: BatonMQManyElections
         expr: max(sum by (instance) (increase(batonmq_elections_total[1h]))) > 5
         labels: { severity: warning }

@@ -58,6 +58,8 @@ export class ReplicationService implements ReplicaGroup {
   private readonly logReporter: LogReporter;
   private readonly cancels: Cancel[] = [];
   private stopped = false;
+  private startedMs = 0;
+  private wasMember = false;
 
   constructor(
     private readonly host: HaHost,
@@ -116,6 +118,7 @@ export class ReplicationService implements ReplicaGroup {
       confirm: (declinedEpoch) => this.session.confirm(declinedEpoch),
       fenced: () => this.session.heartbeat(),
       changed: (masterScope) => {
+        this.wasMember ||= masterScope !== undefined;
         if (masterScope !== undefined) this.logReporter.verified();
         this.session.heartbeat();
         if (masterScope !== undefined) this.addressPusher.begin(masterScope);
@@ -169,6 +172,7 @@ export class ReplicationService implements ReplicaGroup {
    */
   async start(): Promise<void> {
     this.requireListener();
+    this.startedMs = this.host.clock.monotonicMs();
     this.epochs.load();
     this.declined.load();
     this.epochs.truncateSuffix(this.log.maxOffset());
@@ -246,6 +250,17 @@ export class ReplicationService implements ReplicaGroup {
       controllerLeader: this.session.leader,
       waiting: this.mastership?.waiting ?? 0,
     };
+  }
+
+  /** Whether this process has been master or in sync, or as a learner has caught up. Never turns false again. */
+  get hasBeenInSync(): boolean {
+    return this.wasMember || (this.options.asyncLearner && this.client.caughtUpMs !== undefined);
+  }
+
+  /** Unless master: ms since this replica last had all that its master had confirmed, or since its start. */
+  behindMs(): number | undefined {
+    if (this.roles.own.role === 'master') return undefined;
+    return Math.round(this.host.clock.monotonicMs() - (this.client.caughtUpMs ?? this.startedMs));
   }
 
   canAccept(): Acceptance {
@@ -393,6 +408,8 @@ export class ReplicationService implements ReplicaGroup {
         this.roles.setSelf(id);
       },
       assignment: (assignment, readSentMs) => {
+        // The set may still list the previous process, so membership counts only once this one has caught up.
+        if (this.client.isCurrent && assignment.set?.includes(this.session.brokerId)) this.wasMember = true;
         try {
           this.roles.offer(assignment, readSentMs);
         } catch (error) {

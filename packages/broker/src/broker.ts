@@ -74,6 +74,17 @@ export class Broker implements Lifecycle {
   }
 
   /**
+   * Why a rolling update must not go on to the next replica yet. In controller mode a broker is ready once it has been in
+   * sync, and stays ready: a failure of another node must not make this one look broken.
+   */
+  notReady(): string | undefined {
+    const { replication, role } = this.core;
+    if (replication?.hasBeenInSync) return undefined;
+    if (role.current === 'none') return 'neither master nor slave yet';
+    return replication && 'catching up with the master';
+  }
+
+  /**
    * Starts the components in order; on failure, stops those already started. Does not wait for a role.
    * @throws HostError ADDRESS_IN_USE; StoreError; BrokerError METADATA_UNREADABLE
    */

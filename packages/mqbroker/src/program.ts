@@ -132,7 +132,7 @@ function compose(host: Host, properties: Properties, capabilities: readonly Capa
     monitoring: {
       metrics: proxy === undefined ? metrics : withProxyMetrics(metrics, proxy.metric),
       labels: { node_type: 'broker', cluster: config.brokerClusterName, node_id: config.brokerName },
-      notReady: () => (broker.role.current === 'none' ? 'neither master nor slave yet' : undefined),
+      notReady: () => broker.notReady(),
       checks: {
         '/isSafeToStop': isSafeToStop(host, {
           addresses: [address],

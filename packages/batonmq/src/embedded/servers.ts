@@ -123,23 +123,27 @@ async function composeNameServer(host: Host, options: NameServerOptions, taken: 
 
 /** The last component to start, so that a timeout stops the others. */
 const readiness = (
-  { monitoring, components }: Composition,
+  { components }: Composition,
   { startTimeoutMs = 60_000, controllers }: BrokerOptions,
 ): Lifecycle => ({
   async start() {
+    const broker = components.find((one) => one instanceof Broker);
+    // Not the readiness probe: a new replica may need hours to copy the log.
     for (
       const deadlineMs = performance.now() + startTimeoutMs;
-      monitoring?.notReady?.() !== undefined;
+      broker?.role.current === 'none';
       await delay(READY_POLL_MS)
     )
       if (performance.now() > deadlineMs)
         throw new ClusterError(
           'TIMEOUT',
-          `the broker is not ready after ${startTimeoutMs} ms: ${monitoring.notReady()}`,
-          { hint: `check that a majority of the controllers ${controllers} is running` },
+          `the broker is not ready after ${startTimeoutMs} ms: neither master nor slave yet`,
+          {
+            hint: `check that a majority of the controllers ${controllers} is running`,
+          },
         );
     // Otherwise a client that starts next finds no route, and cannot check its group and filter.
-    await components.find((one) => one instanceof Broker)?.core.registration.registered(REGISTER_TIMEOUT_MS);
+    await broker?.core.registration.registered(REGISTER_TIMEOUT_MS);
   },
   async stop() {},
 });

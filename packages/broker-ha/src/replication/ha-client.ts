@@ -71,6 +71,7 @@ export class HaClient {
   private followedSinceMs = 0;
   /** The master's confirm offset in its last packet, on any connection. */
   private masterConfirm = 0;
+  private caughtUpAtMs: number | undefined;
   private readonly backoff: Backoff;
   private readonly logLimiter: OncePerMinute;
 
@@ -84,6 +85,16 @@ export class HaClient {
   ) {
     this.backoff = new Backoff(FIRST_RETRY_MS, MAX_RETRY_MS, host.random);
     this.logLimiter = new OncePerMinute(host.clock);
+  }
+
+  /** When this process last received the end of its master's confirmed log; undefined if it never has. Monotonic. */
+  get caughtUpMs(): number | undefined {
+    return this.caughtUpAtMs;
+  }
+
+  /** Whether it has caught up once, and is replicating as a full member. */
+  get isCurrent(): boolean {
+    return this.caughtUpAtMs !== undefined && this.transferring && !this.isLearner();
   }
 
   /** Follows `master` from now on. For the same broker in a new epoch a running connection stays. */
@@ -171,7 +182,7 @@ export class HaClient {
     scope.throwIfEnded();
     const connection = await connectToMaster(this.host.network, target, security);
     if (scope.hasEnded) return connection.destroy();
-    const link = new MasterLink(this.host, connection, this.log, this.epochs, {
+    const link: MasterLink = new MasterLink(this.host, connection, this.log, this.epochs, {
       handshake: {
         brokerId: this.ownId(),
         syncFromLastFile: this.maySkipOldFiles(haInfo),
@@ -183,8 +194,10 @@ export class HaClient {
       isLearner: () => this.isLearner(),
       beforeTransfer: ({ lastEpoch }) => this.ports.beforeTransfer(master.address, lastEpoch),
       onTransfer: () => this.onTransfer(master),
-      onPacket: ({ confirmOffset }) => {
+      onPacket: ({ confirmOffset, offset, bodyBytes }) => {
         this.masterConfirm = confirmOffset;
+        const end = bodyBytes > 0 ? offset + bodyBytes : this.log.maxOffset();
+        if (end >= confirmOffset) this.caughtUpAtMs = link.lastReadMs;
         this.backoff.reset();
       },
     });

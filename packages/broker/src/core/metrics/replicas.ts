@@ -29,6 +29,14 @@ export function replicaMetrics({ role, replication }: BrokerCore): Metric[] {
       ...{ name: 'batonmq_in_sync_replicas', kind: 'gauge', help: 'on a master: members of the SyncStateSet' },
       read: () => role.inSync.length,
     },
+    {
+      ...{ name: 'batonmq_slave_delay', kind: 'gauge', unit: 'milliseconds' },
+      help: 'on a slave or learner: time since it was last caught up; also grows while it is disconnected',
+      *read() {
+        const value = replication?.behindMs();
+        if (value !== undefined) yield { labels: {}, value };
+      },
+    },
     ofSlaves('batonmq_replica_lag', 'bytes not yet acknowledged by a replica', (one) => one.diff, 'bytes'),
     ofSlaves('batonmq_replica_delay', 'time since a replica was last caught up', (one) => one.behindMs, 'milliseconds'),
     ofSlaves('batonmq_replica_in_sync', '1 if the replica is in the SyncStateSet', (one) => (one.inSync ? 1 : 0)),

@@ -14,10 +14,8 @@ const RATIO_UNKNOWN = '-1';
  * GET_BROKER_RUNTIME_INFO (28), used by mqadmin's clusterList and brokerStatus (broker.md 11.1).
  * @returns the rate sampler, which the caller starts and stops
  */
-export function routeRuntimeInfo(
-  { requests, runtimeInfo, host, store, traffic, role }: BrokerCore,
-  paths: StorePaths,
-): { start(): void; stop(): void } {
+export function routeRuntimeInfo(core: BrokerCore, paths: StorePaths): { start(): void; stop(): void } {
+  const { requests, runtimeInfo, host, store, traffic, role } = core;
   const bootMs = host.clock.wallMs();
   const rates = new StoreRates(host, store, traffic, requests.counts);
   requests.handle(Requests.GetBrokerRuntimeInfo, ({ reply }) => reply({}, { table: runtimeInfo.table() }));
@@ -27,6 +25,7 @@ export function routeRuntimeInfo(
     ...requestTimes(requests.counts, rates.sendLatencies()),
     ...storeInfo(store),
     ...diskInfo(host, paths, store.log.maxOffset() === 0),
+    ...caughtUpInfo(core),
     brokerVersionDesc: 'V5_3_3',
     brokerVersion: String(PROTOCOL_VERSION),
     brokerActive: String(role.current === 'master'),
@@ -35,6 +34,12 @@ export function routeRuntimeInfo(
     runtime: uptimeText(host.clock.wallMs() - bootMs),
   }));
   return rates;
+}
+
+/** On a slave that has been in sync: it has every message that was confirmed before this time. */
+function caughtUpInfo({ host, replication }: BrokerCore): Record<string, string> {
+  const behindMs = replication?.hasBeenInSync ? replication.behindMs() : undefined;
+  return behindMs === undefined ? {} : { caughtUpTime: new Date(host.clock.wallMs() - behindMs).toISOString() };
 }
 
 /** Tools expect Java's thread pool statistics. They are 0 because requests are handled as they are read. */

@@ -17,6 +17,8 @@ import { MessageAdmin } from './messages';
 import { exportMetadata, type MetadataExport, type MetadataExportOptions } from './metadata-export';
 import { NameServerAdmin } from './name-server-admin';
 import { OffsetAdmin } from './offsets';
+import type { SwitchPlan } from './placement/plan-switches';
+import { switchPlan, type SwitchGoal } from './placement/switch-plan';
 import { StopAdmin } from './stop-admin';
 import type { StopRisk } from './stop-risks';
 import { StaticTopicAdmin } from './static-topics/static-topics';
@@ -162,6 +164,14 @@ export class Admin {
   /** @returns undefined when the controller does not know the group */
   async replicaGroup(brokerName: string): Promise<ReplicaGroup | undefined> {
     return (await this.controllers.groups([brokerName])).get(brokerName);
+  }
+
+  /**
+   * Plans the switches that drain a machine or zone, or spread the masters evenly. Perform them with `electMaster`.
+   * @throws ClientError NOT_FOUND if no running broker reports the machine or zone; NO_LEADER
+   */
+  planSwitches(goal: SwitchGoal): Promise<SwitchPlan> {
+    return switchPlan(this, goal);
   }
 
   /** Makes the given replica master (a planned switchover). */

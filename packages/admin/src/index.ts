@@ -35,6 +35,8 @@ export type { ElectionImpact } from './election-impact';
 export type { GroupLag, QueueLag } from './lag';
 export type { MetadataExport, MetadataExportOptions } from './metadata-export';
 export type { QueueReset, ResetPlan } from './offsets';
+export type { MasterSwitch, PlacedReplica, SwitchPlan } from './placement/plan-switches';
+export type { SwitchGoal } from './placement/switch-plan';
 export type { Trace } from './traces';
 export type { TopicTraffic } from './traffic';
 export type { GroupEntry, TopicEntry, TopicKind } from './views/catalog';

@@ -15,8 +15,10 @@ it('converts disk ratios to percent', () => {
 });
 
 it('names ignored settings without their values', () => {
-  expect(readEnvironment({ JAVA_OPT: '-Dtoken=secret -Djava.security.egd=x', ROCKETMQ_ZONE: 'a' }).warnings).toEqual([
-    'these settings have no effect: -Dtoken in JAVA_OPT, -Djava.security.egd in JAVA_OPT, ROCKETMQ_ZONE',
+  expect(
+    readEnvironment({ JAVA_OPT: '-Dtoken=secret -Djava.security.egd=x', ROCKETMQ_ZONE_MODE: 'true' }).warnings,
+  ).toEqual([
+    'these settings have no effect: -Dtoken in JAVA_OPT, -Djava.security.egd in JAVA_OPT, ROCKETMQ_ZONE_MODE',
   ]);
 });
 
@@ -41,4 +43,13 @@ it.each(['JAVA_OPTS', 'JAVA_OPTIONS', 'JAVA_OPTS_EXT'])('does not silently ignor
     machine: {},
     warnings: [`these settings have no effect: -Duser.home in ${variable}`],
   });
+});
+
+it.each([
+  [{ ROCKETMQ_ZONE: 'a' }, 'a'],
+  [{ ROCKETMQ_ZONE: 'a', JAVA_OPT: '-Drocketmq.zone=b' }, 'b'],
+  [{ ROCKETMQ_ZONE: '' }, undefined],
+])('reads the zone from %j', (env, zone) => {
+  const { keys, warnings } = readEnvironment(env);
+  expect([keys.get('zoneName')?.value, warnings]).toEqual([zone, []]);
 });

@@ -33,7 +33,7 @@ const VARIABLES = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', 'JAVA_OPT', 'JAVA_OP
 const ROCKETMQ_VARIABLES = ['JAVA_OPT', 'JAVA_OPT_EXT'];
 /** RocketMQ does not read these, but Compose files often set them by mistake. */
 const MISTAKEN_VARIABLES = ['JAVA_OPTS', 'JAVA_OPTIONS', 'JAVA_OPTS_EXT'];
-const UNSUPPORTED_VARIABLES = ['ROCKETMQ_ZONE', 'ROCKETMQ_ZONE_MODE', 'ROCKETMQ_SERIALIZE_TYPE'];
+const UNSUPPORTED_VARIABLES = ['ROCKETMQ_ZONE_MODE', 'ROCKETMQ_SERIALIZE_TYPE'];
 const JVM_SECURITY = /^(javax\.net\.ssl\.|jdk\.(tls|certpath)\.|java\.security\.(?!egd$))/;
 const DISK_RATIOS = ['diskSpaceWarningLevelRatio', 'diskSpaceCleanForciblyRatio'];
 
@@ -60,6 +60,8 @@ export function readEnvironment(env: Variables): EnvironmentSettings {
   }).filter(([, value]) => value);
   const logSubdirectory = take('brokerLogDir')?.value ?? '';
   const keys = new Map<string, Setting>();
+  const zone = take('rocketmq.zone') ?? { value: env['ROCKETMQ_ZONE'] ?? '', variable: 'ROCKETMQ_ZONE' };
+  if (zone.value.trim() !== '') keys.set('zoneName', zone);
   for (const key of DISK_RATIOS) {
     const setting = take(`rocketmq.broker.${key}`);
     if (setting !== undefined) keys.set(key, asPercent(key, setting));

@@ -2,7 +2,9 @@ import { startCluster } from '@batonmq/testing';
 import { mqadmin } from './command-line';
 
 const LIMIT_MS = 120_000;
-const HEALTHY: unknown = expect.stringMatching(/^Checked .* 1 replica group, \d brokers, .*: 0 problems\.\n$/);
+const HEALTHY: unknown = expect.stringMatching(
+  /^Warning: the machine \S+ holds the whole SyncStateSet[^✗]*\nChecked .* 1 replica group, \d brokers, .*: 0 problems\.\n$/,
+);
 
 describe('mqadmin doctor', () => {
   it(
@@ -43,3 +45,21 @@ describe('mqadmin doctor', () => {
     LIMIT_MS,
   );
 });
+
+it(
+  'switchMasters fails if a master cannot leave the drained machine, or without exactly one goal',
+  async () => {
+    const mq = await startCluster();
+    try {
+      const run = (...flags: string[]) => mqadmin('switchMasters', '-n', mq.nameServers, ...flags);
+      expect(await run('--spread')).toEqual({ code: 0, out: 'Switches: 0 of 0. Problems: 0.\n', error: '' });
+      const error: unknown = expect.stringContaining('broker-a has no live in-sync replica elsewhere');
+      expect(await run('--drainMachine', '127.0.0.1')).toMatchObject({ code: 1, error });
+      expect(await run('--drainZone', 'a')).toMatchObject({ code: 3 });
+      expect(await run('--drainZone', 'a', '--spread')).toMatchObject({ code: 2 });
+    } finally {
+      await mq.stop();
+    }
+  },
+  LIMIT_MS,
+);

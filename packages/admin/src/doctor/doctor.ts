@@ -5,6 +5,7 @@ import { abandoned, deadLetters, stuck } from './checks/consumers';
 import { etcd, oneLeader, quorum, votes } from './checks/controllers';
 import { completeness, registeredGroups } from './checks/inventory';
 import { nameServersAgree } from './checks/name-servers';
+import { controllerPlacement, replicaPlacement } from './checks/placement';
 import {
   epochs,
   inSync,
@@ -72,6 +73,8 @@ export interface DoctorOptions {
 export interface DoctorReport {
   /** Most severe first; empty if the cluster is healthy. */
   readonly findings: readonly Finding[];
+  /** Not problems: a cluster may be meant to run on one machine or in one zone. */
+  readonly warnings: readonly Finding[];
   /** Not problems: learners are never in sync. */
   readonly learners: readonly LearnerStatus[];
   /** How many of each were queried, reachable or not. */
@@ -107,5 +110,6 @@ export async function diagnose(
     brokers: last.brokers.length,
     consumerGroups: last.groups.length,
   };
-  return { findings, learners: learnersOf(last), checked, hasInventory: last.clusters !== undefined };
+  const warnings = [...replicaPlacement(last), ...controllerPlacement(last)];
+  return { findings, warnings, learners: learnersOf(last), checked, hasInventory: last.clusters !== undefined };
 }

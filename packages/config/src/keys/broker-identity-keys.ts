@@ -1,6 +1,7 @@
 import { asAdvertisedHost } from '../address-keys';
 import { flag, int, long, optionalText, text } from '../key-spec';
 import { noThreads } from './no-effect';
+import { placementKeys } from './placement-keys';
 
 /** Broker identity and addresses. @source BrokerConfig, BrokerIdentity; listenPort from BrokerStartup */
 export const brokerIdentityKeys = {
@@ -32,6 +33,7 @@ export const brokerIdentityKeys = {
   brokerIP2: asAdvertisedHost(
     text((machine) => machine.address, { defaultText: 'first address', doc: 'address advertised to slaves' }),
   ),
+  ...placementKeys,
   brokerPermission: int(6, { min: 0, max: 7, doc: 'read 4, write 2; both 6' }),
   rocketmqHome: optionalText(
     { defaultText: '`ROCKETMQ_HOME`', doc: 'home directory of the installation; optional' },

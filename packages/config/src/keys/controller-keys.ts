@@ -2,6 +2,7 @@ import { choice, flag, int, long, optionalText, text } from '../key-spec';
 import { consensusKeys } from './etcd-keys';
 import { metricsKeys } from './metrics-keys';
 import { noThreads } from './no-effect';
+import { placementKeys } from './placement-keys';
 
 /** @source JraftConfig; the Helm chart of RocketMQ configures controllers with these */
 export const jRaftKeys = {
@@ -26,6 +27,7 @@ export const controllerKeys = {
     { defaultText: '`ROCKETMQ_HOME`', doc: 'home directory of the installation; optional' },
     (machine) => machine.rocketmqHome,
   ),
+  ...placementKeys,
   controllerType: choice(['DLedger', 'jRaft'], 'DLedger', {
     otherwise: 'DLedger',
     doc: 'selects the keys that list the peers; both types use @batonmq/raft',

@@ -145,6 +145,9 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
       electMaster: 'elect a specific replica as master',
       cleanBrokerMetadata: 'remove decommissioned replicas from the controller',
     }),
+    ...from(() => require('../controllers/switch-masters'), {
+      switchMasters: 'move the masters off a machine or zone, or spread them evenly',
+    }),
     ...from(() => require('../controllers/elections'), {
       electionHistory: 'list past elections with their causes and candidates',
       previewElection: 'list election candidates and the data each would lose',

@@ -1,4 +1,4 @@
-import type { DoctorReport } from '@batonmq/admin';
+import type { DoctorReport, Finding } from '@batonmq/admin';
 import { text, integerOr } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import type { View } from '../output/view';
@@ -18,15 +18,15 @@ export const doctor = subcommand({
       gracePeriodMs: gracePeriod * 1000,
       brokerNames: brokerNames?.split(/[;,]/).filter(Boolean) ?? [],
     });
-    const { findings } = report;
+    const { findings, warnings } = report;
     return {
-      json: findings.map(({ what, why, remedy }) => ({ what, why, remedy })),
+      json: [
+        ...findings.map(({ what, why, remedy }) => ({ what, why, remedy })),
+        ...warnings.map(({ what, why, remedy }) => ({ what, why, remedy, isWarning: true })),
+      ],
       lines: [
-        ...findings.flatMap(({ what, why, remedy }) => [
-          `✗ ${what}`,
-          `  why it matters: ${why}`,
-          `  what to do:     ${remedy}`,
-        ]),
+        ...findings.flatMap(linesOf('✗')),
+        ...warnings.flatMap(linesOf('Warning:')),
         ...report.learners.map(
           ({ brokerName, brokerId, brokerAddress, lagBytes }) =>
             `Learner ${brokerId} of ${brokerName} at ${brokerAddress}: ${lagBytes === undefined ? 'lag unknown' : `${lagBytes} B behind its master`}.`,
@@ -37,6 +37,14 @@ export const doctor = subcommand({
     };
   },
 });
+
+const linesOf =
+  (mark: string) =>
+  ({ what, why, remedy }: Finding): string[] => [
+    `${mark} ${what}`,
+    `  why it matters: ${why}`,
+    `  what to do:     ${remedy}`,
+  ];
 
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 

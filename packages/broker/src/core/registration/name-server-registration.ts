@@ -23,6 +23,7 @@ export interface RegistrationOptions {
   readonly brokerName: string;
   readonly brokerAddr: string;
   readonly haServerAddr: string;
+  readonly zoneName?: string | undefined;
   readonly brokerPermission: number;
   readonly registerNameServerPeriod: number;
   readonly enableControllerMode: boolean;
@@ -235,7 +236,8 @@ export class NameServerRegistration {
     const invoke = (code: number, more: ExtFields, body: Buffer): Promise<RemotingCommand> =>
       client.invoke(address, { code, header: { ...who(), ...more }, body }, TIMEOUT_MS);
     const register = async (more: ExtFields, body: Buffer): Promise<RemotingCommand> => {
-      const about = { haServerAddr, enableActingMaster: 'false', compressed: 'false', bodyCrc32: '0' };
+      const zone = options.zoneName ? { __ZONE_NAME: options.zoneName } : {};
+      const about = { haServerAddr, enableActingMaster: 'false', compressed: 'false', bodyCrc32: '0', ...zone };
       const response = await invoke(RequestCode.REGISTER_BROKER, { ...about, ...more }, body);
       if (response.code !== ResponseCode.SUCCESS) throw new Error(`code ${response.code}: ${response.remark ?? ''}`);
       return response;

@@ -1,0 +1,49 @@
+import { placeOf, type Place } from '../../placement/place';
+import type { Check, Finding } from '../finding';
+
+const DOMAINS = ['machine', 'zone'] as const;
+
+/** The machine, or else the zone, that holds at least `count` of the places, as in `the zone eu-1a`. */
+function domainWith(count: number, places: readonly Place[]): string | undefined {
+  for (const domain of DOMAINS) {
+    const names = places.flatMap((place) => place[domain] ?? []);
+    const name = names.find((one) => names.filter((other) => other === one).length >= count);
+    if (name !== undefined) return `the ${domain} ${name}`;
+  }
+  return undefined;
+}
+
+/** Reports SyncStateSets that are entirely on one machine or in one zone. */
+export const replicaPlacement: Check = ({ replicaGroups, brokers }) => {
+  const configs = new Map(brokers.map(({ address, config }) => [address, config]));
+  return [...(replicaGroups ?? [])].flatMap(([name, { inSync }]): Finding[] => {
+    const places = inSync.map(({ brokerAddress }) => placeOf(brokerAddress, configs.get(brokerAddress)));
+    const domain = domainWith(inSync.length, places);
+    if (domain === undefined) return [];
+    return [
+      {
+        key: `placement of ${name}`,
+        what: `${domain} holds the whole SyncStateSet of ${name}`,
+        why: 'if it fails, no replica that has all acknowledged messages is left to be elected',
+        remedy: `run an in-sync replica of ${name} elsewhere`,
+      },
+    ];
+  });
+};
+
+/** Reports a machine or zone without which too few controllers are left to elect masters. */
+export const controllerPlacement: Check = ({ controllers }) => {
+  const usesEtcd = controllers.some(({ metadata }) => metadata?.consensus === 'etcd');
+  const needed = usesEtcd ? 1 : Math.floor(controllers.length / 2) + 1;
+  const places = controllers.map(({ address, config }) => placeOf(address, config));
+  const domain = domainWith(controllers.length - needed + 1, places);
+  if (domain === undefined) return [];
+  return [
+    {
+      key: 'placement of the controllers',
+      what: `${domain} holds ${usesEtcd ? 'all controllers' : 'so many controllers that the others are no majority'}`,
+      why: 'if it fails, its masters cannot be replaced',
+      remedy: usesEtcd ? 'run another controller elsewhere' : 'run three controllers in three different places',
+    },
+  ];
+};

@@ -5,19 +5,11 @@ import { javaClassPath, javaFlags } from '../harness/java-programs';
 import { E2E_ROOT, removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
 import { mustRun } from '../harness/run-command';
 import { Sandbox } from '../harness/sandbox';
+import { shellSectionsOf } from '../harness/shell-sections';
 import { interopSuite } from '../support/interop-suite';
 
 const ROOT = join(E2E_ROOT, '..');
-/** Shell commands by heading. */
-const SECTIONS = new Map(
-  readFileSync(join(ROOT, 'docs/operations.md'), 'utf8')
-    .split(/^## /m)
-    .slice(1)
-    .map((section) => [
-      section.split('\n')[0]!,
-      [...section.matchAll(/```sh\n([^]*?)```/g)].map(([, block]) => block).join(''),
-    ]),
-);
+const SECTIONS = shellSectionsOf('docs/operations.md');
 const SEND = 'mqadmin sendMessage -t Orders -p';
 const DOCTOR = 'mqadmin doctor -a "$CONTROLLERS" --grace-period 0';
 

@@ -65,8 +65,11 @@ export function isConfirmation(
 
 function elect(set: BrokerSet, ...events: Event[]): Decision {
   const next = events.reduce<BrokerSet | undefined>(applyEvent, set) as BrokerSet;
-  return accept({ header: electionHeader(next), body: electionBody(next) }, ...events);
+  return accept(electionResponse(next), ...events);
 }
+
+/** The header and body that report the set's master as elected. */
+export const electionResponse = (set: BrokerSet) => ({ header: electionHeader(set), body: electionBody(set) });
 
 /** Lets the elected broker confirm, unless a candidate has more, or may have more and has not reported. */
 function compareLogs(set: BrokerSet, { brokerId, unclean, live }: ElectMasterCommand): Decision {

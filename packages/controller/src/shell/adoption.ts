@@ -29,6 +29,12 @@ const ARRIVAL_MS = 10_000;
 const MAX_REGISTRATIONS = 10_000;
 const MAX_ID = 1000;
 const CHECK_INTERVAL_MS = 5000;
+/**
+ * Brokers that are missing from an adoption may still run under their old controllers, which go on assigning epochs and
+ * ids. Starting well above those makes such a broker step down when it arrives, and keeps its id unique.
+ */
+const EPOCH_MARGIN = 1000;
+const ID_MARGIN = 20;
 
 /**
  * Adopts brokers whose ids were assigned by other controllers, after a migration from Java or a loss of controller
@@ -77,10 +83,16 @@ export class Adoption {
     await this.adopt(registration);
   }
 
-  /** Adopts a pending set with the master that an operator designated. */
-  async choose(brokerName: string, brokerId: number): Promise<void> {
+  /**
+   * Adopts a pending set with the master that an operator designated.
+   * @returns whether that broker is now the only candidate of a set that was unknown
+   */
+  async choose(brokerName: string, brokerId: number): Promise<boolean> {
     const registration = [...this.fresh(brokerName)].find((one) => one.brokerId === brokerId);
-    if (registration !== undefined && !this.knows(registration)) await this.adopt(registration, brokerId);
+    if (registration === undefined || this.knows(registration)) return false;
+    const isNew = !this.deps.machine.sets.has(brokerName);
+    await this.adopt(registration, brokerId);
+    return isNew && this.knows(registration);
   }
 
   private knows({ brokerName, brokerId }: PendingRegistration): boolean {
@@ -104,9 +116,10 @@ export class Adoption {
       members: brokers.map(({ brokerId, address }) => ({ brokerId, address, registerCheckCode: '' })),
       masterBrokerId,
       syncStateSet: 'master' in plan ? [plan.master] : plan.syncStateSet,
-      masterEpoch: Math.max(servingEpoch, ...brokers.map(({ epoch }) => epoch)),
+      masterEpoch: Math.max(servingEpoch, ...brokers.map(({ epoch }) => epoch)) + ('master' in plan ? 0 : EPOCH_MARGIN),
       syncStateSetEpoch: 0,
-      highestBrokerId: 0,
+      highestBrokerId:
+        chosen === undefined ? 0 : Math.max(chosen, ...brokers.map(({ brokerId }) => brokerId)) + ID_MARGIN,
       live: liveness.view(brokerName),
     });
     this.host.log.warn({ clusterName, brokerName, brokers, plan, code: outcome.code }, 'brokers adopted');

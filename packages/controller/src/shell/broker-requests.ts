@@ -6,9 +6,9 @@ import { withoutIneligible } from '../core/alter-sync-state-set';
 import { masterAddressOf, type BrokerSet } from '../core/broker-set';
 import type { Outcome } from '../core/decision';
 import { DEFAULT_HEARTBEAT_TIMEOUT_MS, LOWEST_PRIORITY, type BrokerKey } from '../core/liveness-table';
-import { ANY_BROKER, isConfirmation } from '../core/elect-master';
+import { ANY_BROKER, electionResponse, isConfirmation } from '../core/elect-master';
 import { lacksReports, needsQuorum } from '../core/log-reports';
-import { mayBeAlive } from '../core/live-view';
+import { liveBroker, mayBeAlive } from '../core/live-view';
 import { nextBrokerId, replicaInfo } from '../core/queries';
 import type { ControllerStateMachine } from '../core/state-machine';
 import type { Adoption } from './adoption';
@@ -36,6 +36,8 @@ export interface BrokerRequestDeps {
   readonly log: Logger;
 }
 
+/** A rejected broker registers again within 3 s. */
+const REGISTRATION_WAIT_MS = 4000;
 /** How long a confirmation waits for log reports that it needs; the broker then repeats it. */
 const QUORUM_WAIT_MS = 1000;
 /** The same with inSyncReplicas=1, where the reports only reduce the loss. */
@@ -120,7 +122,8 @@ export class BrokerRequests {
     const { clusterName, brokerName, brokerId, designateElect, unclean, declinedEpoch } = fields;
     if (this.executor.isLeader && !designateElect) this.markRequesterAlive(clusterName, brokerName, brokerId, peer);
     await this.waitForReports(fields);
-    if (designateElect) await this.deps.adoption.choose(brokerName, brokerId);
+    const adopted = designateElect ? await this.adoptWithMaster(brokerName, brokerId) : undefined;
+    if (adopted !== undefined) return { code: ResponseCode.SUCCESS, ...electionResponse(adopted) };
     if (designateElect && (await this.isUnreachable(brokerName, brokerId))) {
       const remark = `cannot elect broker ${brokerId}: it is unreachable at its registered address`;
       return { code: ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, remark };
@@ -152,6 +155,21 @@ export class BrokerRequests {
     if (first === undefined || outcome.code !== ResponseCode.CONTROLLER_ELECT_MASTER_FAILED) return outcome;
     const reason = `replica ${first.brokerId} lacks acknowledged messages that replica ${first.aheadId} has`;
     return { ...outcome, remark: `${outcome.remark}; ${reason}: run mqadmin doctor` };
+  }
+
+  /**
+   * A broker that was rejected as unknown sends no heartbeats, so it cannot be elected yet. It requests its own election
+   * once it has registered. @returns the set, if it was adopted and that broker has become master
+   */
+  private async adoptWithMaster(brokerName: string, brokerId: number): Promise<BrokerSet | undefined> {
+    if (!(await this.deps.adoption.choose(brokerName, brokerId))) return undefined;
+    const scope = this.deps.leadership();
+    const set = this.machine.sets.get(brokerName);
+    if (scope === undefined || set === undefined || liveBroker(this.liveness.view(brokerName), set, brokerId))
+      return undefined;
+    const isMaster = (): boolean => this.machine.sets.get(brokerName)?.masterBrokerId === brokerId;
+    await this.liveness.until(brokerName, isMaster, REGISTRATION_WAIT_MS, scope);
+    return isMaster() ? this.machine.sets.get(brokerName) : undefined;
   }
 
   private async waitForReports(request: RequestHeader<typeof Requests.ControllerElectMaster>): Promise<void> {

@@ -9,6 +9,7 @@ import { liteExclusive, liteExpiry, liteTopics } from './lite-topics';
 import { offsetResets } from './offset-resets';
 import { pop, priorities } from './pop';
 import { proxy } from './proxy';
+import { remotingProxy } from './remoting-proxy';
 import { repair } from './repair';
 import { replication } from './replication';
 import { requestReply } from './request-reply';
@@ -46,6 +47,7 @@ export const workloads: readonly Workload[] = [
   repair,
   tiered,
   proxy,
+  remotingProxy,
   clientPush,
   clientOrdered,
   clientPolling,

@@ -6,7 +6,20 @@ import { GRPC_OK, callProxy, type GrpcResponse } from '../clients/grpc-client';
 import { TestTopic } from '../clients/test-topic';
 import { expectOk, type WireClient } from '../clients/wire-client';
 import { CLUSTER_USER } from '../scenario/settings';
+import type { WorkloadContext } from '../scenario/workload-context';
 import type { Workload } from './workload';
+
+export const proxySettings = (context: WorkloadContext): ProxySettings => ({
+  ...(defaultsOf(proxyConfig) as ProxySettings),
+  namesrvAddr: context.cluster.namesrvAddress,
+  minInvisibleTimeMillsForRecv: 1000,
+  grpcClientConsumerMinLongPollingTimeoutMillis: 1000,
+  ...(context.has('acl') && {
+    authenticationEnabled: true,
+    authorizationEnabled: true,
+    innerClientAuthenticationCredentials: JSON.stringify(CLUSTER_USER),
+  }),
+});
 
 /** 5.x clients send, receive and acknowledge through the proxy. A message that is never acknowledged becomes a dead letter. */
 export const proxy: Workload = {
@@ -18,21 +31,7 @@ export const proxy: Workload = {
     const consumer = await topic.createGroup(group.name, { retryMaxTimes: 1 });
     const model = topic.model.subscribe(group.name);
     const host = context.host('server');
-    const server = new Messaging(
-      host,
-      {
-        ...(defaultsOf(proxyConfig) as ProxySettings),
-        namesrvAddr: context.cluster.namesrvAddress,
-        minInvisibleTimeMillsForRecv: 1000,
-        grpcClientConsumerMinLongPollingTimeoutMillis: 1000,
-        ...(context.has('acl') && {
-          authenticationEnabled: true,
-          authorizationEnabled: true,
-          innerClientAuthenticationCredentials: JSON.stringify(CLUSTER_USER),
-        }),
-      },
-      () => 8081,
-    );
+    const server = new Messaging(host, proxySettings(context), () => 8081);
     await server.start();
     const call = async ({ credentials }: WireClient, method: string, request: object): Promise<GrpcResponse[]> =>
       (await context.attempt(callProxy(server, host, credentials, method, request))) ?? [];

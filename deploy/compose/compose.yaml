@@ -1,4 +1,4 @@
-# Three name servers with embedded controllers, a replica group of three brokers, and a proxy for 5.x clients:
+# Three name servers with embedded controllers, a replica group of three brokers, and two proxies behind HAProxy:
 #   docker compose -f deploy/compose/compose.yaml up --build
 name: batonmq
 
@@ -44,11 +44,21 @@ services:
     command: mqbroker -c /conf/broker.conf
     volumes: ['./conf:/conf:ro', 'broker-2:/home/rocketmq/store']
 
-  proxy:
+  proxy-0: &proxy
     <<: *node
-    command: mqproxy -c /conf/proxy.conf
+    command: mqproxy -c /conf/proxy.conf --property remotingAccessAddr=${BATONMQ_ADDRESS:-127.0.0.1}
     volumes: ['./conf:/conf:ro']
-    # Access control is off, so only this machine may connect. Remove the address to serve other machines.
-    ports: ['127.0.0.1:8081:8081']
+  proxy-1: *proxy
+
+  balancer:
+    image: haproxy:2.6
+    read_only: true
+    cap_drop: [ALL]
+    security_opt: ['no-new-privileges:true']
+    restart: unless-stopped
+    command: haproxy -W -db -f /conf/haproxy.cfg
+    volumes: ['./conf:/conf:ro']
+    # Access control is off, so only this machine may connect, unless BATONMQ_ADDRESS is its address in a network.
+    ports: ['${BATONMQ_ADDRESS:-127.0.0.1}:8080:8080', '${BATONMQ_ADDRESS:-127.0.0.1}:8081:8080']
 
 volumes: { namesrv-0, namesrv-1, namesrv-2, broker-0, broker-1, broker-2 }

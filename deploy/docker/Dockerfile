@@ -21,6 +21,6 @@ RUN mkdir -p /home/rocketmq/store && chown 3000:3000 /home/rocketmq/store
 USER 3000:3000
 WORKDIR ${ROCKETMQ_HOME}/bin
 VOLUME /home/rocketmq/store
-# 9876 name server; 9877 controller; 10909, 10911, 10912 broker; 8081 gRPC proxy; 9870 health and metrics
-EXPOSE 9876 9877 10909 10911 10912 8081 9870
+# 9876 name server; 9877 controller; 10909, 10911, 10912 broker; 8080, 8081 proxy; 9870 health and metrics
+EXPOSE 9876 9877 10909 10911 10912 8080 8081 9870
 CMD ["mqadmin", "help"]

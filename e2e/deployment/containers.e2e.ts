@@ -2,12 +2,13 @@ import { chownSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ReplicaGroup } from '@batonmq/admin';
 import { Producer } from '@batonmq/client';
+import { renderChart, type Manifest } from '../harness/chart';
 import { readCompose } from '../harness/compose-file';
 import { buildImage, type ContainerImage } from '../harness/container-image';
 import { ContainerHost } from '../harness/containers';
 import { eventually } from '../harness/deadline';
 import { E2E_ROOT, removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
-import { podsOfChart } from '../harness/pods';
+import { podsOf, type Pod } from '../harness/pods';
 import { interopSuite } from '../support/interop-suite';
 
 const READY = "fetch('http://127.0.0.1:9870/readyz').then(({ ok }) => process.exit(ok ? 0 : 1))";
@@ -30,7 +31,7 @@ async function sendWhile(nameServers: string, task: () => Promise<void>): Promis
   return count;
 }
 
-interopSuite('containers', ['buildah', 'python'], () => {
+interopSuite('containers', ['buildah', 'helm', 'haproxy'], () => {
   let image: ContainerImage;
   let directory: string;
   let host: ContainerHost;
@@ -52,7 +53,6 @@ interopSuite('containers', ['buildah', 'python'], () => {
   const own = (volumes: string): void => {
     for (const name of readdirSync(volumes)) chownSync(join(volumes, name), 3000, 3000);
   };
-  const namesrvs = (names: readonly string[]): string => names.map((name) => `${host.addressOf(name)}:9876`).join(';');
   /** Runs inside a container, because the controllers' host names resolve only there. */
   const masterOf = (inside: string, brokers: readonly string[]): Promise<string> =>
     eventually(60_000, 'a master with two replicas in sync', async () => {
@@ -75,42 +75,79 @@ interopSuite('containers', ['buildah', 'python'], () => {
     const volumes = join(directory, 'volumes');
     const services = readCompose(join(E2E_ROOT, '../deploy/compose/compose.yaml'), volumes);
     own(volumes);
-    for (const service of services) await host.start(service);
-    for (const { name, check } of services) await host.untilAll([name], 'is healthy', () => check);
+    await host.start(services.find(({ name }) => name === 'balancer')!);
+    const servers = services.filter(({ name }) => name !== 'balancer');
+    for (const { command, ...service } of servers) {
+      const withAddress = command.map((word) => word.replace(/\$\{BATONMQ_ADDRESS:-.*\}/, host.addressOf('balancer')));
+      await host.start({ ...service, command: withAddress });
+    }
+    for (const { name, check } of servers) await host.untilAll([name], 'is healthy', () => check);
 
     const who = await host.exec('broker-0', ['sh', '-c', 'touch /x $ROCKETMQ_HOME/x; id -u; cat /proc/1/status']);
     expect(who.stdout).toMatch(/^3000\n(.*\n)*NoNewPrivs:\s1\n/);
     expect(who.stderr.match(/Read-only file system/g)).toHaveLength(2);
 
-    const nameServers = namesrvs(['namesrv-0', 'namesrv-1', 'namesrv-2']);
+    const nameServers = `${host.addressOf('balancer')}:8080`;
     const brokers = ['broker-0', 'broker-1', 'broker-2'];
     const master = await masterOf('namesrv-0', brokers);
     expect(await sendWhile(nameServers, () => host.stop(master))).toBeGreaterThan(0);
+    expect(await sendWhile(nameServers, () => host.stop('proxy-0'))).toBeGreaterThan(0);
     const names = await host.exec('namesrv-0', ['mqadmin', 'clusterList', '-n', 'namesrv-1:9876']);
     expect(names.stdout).toContain('broker-a');
   });
 
-  it('of the Helm chart transfer leadership before stopping and rejoin at a new address', async () => {
+  it('of the Helm chart get their values, and survive a rolling update and a full restart', async () => {
     const volumes = join(directory, 'volumes');
-    const pods = await podsOfChart('shop', { proxy: { replicas: 1 } }, volumes);
+    const manifests = await renderChart({
+      properties: { maxMessageSize: 8388608 },
+      brokers: {
+        learners: 1,
+        existingSecret: 'own',
+        properties: { mappedFileSizeCommitLog: 2 ** 26, fileReservedTime: 1 },
+      },
+      console: { enabled: true },
+    });
+    const secret = { metadata: { name: 'own' }, stringData: { 'a.conf': 'fileReservedTime=5' } } as unknown as Manifest;
+    const pods = podsOf([...manifests, secret], volumes);
     own(volumes);
-    for (const pod of pods) await host.start(pod);
-    await host.untilAll(
-      pods.map(({ name }) => name),
-      'is ready',
-      () => ['node', '-e', READY],
-    );
-    const nameServers = namesrvs([0, 1, 2].map((number) => `shop-controller-${number}`));
-    const brokers = [0, 1, 2].map((number) => `shop-broker-a-${number}`);
-    const master = await masterOf('shop-controller-0', brokers);
-    const pod = pods.find(({ name }) => name === master)!;
-    const sent = await sendWhile(nameServers, async () => {
-      const hook = await host.exec(master, pod.preStop ?? []);
-      expect(hook).toMatchObject({ code: 0, stdout: expect.stringContaining('mqbroker stopped serving') });
-      await host.stop(master);
+    const named = (pattern: RegExp): Pod[] => pods.filter(({ name }) => pattern.test(name));
+    const startUntilReady = async (some: readonly Pod[]): Promise<void> => {
+      for (const pod of some) await host.start(pod);
+      const servers = some.flatMap(({ name }) => (/balancer|console/.test(name) ? [] : name));
+      await host.untilAll(servers, 'is ready', () => ['node', '-e', READY]);
+    };
+    const inside = async (...command: string[]) => (await host.exec('shop-controller-0', command)).stdout;
+    const mqadmin = (line: string) => inside('mqadmin', ...line.split(' '), '-n', 'shop-controller.queues.svc:9876');
+    await startUntilReady(pods);
+
+    const keys = await mqadmin(`getBrokerConfig -b ${host.addressOf('shop-broker-a-1')}:10911`);
+    const expected = { maxMessageSize: 8388608, fileReservedTime: 5, zoneName: 'zone-1', machineName: 'node-of-shop' };
+    for (const [key, value] of Object.entries(expected)) expect(keys).toMatch(new RegExp(`${key} += +${value}`));
+    expect(await mqadmin('doctor')).toMatch(/^Learner .*\nChecked .* 0 problems/);
+    const page = "fetch('http://127.0.0.1:8088/').then(({ ok }) => process.exit(ok ? 0 : 1))";
+    await host.untilAll(['shop-console-0'], 'serves', () => ['node', '-e', page]);
+
+    const brokers = named(/broker-a-\d/);
+    const replicas = brokers.map(({ name }) => name);
+    const controllers = [0, 1, 2].map((number) => `${host.addressOf(`shop-controller-${number}`)}:9876`);
+    const sent = await sendWhile(controllers.join(';'), async () => {
+      for (const pod of brokers) {
+        expect(await host.exec(pod.name, pod.preStop!)).toMatchObject({
+          stdout: expect.not.stringMatching(/Timed out|No mq/),
+        });
+        await host.stop(pod.name);
+        await startUntilReady([pod]);
+        expect(await mqadmin('getSyncStateSet -b broker-a')).toContain('#SyncStateSetNums\t3');
+      }
     });
     expect(sent).toBeGreaterThan(0);
-    await host.start(pod);
-    expect(await masterOf('shop-controller-0', brokers)).not.toBe(master);
+
+    const servers = named(/broker|controller|proxy/);
+    for (const { name } of servers) await host.stop(name, 'SIGKILL');
+    await startUntilReady(servers);
+    await masterOf('shop-controller-0', replicas);
+    // The balancer has kept running, and must find the proxies at their new addresses.
+    const send = 'mqadmin sendMessage -t orders -p last -n shop-proxy.queues.svc:8080'.split(' ');
+    await eventually(10_000, 'a send through the balancer', async () => /SEND_OK/.test(await inside(...send)), 1000);
   });
 });

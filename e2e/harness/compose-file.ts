@@ -7,10 +7,10 @@ interface Service {
   readonly command: string;
   readonly volumes?: readonly string[];
   readonly read_only?: boolean;
-  readonly healthcheck: { readonly test: readonly string[] };
+  readonly healthcheck?: { readonly test: readonly string[] };
 }
 
-/** A service as its container, with the command of its health check. */
+/** A service as its container, with the command of its health check if it has one. */
 export type ComposeService = ContainerSpec & { readonly check: readonly string[] };
 
 /** Parses the subset of the compose format that our file uses. Named volumes become directories under `volumes`. */
@@ -24,7 +24,7 @@ export function readCompose(file: string, volumes: string): ComposeService[] {
       if (!from.startsWith('.')) mkdirSync(source, { recursive: true });
       return { from: source, to, writable: mode !== 'ro' };
     });
-    const [, ...check] = service.healthcheck.test;
+    const [, ...check] = service.healthcheck?.test ?? [];
     return { name, hosts: [], command: service.command.split(' '), mounts, check };
   });
 }

@@ -1,8 +1,10 @@
 import { spawn, type ChildProcess } from 'node:child_process';
+import type { Socket } from 'node:dgram';
 import { createWriteStream, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ContainerImage } from './container-image';
 import { eventually } from './deadline';
+import { serveDns } from './dns-server';
 import { mustRun, runCommand, type CommandResult } from './run-command';
 
 const LIMIT_MS = 60_000;
@@ -12,8 +14,10 @@ export interface ContainerSpec {
   readonly name: string;
   /** Names by which the others reach it. */
   readonly hosts: readonly string[];
-  /** `$(POD_IP)` expands to the container's address, as in Kubernetes. */
+  /** `haproxy` is this machine's, in the container's network: there is no registry for its image. */
   readonly command: readonly string[];
+  /** `NAME=value`, where `$(POD_IP)` expands to the container's address. */
+  readonly env?: readonly string[];
   readonly mounts: readonly { readonly from: string; readonly to: string; readonly writable: boolean }[];
 }
 
@@ -33,12 +37,14 @@ export class ContainerHost {
   private readonly names = new Map<string, readonly string[]>();
   private readonly running = new Map<string, Running>();
   private last = 0;
+  private dns: Socket | undefined;
 
   constructor(
     private readonly image: ContainerImage,
     private readonly directory: string,
   ) {
-    for (const path of ['proc', 'dev', 'conf', 'etc']) mkdirSync(join(image.root, path), { recursive: true });
+    for (const path of ['proc', 'dev', 'conf', 'conf-secret', 'conf-merged', 'etc'])
+      mkdirSync(join(image.root, path), { recursive: true });
     for (const file of ['hosts', 'resolv.conf']) writeFileSync(join(image.root, 'etc', file), '');
   }
 
@@ -46,10 +52,15 @@ export class ContainerHost {
     await ip('link', 'add', this.bridge, 'type', 'bridge');
     await ip('addr', 'add', `${this.subnet}.254/24`, 'dev', this.bridge);
     await ip('link', 'set', this.bridge, 'up');
+    writeFileSync(join(this.directory, 'resolv.conf'), `nameserver ${this.subnet}.254\n`);
+    this.dns = await serveDns(`${this.subnet}.254`, (host) =>
+      [...this.names].flatMap(([name, hosts]) => (hosts.includes(host) ? this.addressOf(name) : [])),
+    );
   }
 
   /** Starts or restarts a container. Like a new pod, it gets a new address. */
-  async start({ name, hosts, command, mounts }: ContainerSpec): Promise<void> {
+  async start(spec: ContainerSpec): Promise<void> {
+    const { name, hosts, command } = spec;
     const network = `${this.bridge}n${++this.last}`;
     const address = `${this.subnet}.${this.last}`;
     await ip('netns', 'add', network);
@@ -60,18 +71,8 @@ export class ContainerHost {
     this.addresses.set(name, address);
     this.names.set(name, [name, ...hosts]);
     this.writeHostsFile();
-    const { root, user, workingDirectory, env } = this.image;
-    const script = [
-      'set -e; mount --make-rprivate /',
-      `mount --bind ${root} ${root}; mount -t proc proc ${root}/proc; mount --rbind /dev ${root}/dev`,
-      `mount --bind ${this.hostsFile} ${root}/etc/hosts`,
-      ...mounts.map(({ from, to }) => `mount --bind ${from} ${root}${to}`),
-      ...mounts.filter(({ writable }) => !writable).map(({ to }) => `mount -o remount,bind,ro ${root}${to}`),
-      `mount -o remount,bind,ro ${root}; hostname ${name}`,
-      `exec setpriv --no-new-privs chroot --userspec=${user} ${root} "$@"`,
-    ].join('\n');
-    const own = command.map((word) => word.replaceAll('$(POD_IP)', address));
-    const inside = ['/usr/bin/env', '-i', '-C', workingDirectory, ...env, `HOSTNAME=${name}`, ...own];
+    const own = (spec.env ?? []).map((word) => word.replace('$(POD_IP)', address));
+    const [script, inside] = command[0] === 'haproxy' ? this.onHost(spec) : this.inImage(spec, own);
     const args = [
       'netns',
       'exec',
@@ -113,6 +114,7 @@ export class ContainerHost {
   }
 
   async close(): Promise<void> {
+    this.dns?.close();
     for (const name of this.running.keys()) await this.stop(name, 'SIGKILL');
     for (let number = 1; number <= this.last; number++)
       await runCommand('ip', ['netns', 'del', `${this.bridge}n${number}`], { limitMs: LIMIT_MS });
@@ -123,6 +125,26 @@ export class ContainerHost {
   async untilAll(names: readonly string[], what: string, command: (name: string) => readonly string[]): Promise<void> {
     for (const name of names)
       await eventually(LIMIT_MS, `${name} ${what}`, async () => (await this.exec(name, command(name))).code === 0, 500);
+  }
+
+  /** @returns a script that prepares the mounts and runs its arguments, and those arguments */
+  private inImage({ name, command, mounts }: ContainerSpec, ownEnv: readonly string[]): [string, string[]] {
+    const { root, user, workingDirectory, env } = this.image;
+    const script = [
+      'set -e; mount --make-rprivate /',
+      `mount --bind ${root} ${root}; mount -t proc proc ${root}/proc; mount --rbind /dev ${root}/dev`,
+      `mount --bind ${this.hostsFile} ${root}/etc/hosts`,
+      ...mounts.map(({ from, to }) => `mount --bind ${from} ${root}${to}`),
+      ...mounts.filter(({ writable }) => !writable).map(({ to }) => `mount -o remount,bind,ro ${root}${to}`),
+      `mount -o remount,bind,ro ${root}; hostname ${name}`,
+      `exec setpriv --no-new-privs chroot --userspec=${user} ${root} "$@"`,
+    ].join('\n');
+    return [script, ['/usr/bin/env', '-i', '-C', workingDirectory, ...env, ...ownEnv, `HOSTNAME=${name}`, ...command]];
+  }
+
+  private onHost({ command, mounts }: ContainerSpec): [string, string[]] {
+    const script = `set -e; mount --make-rprivate /; mount --bind ${this.directory}/resolv.conf /etc/resolv.conf; exec "$@"`;
+    return [script, command.map((word) => mounts.reduce((path, { from, to }) => path.replace(to, from), word))];
   }
 
   private get hostsFile(): string {

@@ -43,6 +43,8 @@ export type JavaProgram =
   | 'GrpcClient'
   | 'GrpcTraffic'
   | 'GrpcLite'
+  | 'RemotingStreams'
+  | 'GrpcStreams'
   | 'GrpcBench'
   | 'SpringStarter'
   | 'StreamBinder'
@@ -54,7 +56,7 @@ const JAVA = join(E2E_ROOT, 'java');
 const BENCHMARKS = join(E2E_ROOT, '..', 'tools', 'bench', 'java');
 const PACKAGE = join('batonmq', 'e2e');
 /** Source files shared by all programs. */
-const COMMON_SOURCES = ['Events.java', 'Options.java', 'Program.java', 'Stop.java'];
+const COMMON_SOURCES = ['Events.java', 'Options.java', 'Program.java', 'Stop.java', 'Streams.java'];
 
 const classPaths = new Map<JavaArtifacts, Promise<string>>();
 

@@ -1,73 +1,52 @@
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { NAMESPACE, type Manifest, type PodSpec } from './chart';
 import type { ContainerSpec } from './containers';
-import { cacheDirectory, E2E_ROOT } from './paths';
-import { mustRun } from './run-command';
-
-const LIMIT_MS = 300_000;
-const TOOLS = ['helm-python-sdk==0.2.2', 'kubernetes-validate==1.37.0'];
-
-interface Manifest {
-  readonly kind: string;
-  readonly metadata: { readonly name: string };
-  readonly stringData?: Readonly<Record<string, string>>;
-  readonly spec: {
-    readonly replicas: number;
-    readonly serviceName?: string;
-    readonly template: { readonly spec: { readonly containers: readonly [Container] } };
-  };
-}
-
-interface Container {
-  readonly command: readonly string[];
-  readonly securityContext: { readonly readOnlyRootFilesystem: boolean };
-  readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string; readonly readOnly?: boolean }[];
-  readonly lifecycle?: { readonly preStop: { readonly exec: { readonly command: readonly string[] } } };
-}
 
 export type Pod = ContainerSpec & { readonly preStop: readonly string[] | undefined };
 
-/** The pods that Kubernetes would make of the chart, rendered by Helm itself and checked against Kubernetes' schemas. */
-export async function podsOfChart(release: string, values: object, volumes: string): Promise<Pod[]> {
-  const chart = join(E2E_ROOT, '../deploy/helm/batonmq');
-  const program = join(E2E_ROOT, 'python/render_chart.py');
-  const args = [program, chart, release, 'queues', JSON.stringify(values)];
-  const said = await mustRun(join(await pythonWithHelm(), 'bin/python'), args, { limitMs: LIMIT_MS });
-  const manifests = said
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line) as Manifest);
-  const conf = join(volumes, 'conf');
-  mkdirSync(conf, { recursive: true });
-  for (const { stringData = {} } of manifests)
-    for (const [file, text] of Object.entries(stringData)) writeFileSync(join(conf, file), text);
-  return manifests
-    .filter(({ kind }) => kind === 'StatefulSet' || kind === 'Deployment')
-    .flatMap(({ metadata, spec }) =>
-      Array.from({ length: spec.replicas }, (_, number) => podOf(`${metadata.name}-${number}`, spec, volumes)),
-    );
+/** The pods that Kubernetes would make of these objects. Each has a node of its own, and its ordinal names its zone. */
+export function podsOf(manifests: readonly Manifest[], volumes: string): Pod[] {
+  for (const { metadata, data, stringData = data } of manifests)
+    for (const [file, text] of Object.entries(stringData ?? {})) {
+      mkdirSync(join(volumes, metadata.name), { recursive: true });
+      writeFileSync(join(volumes, metadata.name, file), text);
+    }
+  return manifests.flatMap(({ metadata, spec: { template, replicas = 1, serviceName } = {} }) =>
+    Array.from({ length: template === undefined ? 0 : replicas }, (_, ordinal) => {
+      const name = `${metadata.name}-${ordinal}`;
+      const own = serviceName === undefined ? [] : [`${name}.${serviceName}.${NAMESPACE}.svc`];
+      const services = manifests
+        .filter((one) => one.kind === 'Service' && selects(one, template as object))
+        .flatMap((one) => [
+          `${one.metadata.name}.${NAMESPACE}.svc`,
+          `${one.metadata.name}.${NAMESPACE}.svc.cluster.local`,
+        ]);
+      return { name, hosts: [...own, ...services], ...containerOf(name, ordinal, template?.spec as PodSpec, volumes) };
+    }),
+  );
 }
 
-function podOf(name: string, { template, serviceName }: Manifest['spec'], volumes: string): Pod {
-  const [container] = template.spec.containers;
+function selects(service: Manifest, template: object): boolean {
+  const { selector } = service.spec as { selector: Record<string, string> };
+  const { labels } = (template as Pick<Manifest, 'metadata'>).metadata;
+  return Object.entries(selector).every(([label, value]) => labels[label] === value);
+}
+
+function containerOf(name: string, ordinal: number, spec: PodSpec, volumes: string): Omit<Pod, 'name' | 'hosts'> {
+  const [container] = spec.containers;
   if (!container.securityContext.readOnlyRootFilesystem) throw new Error(`${name} may write to its root`);
   const mounts = container.volumeMounts.map((mount) => {
-    const from = join(volumes, mount.name === 'store' ? name : mount.name);
+    const { secret, configMap } = spec.volumes.find((volume) => volume.name === mount.name) ?? {};
+    const from = join(volumes, secret?.secretName ?? configMap?.name ?? `${name}-${mount.name}`);
     mkdirSync(from, { recursive: true });
     return { from, to: mount.mountPath, writable: mount.readOnly !== true };
   });
-  const hosts = serviceName === undefined ? [] : [`${name}.${serviceName}.queues.svc`];
-  return { name, hosts, command: container.command, mounts, preStop: container.lifecycle?.preStop.exec.command };
-}
-
-/** A virtual environment; made once. */
-async function pythonWithHelm(): Promise<string> {
-  const directory = join(cacheDirectory('python'), TOOLS.join('-'));
-  const done = join(directory, 'installed');
-  if (existsSync(done)) return directory;
-  rmSync(directory, { recursive: true, force: true });
-  await mustRun('python3', ['-m', 'venv', directory], { limitMs: LIMIT_MS });
-  await mustRun(join(directory, 'bin/pip'), ['install', '--quiet', ...TOOLS], { limitMs: LIMIT_MS });
-  writeFileSync(done, '');
-  return directory;
+  const fields: Readonly<Record<string, string>> = {
+    'status.podIP': '$(POD_IP)',
+    'spec.nodeName': `node-of-${name}`,
+    "metadata.labels['topology.kubernetes.io/zone']": `zone-${ordinal}`,
+  };
+  const env = container.env.map((one) => `${one.name}=${one.value ?? fields[one.valueFrom?.fieldRef.fieldPath ?? '']}`);
+  return { command: container.command, env, mounts, preStop: container.lifecycle?.preStop.exec.command };
 }

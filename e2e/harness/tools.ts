@@ -11,6 +11,8 @@ export type Tool =
   | 'buildah'
   | 'systemd'
   | 'keepalived'
+  | 'haproxy'
+  | 'helm'
   | 'etcd'
   | 'etcdctl'
   | 'namespaces'
@@ -28,6 +30,8 @@ const PROBES: Record<Tool, { readonly command: string; readonly args: readonly s
   buildah: { command: 'buildah', args: ['--version'], wanted: 'buildah' },
   systemd: { command: 'systemd-analyze', args: ['--version'], wanted: 'systemd-analyze' },
   keepalived: { command: 'keepalived', args: ['--version'], wanted: 'keepalived' },
+  haproxy: { command: 'haproxy', args: ['-v'], wanted: 'HAProxy (haproxy)' },
+  helm: { command: 'helm', args: ['version'], wanted: 'Helm (helm; `.ci/install` gets it with micromamba)' },
   etcd: { command: 'etcd', args: ['--version'], wanted: 'etcd (etcd-server)' },
   etcdctl: { command: 'etcdctl', args: ['version'], wanted: 'etcdctl (etcd-client)' },
   namespaces: { command: 'unshare', args: ['--net', '--mount', 'true'], wanted: 'right to make network namespaces' },

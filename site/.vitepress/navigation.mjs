@@ -52,6 +52,8 @@ export const english = {
         'deployment/networks': 'DNS, IPv6 and NAT',
         'deployment/remoting-proxy': 'Remoting clients behind a proxy',
         'deployment/cores': 'Using several cores',
+        zones: 'Zones',
+        'second-site': 'A second site',
         etcd: 'Controllers on etcd',
         configuration: 'Configuration and logs',
       }),

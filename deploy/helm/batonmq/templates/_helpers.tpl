@@ -1,16 +1,42 @@
-{{/* Resource name of a component: (list . "broker-a") */}}
+{{/*
+Most templates take a "part": (dict "root" $ "id" "broker-a" "component" "broker" "values" .Values.brokers).
+The id names its objects and selects its pods. A server also has "conf", the text of its configuration file.
+*/}}
+
+{{/* Object name of an id: (list $ "broker-a"). A StatefulSet cannot create pods if its name is longer than 52. */}}
 {{- define "batonmq.name" -}}
-{{- printf "%s-%s" (index . 0).Release.Name (index . 1) | trunc 52 | trimSuffix "-" -}}
+{{- $root := index . 0 -}}
+{{- $name := printf "%s-%s" ($root.Values.fullnameOverride | default $root.Release.Name) (index . 1) -}}
+{{- if not (regexMatch "^[a-z][-a-z0-9]{0,51}$" $name) -}}
+{{- fail (printf "the name %s must be a DNS label of at most 52 characters that starts with a letter: set fullnameOverride" $name) -}}
+{{- end -}}
+{{- $name -}}
 {{- end -}}
 
-{{/* Selector labels of a component: (list . "broker-a") */}}
-{{- define "batonmq.selector" -}}
+{{- define "batonmq.release" -}}
 app.kubernetes.io/name: batonmq
-app.kubernetes.io/instance: {{ (index . 0).Release.Name }}
-app.kubernetes.io/component: {{ index . 1 }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
-{{/* Controller addresses for a port, optionally with peer ids: (list . 9877 true) */}}
+{{- define "batonmq.selector" -}}
+{{ include "batonmq.release" .root }}
+batonmq/part: {{ .id | quote }}
+{{- end -}}
+
+{{/* Name, namespace and labels of an object. The part may have "name" in place of the id, and more "labels". */}}
+{{- define "batonmq.metadata" -}}
+{{- $chart := .root.Chart -}}
+{{- $labels := dict
+  "app.kubernetes.io/component" .component
+  "app.kubernetes.io/version" (.root.Values.image.tag | default $chart.AppVersion | trunc 63 | trimAll "-_.")
+  "app.kubernetes.io/managed-by" .root.Release.Service
+  "helm.sh/chart" (printf "%s-%s" $chart.Name $chart.Version | replace "+" "_") -}}
+name: {{ include "batonmq.name" (list .root (.name | default .id)) }}
+namespace: {{ .root.Release.Namespace | quote }}
+labels: {{ merge $labels (include "batonmq.release" .root | fromYaml) (.labels | default dict) .root.Values.commonLabels | toYaml | nindent 2 }}
+{{- end -}}
+
+{{/* Controller addresses for a port, optionally with peer ids: (list $ 9877 true) */}}
 {{- define "batonmq.controllers" -}}
 {{- $root := index . 0 }}{{ $port := index . 1 }}{{ $id := index . 2 -}}
 {{- $name := include "batonmq.name" (list $root "controller") -}}
@@ -22,79 +48,34 @@ app.kubernetes.io/component: {{ index . 1 }}
 {{- join ";" $all -}}
 {{- end -}}
 
-{{/* Lines of a properties file: (list . own), where component keys override global ones */}}
-{{- define "batonmq.properties" -}}
-{{- range $key, $value := merge (dict) (index . 1) (index . 0).Values.properties -}}
-{{ $key }}={{ $value }}
-{{ end -}}
+{{/* A headless Service. Pods must resolve each other before they can become ready. */}}
+{{- define "batonmq.headless" -}}
+apiVersion: v1
+kind: Service
+metadata: {{ include "batonmq.metadata" . | nindent 2 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{ include "batonmq.selector" . | nindent 4 }}
 {{- end -}}
 
-{{/* Common pod settings: (list . "broker-a") */}}
-{{- define "batonmq.pod" -}}
-{{- $root := index . 0 -}}
-securityContext:
-  runAsNonRoot: true
-  runAsUser: 3000
-  runAsGroup: 3000
-  fsGroup: 3000
-  seccompProfile: { type: RuntimeDefault }
-automountServiceAccountToken: false
-{{- with $root.Values.imagePullSecrets }}
-imagePullSecrets: {{ toYaml . | nindent 2 }}
-{{- end }}
-affinity:
-  podAntiAffinity:
-    preferredDuringSchedulingIgnoredDuringExecution:
-      - weight: 100
-        podAffinityTerm:
-          topologyKey: kubernetes.io/hostname
-          labelSelector: { matchLabels: { {{- include "batonmq.selector" . | replace "\n" ", " -}} } }
+{{- define "batonmq.disruptionBudget" -}}
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {{ include "batonmq.metadata" . | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{ include "batonmq.selector" . | nindent 6 }}
 {{- end -}}
 
-{{/* Common container settings */}}
-{{- define "batonmq.container" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
-imagePullPolicy: {{ .Values.image.pullPolicy }}
-securityContext:
-  readOnlyRootFilesystem: true
-  allowPrivilegeEscalation: false
-  capabilities: { drop: [ALL] }
-startupProbe: { httpGet: { path: /healthz, port: operator }, failureThreshold: 60, periodSeconds: 5 }
-livenessProbe: { httpGet: { path: /healthz, port: operator }, failureThreshold: 6, timeoutSeconds: 5 }
-readinessProbe: { httpGet: { path: /readyz, port: operator }, periodSeconds: 5 }
-{{- end -}}
-
-{{/* Configuration and certificate mounts */}}
-{{- define "batonmq.mounts" -}}
-- { name: conf, mountPath: /conf, readOnly: true }
-{{- if .Values.tlsSecret }}
-- { name: tls, mountPath: /etc/rocketmq, readOnly: true }
-{{- end }}
-{{- end -}}
-
-{{- define "batonmq.volumes" -}}
-- { name: conf, secret: { secretName: {{ include "batonmq.name" (list . "conf") }} } }
-{{- if .Values.tlsSecret }}
-- { name: tls, secret: { secretName: {{ .Values.tlsSecret }} } }
-{{- end }}
-{{- end -}}
-
-{{/* Volume claim template: (list . storage) */}}
+{{/* The claim has no labels, because a StatefulSet cannot change them. */}}
 {{- define "batonmq.disk" -}}
 - metadata: { name: store }
   spec:
     accessModes: [ReadWriteOnce]
-    {{- with (index . 1).className }}
-    storageClassName: {{ . }}
+    {{- with .values.storage.className }}
+    storageClassName: {{ quote . }}
     {{- end }}
-    resources: { requests: { storage: {{ (index . 1).size }} } }
-{{- end -}}
-
-{{/* The checksum triggers a rolling update when the configuration changes */}}
-{{- define "batonmq.podMetadata" -}}
-labels: {{ include "batonmq.selector" . | nindent 2 }}
-annotations:
-  checksum/conf: {{ include (print (index . 0).Template.BasePath "/conf.yaml") (index . 0) | sha256sum }}
-  prometheus.io/scrape: 'true'
-  prometheus.io/port: '9870'
+    resources: { requests: { storage: {{ quote .values.storage.size }} } }
 {{- end -}}

@@ -1,58 +1,54 @@
+{{- $ids := list "controller" "proxy" "proxies" "balancer" "console" }}
 {{- range $group := .Values.brokers.groups }}
-{{- $name := include "batonmq.name" (list $ $group) }}
-{{- $part := list $ $group }}
+{{- range $isLearner := ternary (list false true) (list false) (gt (int $.Values.brokers.learners) 0) }}
+{{- $id := ternary (printf "%s-learner" $group) $group $isLearner }}
+{{- if has $id $ids }}{{ fail (printf "the name %s is taken: rename the group in brokers.groups" $id) }}{{ end }}
+{{- $ids = append $ids $id }}
+{{- $fixed := dict
+  "brokerClusterName" $.Values.cluster
+  "brokerName" $group
+  "namesrvAddr" (include "batonmq.controllers" (list $ 9876 false))
+  "enableControllerMode" true
+  "controllerAddr" (include "batonmq.controllers" (list $ 9877 false)) }}
+{{- if $isLearner }}{{ $_ := set $fixed "asyncLearner" true }}{{ end }}
+{{- $conf := include "batonmq.conf" (list $ $.Values.brokers dict $fixed) }}
+{{- $part := dict "root" $ "id" $id "component" "broker" "values" $.Values.brokers "conf" $conf }}
 ---
-apiVersion: v1
-kind: Service
-metadata: { name: {{ $name }} }
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector: {{ include "batonmq.selector" $part | nindent 4 }}
-  ports:
-    - { name: broker, port: 10911 }
+{{ include "batonmq.secret" $part }}
 ---
-# Evict at most one replica of the group at a time.
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata: { name: {{ $name }} }
-spec:
-  maxUnavailable: 1
-  selector: { matchLabels: { {{- include "batonmq.selector" $part | replace "\n" ", " -}} } }
+{{ include "batonmq.headless" $part }}
+  ports: [{ name: broker, port: 10911 }]
+---
+{{ include "batonmq.disruptionBudget" $part }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: { name: {{ $name }} }
+metadata: {{ include "batonmq.metadata" $part | nindent 2 }}
 spec:
-  serviceName: {{ $name }}
-  replicas: {{ $.Values.brokers.replicas }}
+  serviceName: {{ include "batonmq.name" (list $ $id) }}
+  replicas: {{ ternary $.Values.brokers.learners $.Values.brokers.replicas $isLearner | int }}
+  # After a full restart, the first pod cannot become ready until a replica that can be elected has started.
   podManagementPolicy: Parallel
-  selector: { matchLabels: { {{- include "batonmq.selector" $part | replace "\n" ", " -}} } }
+  selector:
+    matchLabels: {{ include "batonmq.selector" $part | nindent 6 }}
   template:
-    metadata: {{ include "batonmq.podMetadata" $part | nindent 6 }}
-    spec:
-      {{- include "batonmq.pod" $part | nindent 6 }}
+    {{- include "batonmq.pod" $part | nindent 4 }}
       # Covers the preStop hook and request forwarding after the leadership transfer.
       terminationGracePeriodSeconds: {{ add $.Values.brokers.handOverSeconds 60 }}
       containers:
-        - name: broker
-          {{- include "batonmq.container" $ | nindent 10 }}
-          command: [mqbroker, -c, /conf/{{ $group }}.conf, --property, brokerIP1=$(POD_IP)]
-          env:
-            - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
+        - {{- include "batonmq.container" $part | nindent 10 }}
+          {{ include "batonmq.command" (list $part "mqbroker" "--property brokerIP1=$POD_IP --property machineName=$NODE_NAME") }}
           lifecycle:
             preStop:
               exec:
-                command: [mqshutdown, broker, --operatorPort, '9870', --timeout, '{{ $.Values.brokers.handOverSeconds }}']
+                command: [mqshutdown, broker, --operatorPort, '9870', --timeout, '{{ int $.Values.brokers.handOverSeconds }}']
           ports:
             - { name: fast, containerPort: 10909 }
             - { name: broker, containerPort: 10911 }
             - { name: ha, containerPort: 10912 }
             - { name: operator, containerPort: 9870 }
-          resources: {{ toYaml $.Values.brokers.resources | nindent 12 }}
-          volumeMounts:
-            - { name: store, mountPath: /home/rocketmq/store }
-            {{- include "batonmq.mounts" $ | nindent 12 }}
-      volumes: {{ include "batonmq.volumes" $ | nindent 8 }}
-  volumeClaimTemplates: {{ include "batonmq.disk" (list $ $.Values.brokers.storage) | nindent 4 }}
+          volumeMounts: {{ include "batonmq.mounts" $part }}
+      volumes: {{ include "batonmq.volumes" $part }}
+  volumeClaimTemplates: {{ include "batonmq.disk" $part | nindent 4 }}
+{{- end }}
 {{- end }}

@@ -1,53 +1,41 @@
-{{- $name := include "batonmq.name" (list . "controller") }}
-{{- $part := list . "controller" }}
-# Controllers must resolve each other before they can become ready.
-apiVersion: v1
-kind: Service
-metadata: { name: {{ $name }} }
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector: {{ include "batonmq.selector" $part | nindent 4 }}
-  ports:
-    - { name: namesrv, port: 9876 }
-    - { name: controller, port: 9877 }
+{{- $fixed := dict
+  "kvConfigPath" "/home/rocketmq/store/kvConfig.json"
+  "enableControllerInNamesrv" true
+  "controllerDLegerGroup" .Release.Name
+  "controllerDLegerPeers" (include "batonmq.controllers" (list . 9877 true))
+  "controllerStorePath" "/home/rocketmq/store/controller" }}
+{{- $conf := include "batonmq.conf" (list . .Values.controllers dict $fixed) }}
+{{- $part := dict "root" . "id" "controller" "component" "controller" "values" .Values.controllers "conf" $conf }}
+{{ include "batonmq.secret" $part }}
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata: { name: {{ $name }} }
-spec:
-  maxUnavailable: 1
-  selector: { matchLabels: { {{- include "batonmq.selector" $part | replace "\n" ", " -}} } }
+{{ include "batonmq.headless" $part }}
+  ports: [{ name: namesrv, port: 9876 }, { name: controller, port: 9877 }]
+---
+{{ include "batonmq.disruptionBudget" $part }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: { name: {{ $name }} }
+metadata: {{ include "batonmq.metadata" $part | nindent 2 }}
 spec:
-  serviceName: {{ $name }}
-  replicas: {{ .Values.controllers.replicas }}
+  serviceName: {{ include "batonmq.name" (list . "controller") }}
+  replicas: {{ int .Values.controllers.replicas }}
   # Readiness requires a quorum, so an ordered start would never finish.
   podManagementPolicy: Parallel
-  selector: { matchLabels: { {{- include "batonmq.selector" $part | replace "\n" ", " -}} } }
+  selector:
+    matchLabels: {{ include "batonmq.selector" $part | nindent 6 }}
   template:
-    metadata: {{ include "batonmq.podMetadata" $part | nindent 6 }}
-    spec:
-      {{- include "batonmq.pod" $part | nindent 6 }}
-      terminationGracePeriodSeconds: 30
+    {{- include "batonmq.pod" $part | nindent 4 }}
+      terminationGracePeriodSeconds: 90
       containers:
-        - name: controller
-          {{- include "batonmq.container" . | nindent 10 }}
+        - {{- include "batonmq.container" $part | nindent 10 }}
           # The pod ordinal is the controller id.
-          command:
-            - sh
-            - -c
-            - exec mqnamesrv -c /conf/namesrv.conf --property controllerDLegerSelfId=n${HOSTNAME##*-}
+          {{ include "batonmq.command" (list $part "mqnamesrv" "--property controllerDLegerSelfId=n${HOSTNAME##*-} --property machineName=$NODE_NAME") }}
+          lifecycle:
+            preStop: { exec: { command: [mqshutdown, namesrv, --operatorPort, '9870', --timeout, '60'] } }
           ports:
             - { name: namesrv, containerPort: 9876 }
             - { name: controller, containerPort: 9877 }
             - { name: operator, containerPort: 9870 }
-          resources: {{ toYaml .Values.controllers.resources | nindent 12 }}
-          volumeMounts:
-            - { name: store, mountPath: /home/rocketmq/store }
-            {{- include "batonmq.mounts" . | nindent 12 }}
-      volumes: {{ include "batonmq.volumes" . | nindent 8 }}
-  volumeClaimTemplates: {{ include "batonmq.disk" (list . .Values.controllers.storage) | nindent 4 }}
+          volumeMounts: {{ include "batonmq.mounts" $part }}
+      volumes: {{ include "batonmq.volumes" $part }}
+  volumeClaimTemplates: {{ include "batonmq.disk" $part | nindent 4 }}

@@ -1,41 +1,54 @@
 {{- if gt (int .Values.proxy.replicas) 0 }}
-{{- $name := include "batonmq.name" (list . "proxy") }}
-{{- $part := list . "proxy" }}
+{{- $defaults := dict "remotingAccessAddr" (printf "%s.%s.svc" (include "batonmq.name" (list . "proxy")) .Release.Namespace) }}
+{{- $fixed := dict "rocketMQClusterName" .Values.cluster "namesrvAddr" (include "batonmq.controllers" (list . 9876 false)) }}
+{{- $conf := include "batonmq.conf" (list . .Values.proxy $defaults $fixed) }}
+{{- $part := dict "root" . "id" "proxy" "component" "proxy" "values" .Values.proxy "conf" $conf }}
+{{- $service := .Values.proxy.service }}
+{{ include "batonmq.secret" $part }}
+---
 apiVersion: v1
 kind: Service
-metadata: { name: {{ $name }} }
+metadata: {{ include "batonmq.metadata" $part | nindent 2 }}
+  annotations: {{ toJson ($service.annotations | default dict) }}
 spec:
-  type: {{ .Values.proxy.service.type }}
-  selector: {{ include "batonmq.selector" $part | nindent 4 }}
+  type: {{ $service.type }}
+  selector: {{ include "batonmq.selector" (dict "root" . "id" (ternary "balancer" "proxy" .Values.balancer.enabled)) | nindent 4 }}
+  {{- if .Values.balancer.enabled }}
+  # A client uses the balancer of its own node, so that the failure of another node cannot take its balancer away.
+  internalTrafficPolicy: Local
+  {{- if ne $service.type "ClusterIP" }}
+  externalTrafficPolicy: Local
+  {{- end }}
+  {{- end }}
+  # The proxy serves both protocols on one port.
   ports:
-    - { name: grpc, port: 8081 }
+    - { name: remoting, port: 8080, targetPort: clients }
+    - { name: grpc, port: 8081, targetPort: clients }
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata: { name: {{ $name }} }
-spec:
-  maxUnavailable: 1
-  selector: { matchLabels: { {{- include "batonmq.selector" $part | replace "\n" ", " -}} } }
+{{ include "batonmq.disruptionBudget" $part }}
 ---
 apiVersion: apps/v1
 kind: Deployment
-metadata: { name: {{ $name }} }
+metadata: {{ include "batonmq.metadata" $part | nindent 2 }}
 spec:
-  replicas: {{ .Values.proxy.replicas }}
-  selector: { matchLabels: { {{- include "batonmq.selector" $part | replace "\n" ", " -}} } }
+  replicas: {{ int .Values.proxy.replicas }}
+  # An additional pod may find no node that the anti-affinity allows.
+  strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 1 } }
+  # Time for the balancers to find a new pod in the DNS before the next one stops.
+  minReadySeconds: 35
+  selector:
+    matchLabels: {{ include "batonmq.selector" $part | nindent 6 }}
   template:
-    metadata: {{ include "batonmq.podMetadata" $part | nindent 6 }}
-    spec:
-      {{- include "batonmq.pod" $part | nindent 6 }}
+    {{- include "batonmq.pod" $part | nindent 4 }}
       terminationGracePeriodSeconds: 45
       containers:
-        - name: proxy
-          {{- include "batonmq.container" . | nindent 10 }}
-          command: [mqproxy, -c, /conf/proxy.conf]
+        - {{- include "batonmq.container" $part | nindent 10 }}
+          {{ include "batonmq.command" (list $part "mqproxy" "") }}
+          # A Service sends new connections to a stopping pod for a moment.
+          lifecycle: { preStop: { exec: { command: [sleep, '5'] } } }
           ports:
-            - { name: grpc, containerPort: 8081 }
+            - { name: clients, containerPort: 8080 }
             - { name: operator, containerPort: 9870 }
-          resources: {{ toYaml .Values.proxy.resources | nindent 12 }}
-          volumeMounts: {{ include "batonmq.mounts" . | nindent 12 }}
-      volumes: {{ include "batonmq.volumes" . | nindent 8 }}
+          volumeMounts: {{ include "batonmq.mounts" $part }}
+      volumes: {{ include "batonmq.volumes" $part }}
 {{- end }}

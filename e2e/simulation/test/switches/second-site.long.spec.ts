@@ -18,7 +18,11 @@ it('a learner takes over under new controllers, and a master that was elected me
   await cluster.until('the learner is ready', 20_000, () => learner.service?.notReady() === undefined);
   await cluster.createTopic('Orders', 1);
   const client = new RawClient(cluster);
-  const admin = new Admin({ host: cluster.client('admin'), nameServers: cluster.namesrvAddress, controllers: cluster.controllerAddress });
+  const admin = new Admin({
+    host: cluster.client('admin'),
+    nameServers: cluster.namesrvAddress,
+    controllers: cluster.controllerAddress,
+  });
   const elect = (name: string, id = cluster.brokerIdOf(name)!, unclean = false) =>
     settle(cluster, admin.controllers.elect('DefaultCluster', 'broker-a', id, unclean));
   for (const body of ['consumed', 'kept']) await client.send(body);

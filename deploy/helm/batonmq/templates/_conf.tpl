@@ -1,0 +1,54 @@
+{{/*
+A properties file: (list $ .Values.brokers defaults fixed). The chart's objects depend on the fixed keys and the ports.
+Not `merge`, which would not let false, 0 or "" override a value.
+*/}}
+{{- define "batonmq.conf" -}}
+{{- $root := index . 0 }}{{ $keys := index . 2 }}{{ $fixed := set (index . 3) "operatorPort" 9870 -}}
+{{- $reserved := list "listenPort" "haListenPort" "remotingListenPort" "enableRemotingLocalProxyGrpc" "storePathRootDir" "brokerIP1" "machineName" "controllerDLegerSelfId" "asyncLearner" -}}
+{{- range $properties := list $root.Values.properties (index . 1).properties -}}
+{{- range $key, $value := $properties -}}
+{{- if or (hasKey $fixed $key) (has $key $reserved) }}{{ fail (printf "the chart sets %s: remove it from properties" $key) }}{{ end -}}
+{{- $_ := set $keys $key $value -}}
+{{- end -}}
+{{- end -}}
+{{- range $key, $value := $fixed }}{{ $_ := set $keys $key $value }}{{ end -}}
+{{- range $key, $value := $keys -}}
+{{- if not (kindIs "invalid" $value) }}{{ $key }}={{ include "batonmq.value" (list $key $value) }}
+{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Helm reads every number of a values file as a float, and would print 8388608 as 8.388608e+06. */}}
+{{- define "batonmq.value" -}}
+{{- $value := index . 1 -}}
+{{- if kindIs "string" $value -}}
+{{- $value | replace "\\" "\\\\" | replace "\n" "\\n" | replace "\r" "\\r" -}}
+{{- else if and (kindIs "float64" $value) (or (ge $value 9007199254740992.0) (le $value -9007199254740992.0)) -}}
+{{- fail (printf "%s is too large for Helm to keep exactly: put it in quotes" (index . 0)) -}}
+{{- else -}}
+{{- toJson $value -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Each part has its own Secret, so that its pods can read no other's keys. */}}
+{{- define "batonmq.secret" -}}
+apiVersion: v1
+kind: Secret
+metadata: {{ include "batonmq.metadata" . | nindent 2 }}
+stringData:
+  server.conf: | {{- .conf | trimSuffix "\n" | nindent 4 }}
+{{- end -}}
+
+{{- define "batonmq.existingSecret" -}}
+{{- if .conf }}{{ ternary .values.existingSecret .root.Values.existingSecret (hasKey .values "existingSecret") }}{{ end -}}
+{{- end -}}
+
+{{/* The command of a server: (list part "mqbroker" "--property ..."). The existing Secret is appended in memory. */}}
+{{- define "batonmq.command" -}}
+{{- $script := printf "exec %s -c /conf/server.conf %s" (index . 1) (index . 2) -}}
+{{- if include "batonmq.existingSecret" (index . 0) -}}
+{{- $append := `set -e; for file in /conf/server.conf /conf-secret/*; do cat "$file"; echo; done >/conf-merged/server.conf` -}}
+{{- $script = printf "%s; exec %s -c /conf-merged/server.conf %s" $append (index . 1) (index . 2) -}}
+{{- end -}}
+command: [sh, -c, {{ trim $script | quote }}]
+{{- end -}}

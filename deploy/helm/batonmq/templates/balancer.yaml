@@ -1,0 +1,31 @@
+{{- if and .Values.balancer.enabled (gt (int .Values.proxy.replicas) 0) }}
+{{- $proxies := printf "%s.%s.svc.%s" (include "batonmq.name" (list . "proxies")) .Release.Namespace .Values.clusterDomain }}
+{{- $file := .Files.Get "files/haproxy.cfg" | replace "${PROXIES}" $proxies }}
+{{- $part := dict "root" . "id" "balancer" "component" "balancer" "values" .Values.balancer "image" .Values.balancer.image "checksumOf" $file }}
+{{ include "batonmq.headless" (dict "root" . "id" "proxy" "name" "proxies" "component" "proxy") }}
+  ports: [{ name: clients, port: 8080 }]
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {{ include "batonmq.metadata" $part | nindent 2 }}
+data:
+  haproxy.cfg: | {{- $file | trimSuffix "\n" | nindent 4 }}
+---
+# A Service alone keeps sending to the pods of a dead node for most of a minute, and never closes their connections.
+apiVersion: apps/v1
+kind: DaemonSet
+metadata: {{ include "batonmq.metadata" $part | nindent 2 }}
+spec:
+  updateStrategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }
+  selector:
+    matchLabels: {{ include "batonmq.selector" $part | nindent 6 }}
+  template:
+    {{- include "batonmq.pod" $part | nindent 4 }}
+      containers:
+        - {{- include "batonmq.container" $part | nindent 10 }}
+          command: [haproxy, -W, -db, -f, /conf/haproxy.cfg]
+          ports: [{ name: clients, containerPort: 8080 }]
+          readinessProbe: { tcpSocket: { port: clients }, initialDelaySeconds: 3 }
+          volumeMounts: [{ name: conf, mountPath: /conf, readOnly: true }]
+      volumes: [{ name: conf, configMap: { name: {{ include "batonmq.name" (list . "balancer") }} } }]
+{{- end }}

@@ -42,12 +42,12 @@ interopSuite('the procedure for a second site', ['namespaces'], () => {
     await run('mqadmin updateSubGroup -n $FIRST -c DefaultCluster -g billing');
     await send('$FIRST', 'order-1');
     await run('mqadmin skipAccumulatedMessage -n $FIRST -g billing -t Orders');
-    await send('$FIRST', 'order-2');
     const sentMs = Date.now();
+    await send('$FIRST', 'order-2');
     const saved = 'cat data/quick-start/broker-n1/config/consumerOffset.json';
     await until(saved, /Orders@billing"\s*:\s*\{\s*"?0"?\s*:\s*1\b/);
     await eventually(10_000, 'the learner has caught up', async () => {
-      const [, time = ''] = /caughtUpTime\s*: (\S+)/.exec(await follow('Record the loss')) ?? [];
+      const [, time = ''] = /lastMessageTime\s*: (\S+)/.exec(await follow('Record the loss')) ?? [];
       return Date.parse(time) > sentMs;
     });
 

@@ -257,10 +257,17 @@ export class ReplicationService implements ReplicaGroup {
     return this.wasMember || (this.options.asyncLearner && this.client.caughtUpMs !== undefined);
   }
 
-  /** Unless master: ms since this replica last had all that its master had confirmed, or since its start. */
-  behindMs(): number | undefined {
+  /**
+   * Unless master: ms since this replica last had all that its master had confirmed. Packets carry no time and may be
+   * read long after they were sent, so the age of the last message counts unless the master is known to be idle.
+   * @param lastStoredMs storeTimestamp of the last message in the log; 0 if there is none
+   */
+  behindMs(lastStoredMs: number): number | undefined {
     if (this.roles.own.role === 'master') return undefined;
-    return Math.round(this.host.clock.monotonicMs() - (this.client.caughtUpMs ?? this.startedMs));
+    const { clock } = this.host;
+    const sinceCaughtUpMs = clock.monotonicMs() - (this.client.caughtUpMs ?? this.startedMs);
+    const ageMs = this.client.isMasterIdle || lastStoredMs === 0 ? 0 : clock.wallMs() - lastStoredMs;
+    return Math.round(Math.max(sinceCaughtUpMs, ageMs));
   }
 
   canAccept(): Acceptance {

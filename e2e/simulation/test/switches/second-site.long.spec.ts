@@ -1,6 +1,8 @@
 import { Admin } from '@batonmq/admin';
-import { RequestCode } from '@batonmq/remoting';
+import { RequestCode, type OutgoingRequest } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
+import { allowErrorLogs } from '../error-logs';
+import { send } from '../proxied/relayed-cluster';
 import { RawClient, bodiesOf, settle } from '../raw-client';
 
 const QUEUE = { consumerGroup: 'billing', topic: 'Orders', queueId: '0' };
@@ -37,7 +39,7 @@ it('a learner takes over under new controllers, and a master that was elected me
     await elect(firstSite.find((one) => one !== cluster.master)!.name);
     await cluster.world.run(3000);
   }
-  expect(learner.service?.replication?.behindMs()).toBeGreaterThan(9000);
+  expect(learner.service?.replication?.behindMs(0)).toBeGreaterThan(9000);
   const oldMaster = cluster.master!;
 
   cluster.heal();
@@ -61,4 +63,46 @@ it('a learner takes over under new controllers, and a master that was elected me
   expect(extFields['offset']).toBe('1');
   // They keep the only copies of the lost message until an operator decides.
   expect(cluster.groupState()?.syncStateSet).toEqual([learnerId]);
+});
+
+it('a learner that reads old packets reports the time of its last message, also after a restart', async () => {
+  const cluster = new SimulatedCluster({ seed: 2, pace: 'default', brokers: 2, learners: 1, controllers: 1 });
+  await cluster.start();
+  await cluster.createTopic('Orders', 1);
+  const [learner, { remoting }, { clock }] = [cluster.learners[0]!, new RawClient(cluster), cluster.client('clock')];
+  const call = (address: string, request: OutgoingRequest) => settle(cluster, remoting.invoke(address, request, 3000));
+  const behindMs = () => learner.service!.replication!.behindMs(learner.service!.core.store.status().lastTimestamp)!;
+  const reportedMs = async (): Promise<number> => {
+    const { body } = await call(learner.address, { code: RequestCode.GET_BROKER_RUNTIME_INFO });
+    return Date.parse((JSON.parse(String(body)) as { table: { lastMessageTime: string } }).table.lastMessageTime);
+  };
+  await call(cluster.master!.address, send('broker-a'));
+  await cluster.world.run(15_000);
+  expect(behindMs()).toBeLessThan(6500);
+
+  learner.machine.freeze(10_000);
+  const sends: { startMs: number; end: number }[] = [];
+  for (let count = 0; count < 200; count++) {
+    const startMs = clock.wallMs();
+    await call(cluster.master!.address, send('broker-a', 'x'.repeat(3000)));
+    sends.push({ startMs, end: cluster.master!.service!.core.store.log.maxOffset() });
+    await cluster.world.run(20);
+  }
+  for (const { name } of cluster.brokers) if (name !== learner.name) cluster.crash(name, { silent: true });
+  await cluster.world.run(7000);
+
+  const copied = learner.service!.core.store.log.maxOffset();
+  const firstLost = sends.find(({ end }) => end > copied)!;
+  const expectLossIsCovered = async (): Promise<void> => {
+    const earlyMs = firstLost.startMs - (await reportedMs());
+    expect(earlyMs).toBeGreaterThanOrEqual(0);
+    expect(earlyMs).toBeLessThan(200);
+    expect(behindMs()).toBeGreaterThanOrEqual(clock.wallMs() - firstLost.startMs);
+  };
+  await expectLossIsCovered();
+  // The transfer ended within a record.
+  allowErrorLogs(/truncating the log after its last valid record/);
+  cluster.restart(learner.name);
+  await cluster.world.run(5000);
+  await expectLossIsCovered();
 });

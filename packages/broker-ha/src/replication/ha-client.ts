@@ -57,6 +57,8 @@ const MAX_RETRY_MS = 1000;
 const COMPLETE_POLL_MS = 20;
 /** After this long, a master that lacks the assigned epoch is assumed not to record empty epochs. */
 const UNRECORDED_EPOCH_MS = 1000;
+/** Packets that are read closer together than this may all have waited in the network's buffers. */
+const BACKLOG_GAP_MS = 1000;
 
 /** Replicates from the assigned master. Failures are retried indefinitely with backoff. */
 export class HaClient {
@@ -72,6 +74,7 @@ export class HaClient {
   /** The master's confirm offset in its last packet, on any connection. */
   private masterConfirm = 0;
   private caughtUpAtMs: number | undefined;
+  private bodyAtMs = -Infinity;
   private readonly backoff: Backoff;
   private readonly logLimiter: OncePerMinute;
 
@@ -90,6 +93,11 @@ export class HaClient {
   /** When this process last received the end of its master's confirmed log; undefined if it never has. Monotonic. */
   get caughtUpMs(): number | undefined {
     return this.caughtUpAtMs;
+  }
+
+  /** Whether the master has reported, well after the last message arrived, that it has no further ones. */
+  get isMasterIdle(): boolean {
+    return this.caughtUpAtMs !== undefined && this.caughtUpAtMs - this.bodyAtMs > BACKLOG_GAP_MS;
   }
 
   /** Whether it has caught up once, and is replicating as a full member. */
@@ -197,6 +205,7 @@ export class HaClient {
       onPacket: ({ confirmOffset, offset, bodyBytes }) => {
         this.masterConfirm = confirmOffset;
         const end = bodyBytes > 0 ? offset + bodyBytes : this.log.maxOffset();
+        if (bodyBytes > 0) this.bodyAtMs = link.lastReadMs;
         if (end >= confirmOffset) this.caughtUpAtMs = link.lastReadMs;
         this.backoff.reset();
       },

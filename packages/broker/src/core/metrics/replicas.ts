@@ -5,7 +5,7 @@ import type { BrokerCore } from '../core';
 type Slave = HaStatus['haConnectionInfo'][number];
 
 /** Replication metrics. RocketMQ has no equivalent. */
-export function replicaMetrics({ role, replication }: BrokerCore): Metric[] {
+export function replicaMetrics({ role, replication, store }: BrokerCore): Metric[] {
   const slaves = (): readonly Slave[] =>
     replication === undefined
       ? []
@@ -33,7 +33,7 @@ export function replicaMetrics({ role, replication }: BrokerCore): Metric[] {
       ...{ name: 'batonmq_slave_delay', kind: 'gauge', unit: 'milliseconds' },
       help: 'on a slave or learner: time since it was last caught up; also grows while it is disconnected',
       *read() {
-        const value = replication?.behindMs();
+        const value = replication?.behindMs(store.status().lastTimestamp);
         if (value !== undefined) yield { labels: {}, value };
       },
     },

@@ -14,8 +14,10 @@ const RATIO_UNKNOWN = '-1';
  * GET_BROKER_RUNTIME_INFO (28), used by mqadmin's clusterList and brokerStatus (broker.md 11.1).
  * @returns the rate sampler, which the caller starts and stops
  */
-export function routeRuntimeInfo(core: BrokerCore, paths: StorePaths): { start(): void; stop(): void } {
-  const { requests, runtimeInfo, host, store, traffic, role } = core;
+export function routeRuntimeInfo(
+  { requests, runtimeInfo, host, store, traffic, role }: BrokerCore,
+  paths: StorePaths,
+): { start(): void; stop(): void } {
   const bootMs = host.clock.wallMs();
   const rates = new StoreRates(host, store, traffic, requests.counts);
   requests.handle(Requests.GetBrokerRuntimeInfo, ({ reply }) => reply({}, { table: runtimeInfo.table() }));
@@ -25,7 +27,6 @@ export function routeRuntimeInfo(core: BrokerCore, paths: StorePaths): { start()
     ...requestTimes(requests.counts, rates.sendLatencies()),
     ...storeInfo(store),
     ...diskInfo(host, paths, store.log.maxOffset() === 0),
-    ...caughtUpInfo(core),
     brokerVersionDesc: 'V5_3_3',
     brokerVersion: String(PROTOCOL_VERSION),
     brokerActive: String(role.current === 'master'),
@@ -34,12 +35,6 @@ export function routeRuntimeInfo(core: BrokerCore, paths: StorePaths): { start()
     runtime: uptimeText(host.clock.wallMs() - bootMs),
   }));
   return rates;
-}
-
-/** On a slave that has been in sync: it has every message that was confirmed before this time. */
-function caughtUpInfo({ host, replication }: BrokerCore): Record<string, string> {
-  const behindMs = replication?.hasBeenInSync ? replication.behindMs() : undefined;
-  return behindMs === undefined ? {} : { caughtUpTime: new Date(host.clock.wallMs() - behindMs).toISOString() };
 }
 
 /** Tools expect Java's thread pool statistics. They are 0 because requests are handled as they are read. */
@@ -81,6 +76,8 @@ function storeInfo(store: MessageStore): Record<string, string> {
     // Always 0 in RocketMQ too; rocketmq-exporter drops all runtime metrics without it.
     dispatchMaxBuffer: '0',
     earliestMessageTimeStamp: String(first === undefined ? -1 : decodeMessage(first).storeTimestamp),
+    // By the master's clock. Store times never decrease along the log, so a replica lacks no earlier message.
+    lastMessageTime: status.lastTimestamp > 0 ? new Date(status.lastTimestamp).toISOString() : 'none',
     dispatchBehindBytes: String(Math.max(0, behind)),
     commitLogMinOffset: String(Math.max(0, store.log.minOffset())),
     commitLogMaxOffset: String(store.log.maxOffset()),

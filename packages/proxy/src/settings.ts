@@ -61,6 +61,11 @@ export const proxyConfig = schema('proxy', {
     max: 65535,
     unit: 'port',
   }),
+  remotingSendTimeoutMillis: int(3000, {
+    doc: 'the shortest send timeout of the remoting clients; the proxy responds to a send within 5/6 of it',
+    min: 100,
+    unit: 'ms',
+  }),
   enableRemotingLocalProxyGrpc: flag(true, { doc: 'also accept gRPC on the remoting port' }),
   useEndpointPortFromRequest: flag(true, {
     doc: 'advertise the port that the client used; RocketMQ defaults to false, which fails behind a port mapping',

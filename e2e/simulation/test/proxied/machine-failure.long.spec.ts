@@ -1,7 +1,8 @@
+import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
-import { RawClient, switchMaster } from '../raw-client';
+import { RawClient, settle, switchMaster } from '../raw-client';
 import { createProxy } from './proxied-run';
-import { send } from './relayed-cluster';
+import { A, RelayedCluster, send } from './relayed-cluster';
 
 /** One group of three with the timing and the acknowledgements of deploy/conf/zones, and a client that never retries. */
 async function start(seed: number) {
@@ -47,4 +48,41 @@ describe.each([1, 2, 3])('no send through the proxy fails (seed %i)', (seed) => 
     await cluster.world.run(1000);
     expect([...seen.codes]).toEqual([0]);
   });
+});
+
+it('a new master with too few replicas holds sends, but not queue locks or offsets', async () => {
+  const brokerProperties = { minInSyncReplicas: '2' };
+  const cluster = new SimulatedCluster({ seed: 2, pace: 'default', brokers: 2, controllers: 1, brokerProperties });
+  await cluster.start();
+  await cluster.createTopic('Orders', 1);
+  const { remoting } = new RawClient(cluster);
+  const next = cluster.brokers.find((one) => one !== cluster.master)!;
+  cluster.kill(cluster.master!.name);
+  await cluster.until('the slave is master', 20_000, () => next.service?.role.isMaster === true);
+  await cluster.world.run(100);
+  const mqSet = [{ topic: 'Orders', brokerName: 'broker-a', queueId: 0 }];
+  const offset = { consumerGroup: 'billing', topic: 'Orders', queueId: '0', commitOffset: '0' };
+  const requests = [
+    {
+      code: RequestCode.LOCK_BATCH_MQ,
+      body: Buffer.from(JSON.stringify({ consumerGroup: 'billing', clientId: 'one', mqSet })),
+    },
+    { code: RequestCode.UPDATE_CONSUMER_OFFSET, header: offset },
+    send('broker-a'),
+  ];
+  const startMs = cluster.world.now();
+  const wereHeld = requests.map((one) =>
+    remoting.invoke(next.address, one, 3000).then(() => cluster.world.now() - startMs > 500),
+  );
+  expect(await settle(cluster, Promise.all(wereHeld))).toEqual([false, false, true]);
+});
+
+it.each([
+  [{}, ResponseCode.SYSTEM_ERROR],
+  [{ remotingSendTimeoutMillis: 10_000 }, ResponseCode.SUCCESS],
+])('with %j, a send to a master that pauses for 6 s ends with code %i', async (proxyKeys, code) => {
+  const run = await RelayedCluster.start({ pace: 'default', proxyKeys });
+  await run.call(send(A));
+  run.master(A).machine.freeze(6000);
+  expect(await settle(run.cluster, run.client.invoke(run.proxy.nameServer, send(A), 10_000))).toMatchObject({ code });
 });

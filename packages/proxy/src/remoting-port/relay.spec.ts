@@ -32,6 +32,7 @@ it('passes only declared fields between a broker and a client', async () => {
     groups,
     nameServers: { route: jest.fn() },
     access: undefined,
+    sendTimeoutMs: 3000,
     payerOf: jest.fn(),
   };
   const relay = new Relay(deps, client as unknown as Peer);

@@ -1,6 +1,12 @@
 import { isNotMaster, type NameServers } from '@batonmq/cluster-client';
 import { codeOf, textOf, type Host } from '@batonmq/host';
-import { defineRequest, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
+import {
+  defineRequest,
+  sendRequests,
+  variantOf,
+  type RequestCatalog,
+  type RequestDeclaration,
+} from '@batonmq/protocol';
 import {
   RemotingClient,
   ResponseCode,
@@ -23,7 +29,7 @@ import { mergeResponses, mergeRuleOf } from './merged-requests';
 import { Registration } from './registration';
 import type { ReplicaGroups } from './replica-groups';
 
-/** @source DefaultMQProducer.sendMsgTimeout, ClientConfig.mqClientApiTimeout */
+/** @source ClientConfig.mqClientApiTimeout */
 const CLIENT_TIMEOUT_MS = 3000;
 /**
  * The part of a client's timeout that the proxy may use. A client that times out closes its connection, which carries
@@ -47,6 +53,8 @@ export interface RelayDeps {
   readonly nameServers: Pick<NameServers, 'route'>;
   readonly groups: Pick<ReplicaGroups, 'names' | 'substitute' | 'failed' | 'served'>;
   readonly access: Pick<ProxyAccess, 'verifiedSignerOf'> | undefined;
+  /** How long clients wait for the response to a send. */
+  readonly sendTimeoutMs: number;
   readonly payerOf: (request: RemotingCommand, peer: Peer) => Payer;
 }
 
@@ -79,14 +87,15 @@ export class Relay {
   }
 
   /**
-   * Forwards a request to the groups that serve it, and responds before the client's default timeout.
+   * Forwards a request to the groups that serve it, and responds before the client's timeout.
    * @param isAbandoned whether the response can no longer be delivered
    * @throws if the request is malformed, or one-way and was not delivered, which only a log line can report
    */
   async forward(request: RemotingCommand, isAbandoned = () => false): Promise<Response> {
     const type = this.deps.catalog.get(request.code) ?? UNDECLARED;
     const pollMs = Math.min(LONGEST_POLL_MS, type.pollTimeOf(request));
-    const waitMs = TIMEOUT_SHARE * (type.clientTimeoutMs ?? CLIENT_TIMEOUT_MS) + pollMs;
+    const timeoutMs = variantOf(sendRequests, request.code) ? this.deps.sendTimeoutMs : type.clientTimeoutMs;
+    const waitMs = TIMEOUT_SHARE * (timeoutMs ?? CLIENT_TIMEOUT_MS) + pollMs;
     const deadlineMs = this.deps.host.clock.monotonicMs() + waitMs;
     const call = { request, type, deadlineMs, isAbandoned: () => this.isStopped || isAbandoned() };
     this.registration.record(request);

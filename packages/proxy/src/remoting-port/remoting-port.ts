@@ -58,7 +58,7 @@ export class RemotingPort implements Lifecycle {
 
   constructor(
     private readonly host: Host,
-    config: ProxySettings,
+    private readonly config: ProxySettings,
     private readonly deps: RemotingPortDeps,
     serveGrpc: (connection: Connection) => void,
   ) {
@@ -146,7 +146,8 @@ export class RemotingPort implements Lifecycle {
   }
 
   private addClient(peer: Peer): Client {
-    const relay = new Relay({ ...this.deps, host: this.host, groups: this.groups }, peer);
+    const sendTimeoutMs = this.config.remotingSendTimeoutMillis;
+    const relay = new Relay({ ...this.deps, host: this.host, groups: this.groups, sendTimeoutMs }, peer);
     const connection = new ClientConnection(peer, () => {
       relay.stop();
       if (this.clients.get(peer.id) === client) this.clients.delete(peer.id);

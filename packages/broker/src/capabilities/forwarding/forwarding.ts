@@ -2,6 +2,7 @@ import { brokerConfig, part, remotingServerConfig, schema } from '@batonmq/confi
 import { ForwardingHeader, Requests, pullRequests, sendRequests, variantOf } from '@batonmq/protocol';
 import {
   PROTOCOL_LANGUAGE,
+  RequestCode,
   ResponseCode,
   commandOf,
   type RemotingCommand,
@@ -25,9 +26,11 @@ const LATE_MS = 5000;
 /** How long to hold a request for an epoch that this broker has not yet entered. A role change takes a few ms. */
 const HOLD_MS = 200;
 
-/** How long a new master holds requests while it has fewer than `minInSyncReplicas`: every election empties the set. */
+/** How long a new master holds writes while it has fewer than `minInSyncReplicas`: every election empties the set. */
 const REJOIN_MS = 2000;
 const REJOIN_POLL_MS = 10;
+
+const ACKS: readonly number[] = [RequestCode.ACK_MESSAGE, RequestCode.BATCH_ACK_MESSAGE];
 
 const COMMIT_FLAG = 1;
 
@@ -81,7 +84,7 @@ export const forwarding = capability(keys, (core, settings) => {
         if (!isMaster) drain.recordActivity();
         return forwarder.forward(request, client);
       case 'serve':
-        if (rejoining !== undefined && arrival.needsMaster) return rejoining.then(() => decide(request, client));
+        if (rejoining !== undefined && isWrite(code)) return rejoining.then(() => decide(request, client));
         if (!isMaster && variantOf(pullRequests, code)) forwardCommit(request);
         return undefined;
     }
@@ -91,6 +94,12 @@ export const forwarding = capability(keys, (core, settings) => {
   async function hold(request: RemotingCommand, client: Origin, limitMs: number): Promise<Response | undefined> {
     const leftMs = limitMs - host.clock.monotonicMs();
     return leftMs > 0 && (await watch.next(host.timers, leftMs)) ? decide(request, client, limitMs) : notMaster;
+  }
+
+  /** Whether too few replicas would make it fail. A request that a retry can duplicate appends to the log. */
+  function isWrite(code: number): boolean {
+    const { servedBy, retry } = core.catalog.get(code) ?? {};
+    return servedBy === 'master' && (retry === 'deduplicate' || retry === 'at-least-once' || ACKS.includes(code));
   }
 
   async function waitForSlaves(): Promise<void> {

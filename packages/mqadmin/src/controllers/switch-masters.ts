@@ -1,5 +1,5 @@
 import { ClientError, type MasterSwitch, type PlacedReplica, type SwitchGoal } from '@batonmq/admin';
-import { textOf } from '@batonmq/host';
+import { codeOf, textOf } from '@batonmq/host';
 import { flag, text } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { controllers } from './groups';
@@ -20,7 +20,13 @@ export const switchMasters = subcommand({
           `${brokerName} returns to ${from.address} after 30 s, by brokerElectionPriority: stop it before then`,
         );
     for (const obstacle of obstacles) printNote(obstacle);
-    if (switches.length > 0) await confirmAction(...switches.map((one) => `switch ${describe(one)}`));
+    try {
+      if (switches.length > 0) await confirmAction(...switches.map((one) => `switch ${describe(one)}`));
+    } catch (error) {
+      // A preview fails if the real run would, so that a script can rely on it.
+      if (codeOf(error) !== 'DRY_RUN' || obstacles.length === 0) throw error;
+      return { json: { switches: [], problems: obstacles }, lines: [textOf(error)], failed: true };
+    }
     const done: MasterSwitch[] = [];
     const problems = [...obstacles];
     for (const one of switches) {

@@ -139,6 +139,44 @@ interopSuite('the Helm chart', ['helm', 'python'], () => {
     expect(find(await renderChart({ fullnameOverride: 'shop' }, release), 'StatefulSet', 'broker-a')).toBeDefined();
   });
 
+  it('gives proxies the same times on machines, in Compose and in the chart', async () => {
+    const keysIn = (file: string) => [...parseProperties(readFileSync(join(CHART, '../..', file), 'utf8'))];
+    const times = Object.fromEntries(keysIn('conf/zones/proxy.conf').filter(([key]) => /Milli?s$/.test(key)));
+    expect(Object.keys(times)).toHaveLength(4);
+    expect(Object.fromEntries(keysIn('compose/conf/proxy.conf'))).toMatchObject(times);
+    expect(keysOf(await renderChart({}), 'proxy')).toMatchObject(times);
+  });
+
+  it('balances over ready proxies only, and restarts a balancer that hangs', async () => {
+    const all = await renderChart({});
+    expect(find(all, 'Service', 'proxies').spec).toMatchObject({ publishNotReadyAddresses: false });
+    expect(find(all, 'Service', 'broker-a').spec).toMatchObject({ publishNotReadyAddresses: true });
+    expect(find(all, 'DaemonSet', 'balancer').spec.template!.spec.containers[0]).toMatchObject({
+      livenessProbe: { httpGet: { port: 'health' } },
+      lifecycle: { preStop: {} },
+    });
+  });
+
+  it('keeps a digest out of the version label', async () => {
+    const all = await renderChart({ image: { tag: `1.2.3@sha256:${'a'.repeat(64)}` } });
+    expect(find(all, 'StatefulSet', 'broker-a').metadata.labels['app.kubernetes.io/version']).toBe('1.2.3');
+  });
+
+  it('serves the console under the names of its Service', async () => {
+    const all = await renderChart({ console: { enabled: true, login: true } });
+    expect(find(all, 'Deployment', 'console').spec.template!.spec.containers[0].command.slice(-2)).toEqual([
+      '--allowedHosts',
+      'shop-console,shop-console.queues,shop-console.queues.svc,shop-console.queues.svc.cluster.local',
+    ]);
+  });
+
+  it('admits trusted peers to the controllers and to replication', async () => {
+    const trusted = [{ ipBlock: { cidr: '10.9.0.0/16' } }];
+    const all = await renderChart({ networkPolicy: { clients: [], monitoring: [], trusted } });
+    const ports: unknown = expect.arrayContaining([{ port: 9877 }, { port: 10912 }]);
+    expect(find(all, 'NetworkPolicy', 'ingress').spec).toMatchObject({ ingress: [{}, { from: trusted, ports }] });
+  });
+
   it('admits no client if the list of clients is empty', async () => {
     const all = await renderChart({ networkPolicy: { clients: [], monitoring: [] } });
     const own = { podSelector: { matchLabels: { 'app.kubernetes.io/instance': 'shop' } } };

@@ -53,6 +53,8 @@ brokers:
   properties:
     # Acknowledge a send only when every replica that could be elected has it.
     allAckInSyncStateSet: true
+    # With three replicas, this rejects sends rather than acknowledge a single copy.
+    # minInSyncReplicas: 2
   # Timeout of the preStop hook, which waits until stopping is safe and leadership is transferred.
   handOverSeconds: 120
   storage: { size: 100Gi, className: '' }
@@ -76,7 +78,7 @@ console:
   enabled: false
   # Needs access control. Without it the console has no Service, and is reached by kubectl port-forward.
   login: false
-  # Flags of mqconsole, such as --readOnly or --allowedHosts.
+  # Flags of mqconsole, such as --readOnly. --allowedHosts replaces the names of the Service.
   args: []
   resources: { requests: { cpu: 100m, memory: 128Mi }, limits: { memory: 512Mi } }
 
@@ -84,6 +86,8 @@ networkPolicy:
   enabled: true
   # Who may use the client ports. Default: the pods of this namespace.
   clients: [{ podSelector: {} }]
+  # Who may reach the controllers and replication too: mqadmin outside the release's pods, or a learner at another site.
+  trusted: []
   # Who may read metrics. Default: the pods of all namespaces.
   monitoring: [{ namespaceSelector: {} }]
 

@@ -28,7 +28,7 @@ batonmq/part: {{ .id | quote }}
 {{- $chart := .root.Chart -}}
 {{- $labels := dict
   "app.kubernetes.io/component" .component
-  "app.kubernetes.io/version" (.root.Values.image.tag | default $chart.AppVersion | trunc 63 | trimAll "-_.")
+  "app.kubernetes.io/version" (.root.Values.image.tag | default $chart.AppVersion | splitList "@" | first | trunc 63 | trimAll "-_.")
   "app.kubernetes.io/managed-by" .root.Release.Service
   "helm.sh/chart" (printf "%s-%s" $chart.Name $chart.Version | replace "+" "_") -}}
 name: {{ include "batonmq.name" (list .root (.name | default .id)) }}
@@ -48,14 +48,14 @@ labels: {{ merge $labels (include "batonmq.release" .root | fromYaml) (.labels |
 {{- join ";" $all -}}
 {{- end -}}
 
-{{/* A headless Service. Pods must resolve each other before they can become ready. */}}
+{{/* A headless Service. Pods must resolve each other before they can become ready, unless the part has "readyOnly". */}}
 {{- define "batonmq.headless" -}}
 apiVersion: v1
 kind: Service
 metadata: {{ include "batonmq.metadata" . | nindent 2 }}
 spec:
   clusterIP: None
-  publishNotReadyAddresses: true
+  publishNotReadyAddresses: {{ not .readyOnly }}
   selector: {{ include "batonmq.selector" . | nindent 4 }}
 {{- end -}}
 

@@ -2,7 +2,8 @@
 {{- $proxies := printf "%s.%s.svc.%s" (include "batonmq.name" (list . "proxies")) .Release.Namespace .Values.clusterDomain }}
 {{- $file := .Files.Get "files/haproxy.cfg" | replace "${PROXIES}" $proxies }}
 {{- $part := dict "root" . "id" "balancer" "component" "balancer" "values" .Values.balancer "image" .Values.balancer.image "checksumOf" $file }}
-{{ include "batonmq.headless" (dict "root" . "id" "proxy" "name" "proxies" "component" "proxy") }}
+# Lists only proxies that know a master. HAProxy's own check shows no more than that the process responds.
+{{ include "batonmq.headless" (dict "root" . "id" "proxy" "name" "proxies" "component" "proxy" "readyOnly" true) }}
   ports: [{ name: clients, port: 8080 }]
 ---
 apiVersion: v1
@@ -24,7 +25,10 @@ spec:
       containers:
         - {{- include "batonmq.container" $part | nindent 10 }}
           command: [haproxy, -W, -db, -f, /conf/haproxy.cfg]
-          ports: [{ name: clients, containerPort: 8080 }]
+          ports: [{ name: clients, containerPort: 8080 }, { name: health, containerPort: 8404 }]
+          # A Service sends new connections to a stopping pod for a moment.
+          lifecycle: { preStop: { exec: { command: [sleep, '5'] } } }
+          livenessProbe: { httpGet: { path: /healthz, port: health }, failureThreshold: 3, timeoutSeconds: 5 }
           readinessProbe: { tcpSocket: { port: clients }, initialDelaySeconds: 3 }
           volumeMounts: [{ name: conf, mountPath: /conf, readOnly: true }]
       volumes: [{ name: conf, configMap: { name: {{ include "batonmq.name" (list . "balancer") }} } }]

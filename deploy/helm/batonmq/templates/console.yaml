@@ -2,7 +2,9 @@
 {{- $part := dict "root" . "id" "console" "component" "console" "values" .Values.console }}
 {{- $command := list "mqconsole" "-n" (include "batonmq.controllers" (list . 9876 false)) "-a" (include "batonmq.controllers" (list . 9877 false)) }}
 {{- if .Values.console.login }}
-{{- $command = concat $command (list "--login" "--host" "0.0.0.0") }}
+{{- $name := include "batonmq.name" (list . "console") }}{{ $qualified := printf "%s.%s" $name .Release.Namespace }}
+{{- $hosts := list $name $qualified (printf "%s.svc" $qualified) (printf "%s.svc.%s" $qualified .Values.clusterDomain) }}
+{{- $command = concat $command (list "--login" "--host" "0.0.0.0" "--allowedHosts" (join "," $hosts)) }}
 apiVersion: v1
 kind: Service
 metadata: {{ include "batonmq.metadata" $part | nindent 2 }}

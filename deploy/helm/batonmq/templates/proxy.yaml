@@ -1,5 +1,11 @@
 {{- if gt (int .Values.proxy.replicas) 0 }}
-{{- $defaults := dict "remotingAccessAddr" (printf "%s.%s.svc" (include "batonmq.name" (list . "proxy")) .Release.Namespace) }}
+{{- /* deploy/conf/zones/proxy.conf explains the times. */}}
+{{- $defaults := dict
+  "remotingAccessAddr" (printf "%s.%s.svc" (include "batonmq.name" (list . "proxy")) .Release.Namespace)
+  "defaultInvisibleTimeMills" 10000
+  "renewAheadTimeMillis" 5000
+  "renewSchedulePeriodMillis" 1000
+  "grpcClientConsumerMaxLongPollingTimeoutMillis" 5000 }}
 {{- $fixed := dict "rocketMQClusterName" .Values.cluster "namesrvAddr" (include "batonmq.controllers" (list . 9876 false)) }}
 {{- $conf := include "batonmq.conf" (list . .Values.proxy $defaults $fixed) }}
 {{- $part := dict "root" . "id" "proxy" "component" "proxy" "values" .Values.proxy "conf" $conf }}

@@ -44,7 +44,8 @@ interopSuite('the procedure for a second site', ['namespaces'], () => {
     await run('mqadmin skipAccumulatedMessage -n $FIRST -g billing -t Orders');
     const sentMs = Date.now();
     await send('$FIRST', 'order-2');
-    const saved = 'cat data/quick-start/broker-n1/config/consumerOffset.json';
+    // It is in the journal or, after a checkpoint, in consumerOffset.json.
+    const saved = 'grep -rah Orders@billing data/quick-start/broker-n1/config';
     await until(saved, /Orders@billing"\s*:\s*\{\s*"?0"?\s*:\s*1\b/);
     await eventually(10_000, 'the learner has caught up', async () => {
       const [, time = ''] = /lastMessageTime\s*: (\S+)/.exec(await follow('Record the loss')) ?? [];

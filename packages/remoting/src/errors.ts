@@ -1,4 +1,5 @@
 import { BatonError } from '@batonmq/host';
+import type { ExtFields } from './command';
 
 /** Values of `RemotingError.code`. */
 export type RemotingErrorCode =
@@ -26,6 +27,8 @@ export class RequestRejected extends BatonError<'REQUEST_REJECTED'> {
   constructor(
     readonly responseCode: number,
     remark: string,
+    /** Header fields of the response. */
+    readonly responseHeader?: ExtFields,
   ) {
     super('REQUEST_REJECTED', remark);
   }

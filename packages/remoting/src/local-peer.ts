@@ -1,4 +1,4 @@
-import { textOf, type Cancel, type Clock, type Logger, type Timers } from '@batonmq/host';
+import { type Cancel, type Clock, type Logger, type Timers } from '@batonmq/host';
 import {
   FLAG_ONEWAY,
   FLAG_RESPONSE,
@@ -10,7 +10,7 @@ import {
   type Response,
 } from './command';
 import { RemotingError } from './errors';
-import { nextPeerId, codeOfFailure, type Peer } from './peer';
+import { nextPeerId, responseToFailure, type Peer } from './peer';
 import type { RequestRouter } from './router';
 
 /** A server in the same process, called without a socket (like Netty's LocalChannel). */
@@ -100,7 +100,7 @@ export class LocalPeer implements Peer {
   }
 
   fail(request: RemotingCommand, error: unknown): void {
-    this.respond(request, { code: codeOfFailure(this.host.log, this, request, error), remark: textOf(error) });
+    this.respond(request, responseToFailure(this.host.log, this, request, error));
   }
 
   close(): void {

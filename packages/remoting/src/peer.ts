@@ -59,9 +59,9 @@ interface Pending {
 let lastPeerId = 0;
 export const nextPeerId = (): number => (lastPeerId += 1);
 
-/** Maps an error to a response code. Logs SYSTEM_ERROR only; other codes are deliberate rejections. */
-export function codeOfFailure(log: Logger, peer: Peer, request: RemotingCommand, error: unknown): number {
-  const { responseCode } = error as Partial<RequestRejected>;
+/** Maps an error to a response. Logs SYSTEM_ERROR only; other codes are deliberate rejections. */
+export function responseToFailure(log: Logger, peer: Peer, request: RemotingCommand, error: unknown): Response {
+  const { responseCode, responseHeader: header } = error as Partial<RequestRejected>;
   const code = responseCode ?? ResponseCode.SYSTEM_ERROR;
   // RocketMQ also uses SYSTEM_ERROR for ordinary outcomes, such as a statistic that does not exist.
   if (code === ResponseCode.SYSTEM_ERROR) {
@@ -70,7 +70,7 @@ export function codeOfFailure(log: Logger, peer: Peer, request: RemotingCommand,
       'request failed',
     );
   }
-  return code;
+  return { code, remark: textOf(error), ...(header && { header }) };
 }
 
 /**
@@ -157,7 +157,7 @@ export class RemotingPeer implements Peer, FrameHolder {
   }
 
   fail(request: RemotingCommand, error: unknown): void {
-    this.respond(request, { code: codeOfFailure(this.host.log, this, request, error), remark: textOf(error) });
+    this.respond(request, responseToFailure(this.host.log, this, request, error));
   }
 
   invoke(request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand> {

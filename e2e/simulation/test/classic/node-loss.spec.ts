@@ -1,5 +1,6 @@
 import { Requests } from '@batonmq/protocol';
-import { ResponseCode } from '@batonmq/remoting';
+import { RequestCode, ResponseCode } from '@batonmq/remoting';
+import { allowErrorLogs } from '../error-logs';
 import { bodiesOf } from '../raw-client';
 import { Pair } from './pair';
 
@@ -87,8 +88,59 @@ describe('an offset that was committed at the slave', () => {
     expect(await offsetsAfterReturn(pair, 'billing', 'new')).toEqual([12, 7]);
   });
 
+  it('is adopted by a master that crashed before it saved its latest offset', async () => {
+    const pair = await startPair();
+    await pair.ask('master', commit('billing', 8));
+    await pair.cluster.until('the copy', 2000, () => pair.slave.core.offsets.query(topic, 'billing', 0) === 8);
+    await lose(pair, 'master');
+    await pair.ask('slave', commit('billing', 12));
+    pair.boot('master');
+    await pair.cluster.until('the start', 9000, () => pair.master?.core.role.isMaster === true);
+    expect(pair.master.core.offsets.query(topic, 'billing', 0)).toBe(5);
+    expect(await offsetsAfterReturn(pair, 'billing')).toEqual([12]);
+  });
+
+  it.each([
+    ['the slave has', true],
+    ['the slave lacks too', false],
+  ])('does not skip new messages at a master that lost messages which %s', async (_which, isCopied) => {
+    const pair = await startPair({ brokerRole: 'ASYNC_MASTER' });
+    allowErrorLogs(/commit log is corrupt|truncating the log/);
+    // Until the first 20 messages are flushed.
+    await pair.cluster.world.run(6000);
+    const [master, slave] = [pair.node('master').name, pair.node('slave').name];
+    if (!isCopied) pair.cluster.partition([master], [slave]);
+    await pair.send(topic, 8);
+    if (isCopied) await pair.level();
+    pair.cluster.crash(master);
+    await pair.cluster.until('the slave is alone', 60_000, () => pair.slave.core.slaveCommits.isWithoutMaster);
+    expect((await pair.ask('slave', commit('billing', 28))).code).toBe(ResponseCode.SUCCESS);
+    pair.cluster.partition([master], [slave]);
+    pair.boot('master');
+    await pair.cluster.world.run(5000);
+    expect(pair.master.store.maxOffsetInQueue(topic, 0)).toBeLessThan(28);
+    await pair.send(topic, 10);
+    pair.cluster.heal();
+    await pair.cluster.world.run(20_000);
+    expect(pair.master.core.offsets.query(topic, 'billing', 0)).toBe(isCopied ? 5 : 20);
+  });
+
+  it('is adopted by a master without request 352, and while the master rejects another one', async () => {
+    const pair = await startPair();
+    await lose(pair, 'master');
+    for (const group of ['rejected', 'billing']) await pair.ask('slave', commit(group, 12));
+    pair.node('master').onCreated(({ core }) =>
+      core.requests.intercept(({ code, extFields }) => {
+        if (code === RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG) return { code: ResponseCode.REQUEST_CODE_NOT_SUPPORTED };
+        return extFields['consumerGroup'] === 'rejected' ? { code: ResponseCode.SYSTEM_ERROR } : undefined;
+      }),
+    );
+    expect(await offsetsAfterReturn(pair, 'billing')).toEqual([12]);
+  });
+
   it.each([
     ['a later commit', commit('billing', 15), 15],
+    ['a reset by committing', commit('billing', 0), 0],
     [
       'a reset',
       Requests.InvokeBrokerToResetOffset.request({ topic, group: 'billing', queueId: 0, timestamp: -1, offset: 2 }),

@@ -55,8 +55,8 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
         ResponseCode.INVALID_PARAMETER,
         `offset ${commitOffset} is past the end of the recreated topic ${topic}`,
       );
-    offsets.commit(topic, consumerGroup, queueId, commitOffset);
     slaveCommits.record(topic, consumerGroup, queueId, commitOffset);
+    offsets.commit(topic, consumerGroup, queueId, commitOffset);
     return { code: ResponseCode.SUCCESS };
   });
 

@@ -93,8 +93,8 @@ export class PhysicalQueues {
     if (this.isHere(where)) {
       const { offsets, offsetChanges, slaveCommits } = this.deps;
       if (offsetChanges.isPending(topic, consumerGroup, where.queueId)) return;
-      offsets.commit(topic, consumerGroup, where.queueId, offset);
-      return slaveCommits.record(topic, consumerGroup, where.queueId, offset);
+      slaveCommits.record(topic, consumerGroup, where.queueId, offset);
+      return offsets.commit(topic, consumerGroup, where.queueId, offset);
     }
     const header = Requests.UpdateConsumerOffset.header.encodeSome({ consumerGroup, commitOffset: offset });
     const { code, remark } = await this.invoke(topic, where, RequestCode.UPDATE_CONSUMER_OFFSET, header);

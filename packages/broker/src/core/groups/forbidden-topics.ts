@@ -1,3 +1,5 @@
+import { liteQueueName } from '@batonmq/message';
+import { Requests, popRetryTopic } from '@batonmq/protocol';
 import { RequestCode, RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { Metadata } from '../metadata/metadata';
 import type { MetadataChange, MetadataTable } from '../metadata/metadata-table';
@@ -6,6 +8,24 @@ import { rowsOf } from '../replicated-table';
 
 const FIELD = 'forbiddenTable';
 const READ_BIT = 4;
+
+/** @source ForbiddenType */
+const FORBIDDEN_TYPES = { broker: 1, group: 2, topic: 3, broadcasting: 4, subscription: 5 };
+
+/** NO_PERMISSION, with the header field that tells a consumer what is forbidden (broker.md 6.2). */
+export const readForbidden = (type: keyof typeof FORBIDDEN_TYPES, remark: string): RequestRejected =>
+  new RequestRejected(
+    ResponseCode.NO_PERMISSION,
+    remark,
+    Requests.PullMessage.response.header.encodeSome({ forbiddenType: FORBIDDEN_TYPES[type] }),
+  );
+
+/** Whether `name` is the topic, one of its lite topics, or holds the group's pop retries of it. */
+const hasMessagesOf = (topic: string, group: string, name: string): boolean =>
+  name === topic ||
+  name.startsWith(liteQueueName(topic, '')) ||
+  name === popRetryTopic(topic, group, 1) ||
+  name === popRetryTopic(topic, group, 2);
 
 /** A group's forbidden operations, as bits by topic. */
 type Row = Readonly<Record<string, number>>;
@@ -27,12 +47,12 @@ export class ForbiddenTopics {
   }
 
   /** @throws RequestRejected NO_PERMISSION */
-  requireReadable(group: string, topic: string): void {
-    if (!this.isReadable(group, topic))
-      throw new RequestRejected(
-        ResponseCode.NO_PERMISSION,
-        `the consumer group[${group}] is forbidden for topic[${topic}]`,
-      );
+  requireReadable(group: string, name: string): void {
+    const row = this.table.get(group);
+    if (row === undefined) return;
+    const topic = Object.keys(row).find((one) => !this.isReadable(group, one) && hasMessagesOf(one, group, name));
+    if (topic !== undefined)
+      throw readForbidden('subscription', `the consumer group[${group}] is forbidden for topic[${topic}]`);
   }
 
   /** The change that allows or forbids one topic. The group's other topics keep their state. */

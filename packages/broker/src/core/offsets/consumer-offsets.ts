@@ -50,6 +50,7 @@ export class ConsumerOffsets {
   /** Keys changed by a metadata record. They are journaled with it, because it is not replayed afterwards. */
   private readonly confirmed = new Set<string>();
   private readonly resetListeners: ((reset: OffsetReset) => void)[] = [];
+  private readonly overwriteListeners: ((key: string, offset: number) => void)[] = [];
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'random' | 'timers'>,
@@ -86,6 +87,11 @@ export class ConsumerOffsets {
     this.resetListeners.push(listener);
   }
 
+  /** Adds a listener that gets the {@link resetKey} and old value of each offset that a copy from the master changes. */
+  onOverwritten(listener: (key: string, offset: number) => void): void {
+    this.overwriteListeners.push(listener);
+  }
+
   lastReset(topic: string, group: string, queueId: number): OffsetReset | undefined {
     return this.resets.get(resetKey(topic, group, queueId));
   }
@@ -106,6 +112,9 @@ export class ConsumerOffsets {
 
   private set(key: string, queueId: number, offset: number, isCopied: boolean): void {
     if (!this.table.has(key)) this.count(key, 1);
+    const old = isCopied ? this.table.get(key, queueId) : undefined;
+    if (old !== undefined && old !== offset)
+      for (const listener of this.overwriteListeners) listener(`${key}@${queueId}`, old);
     if (this.table.set(key, queueId, offset)) this.share.changed(key, true, isCopied);
   }
 

@@ -13,6 +13,7 @@ import {
 } from '@batonmq/remoting';
 import { readThrough, resume } from '../../core/archive';
 import type { BrokerCore } from '../../core/core';
+import { readForbidden } from '../../core/groups/forbidden-topics';
 import type { SubscriptionGroup } from '../../core/groups/subscription-groups';
 import { PERM_READ } from '../../core/topics/topic-config';
 import { SuspendedPulls, type SuspendedPull } from './suspended-pulls';
@@ -105,8 +106,8 @@ export class PullProcessor {
     // Only on arrival: after a wait, the commit could overwrite an offset reset.
     const commits = stage === 'new' && (pull.sysFlag & COMMIT_FLAG) !== 0 && pull.commitOffset >= 0;
     if (commits && !this.deps.offsetChanges.isOfDeletedTopic(pull.topic, pull.queueId, pull.commitOffset)) {
-      this.deps.offsets.commit(pull.topic, pull.consumerGroup, pull.queueId, pull.commitOffset);
       this.deps.slaveCommits.record(pull.topic, pull.consumerGroup, pull.queueId, pull.commitOffset);
+      this.deps.offsets.commit(pull.topic, pull.consumerGroup, pull.queueId, pull.commitOffset);
     }
     const result = queues.read(
       pull.consumerGroup,
@@ -173,9 +174,9 @@ export class PullProcessor {
   private check(request: RemotingCommand, pull: Pull): SubscriptionGroup {
     const { topics, groups } = this.deps;
     if ((this.deps.config.brokerPermission & PERM_READ) === 0)
-      throw new RequestRejected(ResponseCode.NO_PERMISSION, 'the broker pulling message is forbidden');
+      throw readForbidden('broker', 'the broker pulling message is forbidden');
     if (request.code === RequestCode.LITE_PULL_MESSAGE && !this.deps.config.litePullMessageEnable) {
-      throw new RequestRejected(ResponseCode.NO_PERMISSION, 'the broker for lite pull message is forbidden');
+      throw readForbidden('broker', 'the broker for lite pull message is forbidden');
     }
     const group = groups.find(pull.consumerGroup);
     if (group === undefined)
@@ -183,14 +184,13 @@ export class PullProcessor {
         ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
         `subscription group [${pull.consumerGroup}] does not exist`,
       );
-    if (!group.consumeEnable)
-      throw new RequestRejected(ResponseCode.NO_PERMISSION, `subscription group no permission, ${pull.consumerGroup}`);
+    if (!group.consumeEnable) throw readForbidden('group', `subscription group no permission, ${pull.consumerGroup}`);
     groups.forbidden.requireReadable(pull.consumerGroup, pull.topic);
     const topic = topics.get(pull.topic);
     if (topic === undefined)
       throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${pull.topic}] not exist, apply first please!`);
     if ((topic.perm & PERM_READ) === 0)
-      throw new RequestRejected(ResponseCode.NO_PERMISSION, `the topic[${pull.topic}] pulling message is forbidden`);
+      throw readForbidden('topic', `the topic[${pull.topic}] pulling message is forbidden`);
     if (pull.queueId < 0 || pull.queueId >= topic.readQueueNums) {
       throw new RequestRejected(
         ResponseCode.INVALID_PARAMETER,
@@ -206,10 +206,7 @@ export class PullProcessor {
     if ((pull.sysFlag & SUBSCRIPTION_FLAG) !== 0) return filters.compile(pull.expressionType, pull.subscription);
     const state = clients.consumerGroup(pull.consumerGroup);
     if (state?.messageModel === 'BROADCASTING' && !group.consumeBroadcastEnable)
-      throw new RequestRejected(
-        ResponseCode.NO_PERMISSION,
-        `the consumer group[${pull.consumerGroup}] can not consume by broadcast way`,
-      );
+      throw readForbidden('broadcasting', `the consumer group[${pull.consumerGroup}] can not consume by broadcast way`);
     const subscription = state?.subscriptions.get(pull.topic);
     if (subscription === undefined) {
       throw new RequestRejected(

@@ -19,7 +19,7 @@ import { invalid } from './topics/catalog';
 
 const { AckMessage, ChangeMessageInvisibleTime, Notification, PopMessage, PullMessage, SearchOffsetByTimestamp } =
   Requests;
-const { CloneGroupOffset, InvokeBrokerToResetOffset } = Requests;
+const { CloneGroupOffset, InvokeBrokerToResetOffset, UpdateConsumerOffset } = Requests;
 
 const declaration = { keys, requests: [Requests.PopLiteMessage, Requests.LiteSubscriptionCtl, ...adminRequests] };
 
@@ -64,6 +64,14 @@ export const liteTopics = capability(declaration, (core, settings) => {
       InvokeBrokerToResetOffset,
       (request) => service.catalog.group(InvokeBrokerToResetOffset.header.field(request, 'group') ?? ''),
       ({ header }) => Promise.reject(hasNoOffsets(header.group)),
+    ),
+    variant(
+      UpdateConsumerOffset,
+      (request) => {
+        const { consumerGroup, topic } = UpdateConsumerOffset.header.of(request);
+        return service.catalog.group(consumerGroup)?.parent === topic;
+      },
+      ({ header }) => Promise.reject(hasNoOffsets(header.consumerGroup)),
     ),
     variant(
       CloneGroupOffset,

@@ -1,7 +1,7 @@
-import { encodeBatch, pair } from '@batonmq/message';
+import { encodeBatch, liteQueueName, pair } from '@batonmq/message';
 import { prometheusText } from '@batonmq/metrics';
 import { Requests } from '@batonmq/protocol';
-import { RemotingClient, RequestCode } from '@batonmq/remoting';
+import { RemotingClient, RequestCode, type OutgoingRequest } from '@batonmq/remoting';
 import { EXPIRING, PARENT, liteFixture, numbers } from './fixture';
 
 describe('a lite topic', () => {
@@ -226,7 +226,9 @@ describe('a lite topic', () => {
 });
 
 it('rejects changes of consumer offsets for a lite group, which would have no effect', async () => {
-  const { cluster, run } = await liteFixture();
+  const { cluster, admin, run } = await liteFixture();
+  const plan = await run(admin.offsets.planOfflineReset('gateway', PARENT, 0));
+  await expect(run(plan.apply())).rejects.toThrow('gateway is a lite group');
   const operator = new RemotingClient(cluster.client('operator'));
   for (const request of [
     Requests.InvokeBrokerToResetOffset.request({ topic: PARENT, group: 'gateway', queueId: -1, timestamp: 0 }),
@@ -234,5 +236,25 @@ it('rejects changes of consumer offsets for a lite group, which would have no ef
   ]) {
     const { remark } = await run(operator.invoke(cluster.master?.address ?? '', request, 3000));
     expect(remark).toContain('gateway is a lite group');
+  }
+});
+
+it('gives a group no message of a lite topic whose parent it is forbidden to read', async () => {
+  const { cluster, consume, send, run } = await liteFixture();
+  const operator = new RemotingClient(cluster.client('operator'));
+  const ask = (request: OutgoingRequest) => run(operator.invoke(cluster.master?.address ?? '', request, 3000));
+  const { consumer, received } = await consume('c');
+  await run(consumer.subscribe('a'));
+  await cluster.world.run(1000);
+  await ask(Requests.UpdateAndGetGroupForbidden.request({ group: 'gateway', topic: PARENT, readable: false }));
+  await send('a', 'secret');
+  await cluster.world.run(1000);
+  expect(received).toEqual([]);
+  const pull = { consumerGroup: 'gateway', queueId: 0, queueOffset: 0, maxMsgNums: 1, sysFlag: 4, subscription: '*' };
+  for (const target of [{ topic: PARENT, liteTopic: 'a' }, { topic: liteQueueName(PARENT, 'a') }]) {
+    const response = await ask(
+      Requests.PullMessage.request({ ...pull, ...target, commitOffset: 0, subVersion: 0, suspendTimeoutMillis: 0 }),
+    );
+    expect(response).toMatchObject({ code: 16, extFields: { forbiddenType: '5' } });
   }
 });

@@ -29,9 +29,9 @@ it('a static topic is remapped from two groups to one: offsets continue and old 
   expect(new Set(String(stats.body).match(/"consumerOffset":-?\d+/g))).toEqual(new Set(['"consumerOffset":-1']));
   // A consumer learns of a reset at its next pull, as a logical offset.
   const consumer = { topic: 'fixed', queueId: String(moving), consumerGroup: 'reset' };
-  const pull = () =>
+  const pull = (queueOffset = '10000') =>
     groups.invoke('broker-b', RequestCode.PULL_MESSAGE, {
-      ...{ ...consumer, queueOffset: '10000', maxMsgNums: '1', sysFlag: '5', commitOffset: '10000' },
+      ...{ ...consumer, queueOffset, maxMsgNums: '1', sysFlag: '5', commitOffset: '10000' },
       ...{ subscription: '*', subVersion: '0' },
     });
   await pull();
@@ -40,6 +40,13 @@ it('a static topic is remapped from two groups to one: offsets continue and old 
   expect((await groups.invoke('broker-b', RequestCode.QUERY_CONSUMER_OFFSET, consumer)).extFields['offset']).toBe(
     '10001',
   );
+  // The present broker also forbids the part of the queue that the previous one has.
+  await groups.invoke('broker-b', RequestCode.UPDATE_AND_GET_GROUP_FORBIDDEN, {
+    topic: 'fixed',
+    group: 'reset',
+    readable: 'false',
+  });
+  expect((await pull('0')).code).toBe(ResponseCode.NO_PERMISSION);
   const again = await settle(cluster, admin.staticTopics.move('fixed', ['broker-b']));
   expect(again.moves).toEqual([]);
 });

@@ -13,6 +13,7 @@ export class ReadRequests {
     const { core, catalog } = this.service;
     const { topic, liteTopic = '', queueOffset, maxMsgNums } = header;
     this.service.requireReadable(topic);
+    core.groups.forbidden.requireReadable(header.consumerGroup, topic);
     const { queue, first, end } = catalog.bounds(topic, liteTopic);
     const at = (nextBeginOffset: number): Response =>
       reply({ suggestWhichBrokerId: 0, nextBeginOffset, minOffset: first, maxOffset: end });

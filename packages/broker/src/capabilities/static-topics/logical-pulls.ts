@@ -27,7 +27,7 @@ const { SUCCESS, PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED } = R
  */
 export class LogicalPulls {
   constructor(
-    private readonly core: Pick<BrokerCore, 'role' | 'requests' | 'queues'>,
+    private readonly core: Pick<BrokerCore, 'role' | 'requests' | 'queues' | 'groups'>,
     private readonly physical: PhysicalQueues,
     /** Commits the offset included in a pull. */
     private readonly commit: (queue: LeaderQueue, consumerGroup: string, offset: number) => void,
@@ -35,6 +35,8 @@ export class LogicalPulls {
 
   pull(request: RemotingCommand, peer: Peer, queue: LeaderQueue): Response | undefined | Promise<Response> {
     const pull = Requests.PullMessage.header.of(request);
+    // An earlier broker of the queue does not know what this one forbids.
+    this.core.groups.forbidden.requireReadable(pull.consumerGroup, queue.topic);
     const from = itemAt(queue, pull.queueOffset);
     const isLast = from === queue.leader;
     // Only the last item receives new messages, so earlier items are not long-polled.

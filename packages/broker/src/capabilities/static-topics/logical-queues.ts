@@ -32,7 +32,7 @@ export class LogicalQueues {
   private readonly translations: Readonly<Record<number, Translate>>;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'role' | 'requests' | 'queues'>,
+    private readonly core: Pick<BrokerCore, 'role' | 'requests' | 'groups' | 'queues'>,
     private readonly table: MappingTable,
     private readonly physical: PhysicalQueues,
   ) {

@@ -172,6 +172,8 @@ export function onlyDefault<T>(spec: KeySpec<T>, remedy: string): KeySpec<T> {
     remedy,
     read(value) {
       const result = spec.read(value);
+      // An empty text configures nothing.
+      if (result.ok && result.value === '') return result;
       return !result.ok || result.value === spec.fallback ? result : { ok: false, expected };
     },
   };

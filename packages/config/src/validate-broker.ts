@@ -21,6 +21,8 @@ export type ValidatedKeys = Pick<
   | 'fetchControllerAddrByDnsLookup'
   | 'haListenPort'
   | 'inSyncReplicas'
+  | 'indexFileWriteEnable'
+  | 'indexRocksDBEnable'
   | 'listenPort'
   | 'minInSyncReplicas'
   | 'namesrvAddr'
@@ -39,6 +41,13 @@ export function validateBroker(config: ValidatedKeys): string[] {
   checkAddresses('namesrvAddr', config.namesrvAddr ?? '');
   checkPorts(config);
   checkMode(config);
+  if (config.indexRocksDBEnable && !config.indexFileWriteEnable) {
+    throw invalid(
+      'indexRocksDBEnable',
+      'with indexFileWriteEnable=false left the key index in RocksDB, which BatonMQ cannot read',
+      'run RocketMQ with indexFileWriteEnable=true until the older messages have expired, or remove both keys and accept that key queries miss them',
+    );
+  }
   return warningsFor(config);
 }
 
@@ -102,6 +111,8 @@ function warningsFor(config: ValidatedKeys): string[] {
   if (config.namesrvAddr === undefined) {
     warnings.push(`without name servers, clients and replicas cannot find this broker: ${NAME_THE_NAME_SERVERS}`);
   }
+  if (config.indexRocksDBEnable) warnings.push('indexRocksDBEnable has no effect; key queries use the index files');
+  if (!config.indexFileWriteEnable) warnings.push('indexFileWriteEnable has no effect; use messageIndexEnable=false');
   if (config.enableControllerMode && config.enableAutoInSyncReplicas) {
     warnings.push('enableAutoInSyncReplicas has no effect in controller mode; allAckInSyncStateSet=true does the same');
   }

@@ -183,6 +183,20 @@ test.each([
   expect(() => readConfig([brokerConfig, remotingClientConfig], parseProperties(line), 'x')).toThrow(remedy);
 });
 
+test('an empty socksProxyConfig is accepted, since it configures no proxy', () => {
+  expect(readConfig([remotingClientConfig], parseProperties('socksProxyConfig='), 'x').warnings).toEqual([]);
+});
+
+test('a key index that is only in RocksDB stops the start; either key alone is a warning', () => {
+  const validate = (...lines: string[]): string =>
+    validateBroker(
+      readConfig([brokerConfig, remotingServerConfig], parseProperties(lines.join('\n')), 'x').values,
+    ).join();
+  expect(() => validate('indexRocksDBEnable=true', 'indexFileWriteEnable=false')).toThrow(/key index in RocksDB/);
+  expect(validate('indexRocksDBEnable=true')).toContain('indexRocksDBEnable has no effect');
+  expect(validate('indexFileWriteEnable=false')).toContain('indexFileWriteEnable has no effect');
+});
+
 test("accepts the proxy's keys of RocketMQ's ACL 2.0 guide, also next to the switch of earlier releases", () => {
   const lines = [
     'authenticationMetadataProvider=org.apache.rocketmq.proxy.auth.ProxyAuthenticationMetadataProvider',

@@ -39,6 +39,12 @@ export const rejectedBrokerKeys = {
     flag(false, { doc: 'keeps open transactions in RocksDB' }),
     drain('open transactions'),
   ),
+  indexRocksDBEnable: flag(false, {
+    doc: 'RocketMQ keeps a key index in RocksDB; rejected with `indexFileWriteEnable=false`',
+  }),
+  indexFileWriteEnable: flag(true, {
+    doc: 'RocketMQ keeps a key index in files; BatonMQ follows `messageIndexEnable`',
+  }),
   readOnlyCommitLogStorePaths: onlyDefault(
     optionalText({ fileOnly: true, doc: 'read-only commit log directories, comma-separated' }),
     'their messages would not be found; add the directories to storePathCommitLog, and remove the key',

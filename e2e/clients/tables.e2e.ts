@@ -29,9 +29,9 @@ interopSuite(
 );
 
 const code = (text: string): string => `\`${text}\``;
-const differenceRows = KNOWN_DIFFERENCES.map(({ what, tables, reason }) => {
-  const subjects = Object.values(tables ?? {}).flat();
-  return [tables === undefined ? what : `${what}: ${subjects.map(code).join(', ')}`, reason];
+const differenceRows = KNOWN_DIFFERENCES.map(({ what, tables = {}, responses, permissions, reason }) => {
+  const subjects = [...Object.values(tables).flat(), ...Object.keys({ ...responses, ...permissions })];
+  return [subjects.length === 0 ? what : `${what}: ${subjects.map(code).join(', ')}`, reason];
 });
 
 it.each([

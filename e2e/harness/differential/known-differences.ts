@@ -4,6 +4,10 @@ export interface KnownDifference {
   readonly reason: string;
   /** Lines of `tableDifferences`, by table. `*` stands for any text. */
   readonly tables?: Readonly<Record<string, readonly string[]>>;
+  /** Entries of `responseDifferences`, by step. */
+  readonly responses?: Readonly<Record<string, string>>;
+  /** The permissions that BatonMQ and RocketMQ require, by step. */
+  readonly permissions?: Readonly<Record<string, readonly [ours: string, java: string]>>;
 }
 
 const TABLES: readonly KnownDifference[] = [
@@ -46,7 +50,7 @@ const TABLES: readonly KnownDifference[] = [
   {
     what: 'Keys that are reported as unknown',
     reason: '`messageIndexEnable` switches the key index, and the cluster is `brokerClusterName`.',
-    tables: { key: ['indexFileReadEnable', 'indexFileWriteEnable', 'clusterName', 'configName'] },
+    tables: { key: ['indexFileReadEnable', 'clusterName', 'configName'] },
   },
   {
     what: 'Keys of tiered storage that are reported as unknown',
@@ -82,6 +86,11 @@ const TABLES: readonly KnownDifference[] = [
     what: 'Keys outside the schema of the proxy',
     reason: 'The `mqproxy` command reads them before it starts a proxy.',
     tables: { key: ['proxyMode', 'brokerConfigPath'] },
+  },
+  {
+    what: 'The keys of `BrokerContainerConfig` are not compared',
+    reason:
+      'The `tables` suite does not load the container’s jar. The keys of the brokers in a container are compared.',
   },
   {
     what: 'Defaults that are only written differently',
@@ -169,6 +178,95 @@ const TABLES: readonly KnownDifference[] = [
   },
 ];
 
+const ALSO_SUB = ['Topic:Orders Get|Sub', 'Topic:Orders Get'] as const;
+
+const REQUESTS: readonly KnownDifference[] = [
+  {
+    what: 'Another response code',
+    reason: 'A slave forwards sends, so that old routes keep working.',
+    responses: { 'SEND_MESSAGE_V2, at a slave': 'code 0, Java 2' },
+  },
+  {
+    what: 'Another response code',
+    reason: 'A Java slave accepts the change and loses it at its next sync.',
+    responses: { 'UPDATE_AND_CREATE_TOPIC, at a slave': 'code 1, Java 0' },
+  },
+  {
+    what: 'Another response code',
+    reason: 'TOPIC_NOT_EXIST is more specific.',
+    responses: { 'QUERY_CONSUME_QUEUE, unknown names': 'code 17, Java 1' },
+  },
+  {
+    what: 'Another response code',
+    reason: 'Replicas compare logs by epoch; there is no such offset.',
+    responses: { RESET_MASTER_FLUSH_OFFSET: 'code 1, Java 0' },
+  },
+  {
+    what: 'Another response code',
+    reason: 'Replicas relay replies to each other with it, so it is served.',
+    responses: { PUSH_REPLY_MESSAGE_TO_CLIENT: 'code 1, Java 3' },
+  },
+  {
+    what: 'Requests that are not supported',
+    reason: 'They are for RocksDB stores and acting masters, which BatonMQ does not have.',
+    responses: {
+      CHECK_ROCKSDB_CQ_WRITE_PROGRESS: 'code 3, Java 0',
+      EXPORT_ROCKSDB_CONFIG_TO_JSON: 'code 3, Java 1',
+      POP_ROLLBACK: 'code 3, Java 0',
+      NOTIFY_MIN_BROKER_ID_CHANGE: 'code 3, Java 1',
+      SWITCH_TIMER_ENGINE: 'code 3, Java 29',
+    },
+  },
+  {
+    what: 'Further requests',
+    reason: 'RocketMQ 5.5.1 added them.',
+    responses: { DELETE_TOPIC_IN_BROKER_LIST: 'code 0, Java 3', DELETE_SUBSCRIPTION_GROUP_LIST: 'code 0, Java 3' },
+  },
+  {
+    what: 'A rejected pop has no header fields',
+    reason: 'RocketMQ sends zeros, which clients do not read.',
+    responses: { 'POP_MESSAGE, unknown names': 'lacks invisibleTime, popTime, restNum, reviveQid' },
+  },
+  {
+    what: 'Response fields that are left out',
+    reason: 'Only super users see passwords, even with access control off.',
+    responses: { AUTH_GET_USER: 'lacks body.password (string)', AUTH_LIST_USER: 'lacks body[].password (string)' },
+  },
+  {
+    what: 'Response fields that are left out',
+    reason: 'They are computed getters and in-memory tables, which fastjson also writes.',
+    responses: {
+      QUERY_CONSUME_TIME_SPAN: `lacks ${['consume', 'max', 'min'].map((one) => `body.consumeTimeSpanSet[].${one}TimeStampStr (string)`).join(', ')}`,
+      GET_ALL_CONSUMER_OFFSET: 'lacks body.groupTopicMap, body.pullOffsetTable',
+    },
+  },
+  {
+    what: 'Response fields that are left out',
+    reason: 'They are empty; only registrations at name servers fill them.',
+    responses: {
+      GET_ALL_TOPIC_CONFIG: 'lacks body.topicQueueMappingDetailMap.*.currIdMap, body.topicQueueMappingInfoMap',
+    },
+  },
+  {
+    what: 'Other permissions',
+    reason: 'See [access control](access-control.md).',
+    permissions: {
+      GET_MAX_OFFSET: ALSO_SUB,
+      GET_MIN_OFFSET: ALSO_SUB,
+      GET_EARLIEST_MSG_STORETIME: ALSO_SUB,
+      SEARCH_OFFSET_BY_TIMESTAMP: ALSO_SUB,
+      POLLING_INFO: ['Group:poppers Get|Sub, Topic:Orders Get|Sub', 'Group:poppers Get, Topic:Orders Get'],
+      CONSUMER_SEND_MSG_BACK: ['Group:billing Sub, Topic:Orders Sub', 'Group:billing Sub'],
+      VIEW_MESSAGE_BY_ID: ['Topic:* Get|List', 'Topic:Orders Get'],
+      CONSUME_MESSAGE_DIRECTLY: ['Group:billing Sub, Topic:* Get|List', 'Group:billing Sub, Topic:Orders Sub'],
+      CLONE_GROUP_OFFSET: [
+        'Group:billing Get, Group:poppers Update, Topic:Orders Update',
+        'Group:poppers Update, Topic:Orders Update',
+      ],
+    },
+  },
+];
+
 const BEHAVIOR: readonly KnownDifference[] = [
   {
     what: 'A new group gets offset 0 in an empty queue, not QUERY_NOT_FOUND',
@@ -181,10 +279,6 @@ const BEHAVIOR: readonly KnownDifference[] = [
   {
     what: 'The pull offset in a group’s statistics moves only when messages are returned',
     reason: 'It is there to count the messages in flight.',
-  },
-  {
-    what: 'A rejected pop has no header fields',
-    reason: 'RocketMQ sends zeros, which clients do not read.',
   },
   {
     what: 'A message that is popped or peeked from an LMQ names the LMQ as its topic',
@@ -211,6 +305,11 @@ const BEHAVIOR: readonly KnownDifference[] = [
     reason: 'Both offsets lead to the same message.',
   },
   {
+    what: 'BatonMQ’s mqadmin shows offset 0 for a moved queue of a static topic until the group commits at its new broker',
+    reason:
+      'It does not ask the previous broker, so the lag that it shows may be wrong. Consumers resume at the right offset.',
+  },
+  {
     what: 'The minimum offset of an empty `BatchCQ` queue is 0, not -1',
     reason: 'It is 0 for every other empty queue, and clients start to pull from it.',
   },
@@ -227,7 +326,7 @@ const BEHAVIOR: readonly KnownDifference[] = [
     reason: 'Another half message may belong to a transaction that was rolled back.',
   },
   {
-    what: 'Resetting or cloning the offsets of a lite group is rejected',
+    what: 'Resetting, cloning or committing the offsets of a lite group is rejected',
     reason: 'It would not move the group.',
   },
   {
@@ -245,7 +344,15 @@ const BEHAVIOR: readonly KnownDifference[] = [
 ];
 
 /** Every difference from RocketMQ's tables, and the known differences in behavior. */
-export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [...BEHAVIOR, ...TABLES];
+export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [...BEHAVIOR, ...REQUESTS, ...TABLES];
+
+/** The entries about responses and permissions, by step. One that no longer applies fails the differential suite too. */
+export const responseDifferenceList = Object.fromEntries(
+  KNOWN_DIFFERENCES.flatMap(({ responses = {} }) => Object.entries(responses)),
+);
+export const permissionDifferenceList = Object.fromEntries(
+  KNOWN_DIFFERENCES.flatMap(({ permissions = {} }) => Object.entries(permissions)),
+);
 
 /** The entries about tables, as `<table> <subject>` and a pattern for it. */
 export const tablePatterns = KNOWN_DIFFERENCES.flatMap(({ tables = {} }) =>

@@ -260,6 +260,7 @@ export class MessageStore implements Lifecycle {
       await putService.flusher.stop();
       await housekeeping.whenIdle();
       while (dispatcher.run(this.dispatchService.confirmOffset(), Infinity));
+      if (commitLog.failed === undefined) await this.log.discardPartialRecord();
       table.flushAll();
       await table.sync();
       await index?.close();

@@ -211,6 +211,18 @@ export class ReplicaLog {
     return this.commitLog.end;
   }
 
+  /**
+   * For a clean shutdown, after which recovery takes any bytes behind the last record for damage: removes a record that was
+   * only partly copied. Nothing derives from it, so no listener is called.
+   * @throws HostError
+   */
+  async discardPartialRecord(): Promise<void> {
+    const { commitLog, scanner } = this;
+    scanner.cursor.reset();
+    const end = this.endOfWholeRecords(Infinity);
+    if (end < commitLog.end && scanner.at(end, commitLog.end) === FOUND.incomplete) await commitLog.truncate(end);
+  }
+
   /** Recomputes the next offset of every queue, including undispatched records (`shared-queue-offset`). */
   rebuildQueueOffsets(): void {
     const { scanner, queues } = this;

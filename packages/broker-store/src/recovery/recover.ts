@@ -129,7 +129,8 @@ export async function recover(
   const { end, dispatched, lastTimestamp } = read;
   replay.settle();
   deps.logger.info({ way, from: replay.readFrom, end, dispatched }, 'commit log recovered');
-  if (end < known || (way === 'stopped' && !isZeroAt(log, end))) {
+  const isBelowKnown = end < known && !(way === 'lost' && isInsideRecord(log, end, known));
+  if (isBelowKnown || (way === 'stopped' && !isZeroAt(log, end))) {
     deps.logger.error({ end, known }, 'commit log is corrupt; the rest must be restored from another replica');
     deps.markLostTail();
   }
@@ -305,6 +306,13 @@ async function truncateAfterRecovery(deps: RecoveryDeps, { way, from }: Start, e
   // The previous process may not have synced the directory entry of its newest file.
   log.series.syncDirectories();
   queues.truncateAbove(end);
+}
+
+/** Whether `offset` is inside the record that begins at `start`, as the confirm offset of a slave can be. */
+function isInsideRecord(log: CommitLog, start: number, offset: number): boolean {
+  const size = Buffer.alloc(4);
+  log.readInto(size, 0, size.length, start);
+  return offset - start < Math.max(size.length, size.readInt32BE(0));
 }
 
 function isZeroAt(log: CommitLog, offset: number): boolean {

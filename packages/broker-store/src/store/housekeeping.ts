@@ -187,7 +187,8 @@ export class Housekeeping {
     if (commitLog.failed === undefined && !this.queuesLost)
       checkpoint.queuesTimestamp = Math.max(checkpoint.queuesTimestamp, dispatcher.lastTimestamp);
     if (index !== undefined) checkpoint.indexTimestamp = index.savedTimestamp;
-    checkpoint.confirmOffset = this.dispatchService.confirmOffset();
+    // It may have been inside a partial record that is now discarded.
+    checkpoint.confirmOffset = Math.min(this.dispatchService.confirmOffset(), commitLog.end);
     await checkpoint.save();
   }
 

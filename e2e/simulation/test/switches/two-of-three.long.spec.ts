@@ -1,6 +1,7 @@
 import { RequestCode } from '@batonmq/remoting';
 import { allowErrorLogs } from '../error-logs';
 import { Group, type BrokerNode } from '../in-sync/group';
+import { settle } from '../raw-client';
 
 const DEFAULTS = { allAckInSyncStateSet: 'false', fileReservedTime: '72' };
 const TWO = { ...DEFAULTS, inSyncReplicas: '2', minInSyncReplicas: '2' };
@@ -30,6 +31,21 @@ it.each([
   master.kill();
   await cluster.until('a successor', 150, () => cluster.master !== undefined);
   expect([cluster.master === second, group.count('Orders')]).toEqual([true, 10]);
+});
+
+it('a broker that is elected at its own request reports its log end, so that it can confirm', async () => {
+  const { group, cluster, world, master, first, second } = await started(DEFAULTS);
+  await settle(cluster, master.service!.store.log.sync());
+  first.kill();
+  second.kill();
+  master.crash();
+  await world.run(1000);
+  master.start();
+  await cluster.until('the group has no master', 5000, () => cluster.groupState()?.masterBrokerId === undefined);
+  first.start();
+  second.start();
+  await cluster.until('a successor', 1000, () => cluster.master !== undefined);
+  expect(group.count('Orders')).toBe(5);
 });
 
 describe('with inSyncReplicas=2 of three', () => {

@@ -100,14 +100,7 @@ export class RoleChanger {
         this.logFailure('contradiction', assignment, 'two masters in one epoch');
       return;
     }
-    if (mustFence(decision)) {
-      this.current?.fence();
-      this.deps.client.detach();
-    }
-    if (assignment.epoch > this.highestEpoch) {
-      this.highestEpoch = assignment.epoch;
-      this.deps.fenced();
-    }
+    this.fenceFor(assignment);
     this.next = assignment;
     this.attempt?.end();
     if (!this.working) void this.work();
@@ -119,6 +112,24 @@ export class RoleChanger {
     this.attempt?.end();
     this.watch.stop();
     this.current?.scope.end();
+  }
+
+  /** Stops acknowledging for the masters that the assignment replaces, and reports that to the controllers. */
+  private fenceFor(assignment: RoleAssignment): void {
+    if (mustFence(decideRole(assignment, this.role, this.selfId))) {
+      this.current?.fence();
+      this.deps.client.detach();
+    }
+    if (assignment.epoch <= this.highestEpoch) return;
+    this.highestEpoch = assignment.epoch;
+    this.deps.fenced();
+  }
+
+  /** Continues with the assignment in a response to this broker's own request, unless a newer one was offered meanwhile. */
+  private continueWith(assignment: RoleAssignment): void {
+    if (this.next !== undefined) return;
+    this.fenceFor(assignment);
+    this.next = assignment;
   }
 
   private async work(): Promise<void> {
@@ -171,10 +182,7 @@ export class RoleChanger {
   /** Requests an election. If it fails, the broker has no role until the controller assigns a master. */
   private async elect(assignment: RoleAssignment, attempt: Scope): Promise<void> {
     const elected = await attempt.wait(this.deps.elect().catch(() => undefined));
-    if (elected?.masterId !== undefined) {
-      this.next ??= elected;
-      return;
-    }
+    if (elected?.masterId !== undefined) return this.continueWith(elected);
     const { role, epoch } = this.role;
     if (role === 'none' && epoch === assignment.epoch && this.current === undefined) return; // already without a role
     await this.leaveMastership(-1, '', assignment.epoch);
@@ -195,7 +203,7 @@ export class RoleChanger {
     if (now === undefined || now.epoch < epoch)
       throw new HaError('HA_CONTROLLER', `epoch ${epoch} could not be confirmed`);
     if (now.epoch > epoch || now.masterId !== this.selfId) {
-      this.next ??= now;
+      this.continueWith(now);
       attempt.end();
     }
     attempt.throwIfEnded();

@@ -36,6 +36,8 @@ export function findFailedMessages(deps: Deps, reference: Reference, request: Re
   if ((deps.config.authorizationEnabled || deps.config.aclEnable) && !isAuthorized(decodeMessage(record), reference))
     throw new RequestRejected(ResponseCode.NO_PERMISSION, `the message at this offset is not one of ${originTopic}`);
   const all = [...splitRecord(record, deps.host.checksums)];
+  if (isAnother(all, reference))
+    throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `the message at offset ${offset} is not ${originMsgId}`);
   const named = all.filter((one) => {
     const { queueOffset, properties } = decodeMessage(one);
     return originQueueOffset === undefined
@@ -43,6 +45,19 @@ export function findFailedMessages(deps: Deps, reference: Reference, request: Re
       : queueOffset === originQueueOffset;
   });
   return named.length > 0 ? named : all;
+}
+
+/**
+ * Whether the message was lost in a failover, and a record of another topic has its offset now. Topic and id must both differ:
+ * clients omit the namespace from the topic, and not every message has a UNIQ_KEY.
+ */
+function isAnother(records: readonly Buffer[], reference: Reference): boolean {
+  const { originTopic, originMsgId } = reference;
+  if (!originTopic || !originMsgId) return false;
+  return records.every((record) => {
+    const message = decodeMessage(record);
+    return !isAuthorized(message, reference) && propertyOf(message.properties, 'UNIQ_KEY') !== originMsgId;
+  });
 }
 
 function compactedRecord({ queues }: Deps, reference: Reference): Buffer | undefined {

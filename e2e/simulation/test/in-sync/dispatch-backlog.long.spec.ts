@@ -1,5 +1,6 @@
 import type { Broker } from '@batonmq/broker';
-import { Group, type BrokerNode } from './group';
+import { allowErrorLogs } from '../error-logs';
+import { COMPACTED, Group, type BrokerNode } from './group';
 
 const MIB = 1 << 20;
 
@@ -48,6 +49,70 @@ it.each(['restart', 'pause'])(
     expect(undispatchedMib(slave)).toBeLessThan(17);
   },
 );
+
+describe('a restarted replica joins once its derived state has caught up', () => {
+  /** Each read of the topic returns one message and takes `readMs`, also in later processes. @returns the last offset read */
+  function slowReads(node: BrokerNode, topic: string, readMs: number): () => number {
+    let position = -1;
+    node.onCreated(({ store }) => {
+      const scan = store.scan.bind(store);
+      store.scan = (name, queueId, offset, count, ...rest) => {
+        if (name !== topic) return scan(name, queueId, offset, count, ...rest);
+        position = offset;
+        node.machine.freeze(readMs);
+        return scan(name, queueId, offset, 1, ...rest);
+      };
+    });
+    return () => position;
+  }
+
+  async function restartWithout(group: Group, node: BrokerNode, paths: readonly string[]): Promise<void> {
+    await group.cluster.world.run(2000);
+    node.kill();
+    await group.inSync(1);
+    const { files } = node.machine.boot();
+    for (const path of paths) files.removeTree(`/store/${path}`);
+    node.start();
+    await group.inSync(2);
+  }
+
+  it('compacted queues', async () => {
+    const group = await start();
+    const { slave } = group;
+    await group.createTopic('Prices', COMPACTED);
+    await group.send('Prices', 800);
+    const position = slowReads(slave, 'Prices', 10);
+    await restartWithout(group, slave, ['compaction']);
+    expect(position()).toBe(799);
+  });
+
+  it('timer wheel', async () => {
+    const group = await start();
+    const { cluster, slave } = group;
+    allowErrorLogs(/cannot be read/);
+    let isStalled = true;
+    slave.onCreated(({ store }) => {
+      const scan = store.scan.bind(store);
+      store.scan = (topic, queueId, offset, ...limits) => {
+        const found = scan(topic, queueId, offset, ...limits);
+        return isStalled && topic === 'rmq_sys_wheel_timer'
+          ? { ...found, messages: [], count: 0, nextBeginOffset: offset }
+          : found;
+      };
+    });
+    slave.start();
+    await group.inSync(2);
+    for (let sent = 0; sent <= 10_000; sent += 100) await group.send('Orders', 100, { TIMER_DELAY_SEC: '3600' });
+    await cluster.world.run(4000);
+    slave.kill();
+    await group.inSync(1);
+    slave.start();
+    expect(await cluster.world.run(5000, () => cluster.groupState()?.syncStateSet.length === 2)).toBe(false);
+    expect(slave.service!.core.admission.missing()).toEqual([expect.stringMatching(/^timer/)]);
+    isStalled = false;
+    await group.inSync(2);
+  });
+});
 
 it('a member stays in the SyncStateSet while its dispatch lags', async () => {
   const group = await start();

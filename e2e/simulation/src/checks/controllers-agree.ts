@@ -12,13 +12,13 @@ export const controllersAgree: Check = {
   name: 'controllers agree',
   run({ cluster }) {
     const states = statesOf(cluster);
-    return new Set(states).size === 1 ? [] : [`controllers differ: ${states.join(' | ')}`];
+    return new Set(states).size <= 1 ? [] : [`controllers differ: ${states.join(' | ')}`];
   },
 };
 
 /** Whether all controllers have caught up with each other. */
 export function controllersConverged(cluster: SimulatedCluster): boolean {
-  return new Set(statesOf(cluster)).size === 1;
+  return new Set(statesOf(cluster)).size <= 1;
 }
 
 function statesOf(cluster: SimulatedCluster): string[] {
@@ -32,7 +32,11 @@ function statesOf(cluster: SimulatedCluster): string[] {
 const POLL_INTERVAL_MS = 10;
 
 /** Polls all controllers for the rest of the run and records violations in the history. */
-export function watchControllers(cluster: SimulatedCluster, history: History): void {
+export function watchControllers(
+  cluster: SimulatedCluster,
+  history: History,
+  intervalMs = (): number => POLL_INTERVAL_MS,
+): void {
   const masters = new Map<number, number>();
   const sets = new Map<string, string>();
   const lastOf = new Map<string, BrokerSet>();
@@ -52,7 +56,7 @@ export function watchControllers(cluster: SimulatedCluster, history: History): v
       const key = `${set.masterEpoch}/${set.syncStateSetEpoch}`;
       compare(sets, key, members, `SyncStateSets of epoch ${key}`, history);
     }
-    cluster.world.after(POLL_INTERVAL_MS, poll);
+    cluster.world.after(intervalMs(), poll);
   };
   poll();
 }

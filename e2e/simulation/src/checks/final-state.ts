@@ -42,13 +42,14 @@ export function readReplica(node: SimulatedNode<Broker>, topic: string): Replica
   for (const { topic: name, queueId } of store.queues) {
     if (name === topic) queues.set(queueId, readQueue(broker, topic, queueId));
   }
-  const body = readJson(broker.replication?.epochCache() as Buffer) as { epochList: FinalEpoch[] };
+  const epochCache = broker.core.group.epochCache();
+  const epochs = epochCache === undefined ? [] : (readJson(epochCache) as { epochList: FinalEpoch[] }).epochList;
   return {
     node,
     minOffset: store.log.minOffset(),
     maxOffset: store.log.maxOffset(),
     confirmOffset: store.log.confirmOffset(),
-    epochs: body.epochList.map(({ epoch, startOffset }) => ({
+    epochs: epochs.map(({ epoch, startOffset }) => ({
       epoch: Number(epoch),
       startOffset: Number(startOffset),
     })),

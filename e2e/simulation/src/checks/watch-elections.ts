@@ -30,9 +30,11 @@ export function watchElections(environment: Environment): void {
     const what = `epoch ${masterEpoch} of ${brokerName}, from ${former} to ${elected} (${cause})`;
     cluster.world.note(`election: ${what}${mayLoseMessages ? ', may lose messages' : ''}`);
     if (mayLoseMessages && (environment.has('unclean-elections') || cause === 'operator')) disruptions.forcedElection();
-    if (cluster.learners.some(({ name }) => name === elected)) environment.fail(`a learner was elected: ${what}`);
+    if (cause !== 'operator' && cluster.learners.some(({ name }) => name === elected))
+      environment.fail(`a learner was elected: ${what}`);
     // These continue an election that was judged before.
-    if (former === undefined || cause === 'longer-log' || cause === 'master-unconfirmed') return;
+    const lackedReports = cause === 'broker-request' && former === elected && mayLoseMessages === true;
+    if (former === undefined || lackedReports || cause === 'longer-log' || cause === 'master-unconfirmed') return;
     if (!disruptions.mayDepose(former)) environment.fail(`needless election: ${what}`);
   };
   for (const node of cluster.controllers) {

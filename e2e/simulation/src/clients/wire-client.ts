@@ -154,6 +154,12 @@ export function topicHeader(topic: string, queues: number): Fields {
   };
 }
 
+/** For a request over a connection that was idle during the faults: the first attempt may find that it was reset. */
+export async function expectOkAfterFaults(request: () => Promise<Reply>): Promise<void> {
+  const first = await request();
+  await expectOk(first.code === -1 ? request() : Promise.resolve(first));
+}
+
 /** For requests to a healthy cluster. @throws Error unless the response is a success */
 export async function expectOk(request: Promise<Reply>): Promise<Reply> {
   const reply = await request;

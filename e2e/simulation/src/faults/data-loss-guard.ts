@@ -13,6 +13,8 @@ export class DataLossGuard {
     const { cluster, last } = this;
     const broker = cluster.brokers.find((one) => one === node);
     if (broker === undefined) return true;
+    // Nothing replaces a classic master, and its slaves cannot truncate what it has lost.
+    if (cluster.controllers.length === 0) return broker !== cluster.brokers[0];
     if (last.some((one) => one !== broker && !this.hasCaughtUp(one))) return false;
     // A sole member's acks are only as durable as its own storage.
     const own = broker.service?.replication?.state();

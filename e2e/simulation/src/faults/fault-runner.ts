@@ -2,9 +2,19 @@ import { RemotingClient, RequestCode } from '@batonmq/remoting';
 import { BROKER_NAME, CLUSTER_NAME, type SimulatedCluster, type SimulatedNode } from '@batonmq/testing';
 import { WireClient } from '../clients/wire-client';
 import { DataLossGuard } from './data-loss-guard';
-import type { Direction, Fault, LastingFault, Peers, PlannedFault, Target } from './fault';
+import {
+  SLOW_ROUND_TRIP_MS,
+  type Direction,
+  type Fault,
+  type LastingFault,
+  type Peers,
+  type PlannedFault,
+  type Target,
+} from './fault';
 import { chooseNode, controllerLeader } from './targets';
 import { UntrustedPeer } from './untrusted-peer';
+
+const STRANGER = 'stranger';
 
 /** Injects planned faults during a simulation, within the fault model documented at `Fault`. */
 export class FaultRunner {
@@ -51,7 +61,7 @@ export class FaultRunner {
       {
         dead: { kind: 'kill', target, downMs: Infinity },
         partitioned: { kind: 'isolate', target, from: 'all', direction: 'both' },
-        slow: { kind: 'slow-link', target, ms: 150 },
+        slow: { kind: 'slow-link', target, ms: SLOW_ROUND_TRIP_MS / 2 },
       } as const
     )[how];
     this.cluster.world.note(`lasting fault: ${node.name} is ${how}`);
@@ -64,11 +74,15 @@ export class FaultRunner {
     this.over = true;
     const { cluster } = this;
     cluster.heal();
-    this.untrustedPeer?.stop();
+    // Its heartbeats would count for as long as its connections stay open.
+    if (this.untrustedPeer !== undefined) cluster.world.machine(STRANGER).kill();
     for (const node of cluster.nodes) {
       node.machine.disk.heal();
       // A pending shutdown must not complete during recovery.
-      if (this.stopping.has(node.service)) node.kill();
+      if (node.machine.running && this.stopping.has(node.service)) {
+        this.onFault({ kind: 'kill', target: 'replica', downMs: 0 }, node);
+        node.kill();
+      }
       if (!node.machine.running) node.start();
     }
   }
@@ -88,7 +102,7 @@ export class FaultRunner {
     const { brokers, master, world } = this.cluster;
     const masterStart = master?.service?.store.log.minOffset() ?? 0;
     for (const node of brokers) {
-      const end = node.service?.replication?.state().role === 'slave' ? node.service.store.log.maxOffset() : 0;
+      const end = node.service?.core.group.state().role === 'slave' ? node.service.store.log.maxOffset() : 0;
       if (end === 0 || end >= masterStart) continue;
       world.note(`operator: emptying the store of ${node.name}, whose log has expired at the master`);
       const { files } = node.machine.boot();
@@ -97,6 +111,24 @@ export class FaultRunner {
       node.kill();
       node.start();
     }
+  }
+
+  /** The documented remedy if the last member of the set has lost messages that a former member has (docs/durability.md). */
+  electBeyondLastMember(): void {
+    const { cluster } = this;
+    const { masterBrokerId, masterEpoch, syncStateSet = [] } = cluster.groupState() ?? {};
+    if (masterBrokerId !== undefined || syncStateSet.length !== 1 || !this.isIdle()) return;
+    // All have started and have asked for an election in vain.
+    const states = cluster.brokers.map(({ service }) => service?.replication?.state());
+    if (!states.every((state) => state?.role === 'none' && state.masterEpoch === masterEpoch)) return;
+    const member = cluster.brokers.find(({ name }) => cluster.brokerIdOf(name) === syncStateSet[0])?.service;
+    if (!member?.core.config.allAckInSyncStateSet) return;
+    const [longest] = cluster.brokers
+      .filter(({ service }) => (service?.store.dispatchedOffset() ?? 0) > member.store.log.maxOffset())
+      .sort((a, b) => Number(b.service?.store.log.maxOffset()) - Number(a.service?.store.log.maxOffset()));
+    if (longest === undefined) return;
+    cluster.world.note(`operator: electing ${longest.name}, which has more than the last member`);
+    this.elect(longest, { unclean: true });
   }
 
   private admits({ kind }: Fault, node: SimulatedNode): boolean {
@@ -111,7 +143,8 @@ export class FaultRunner {
       case 'replace-disk': {
         // A disturbed master may have asked to shrink the set to itself. Only an operator can recover from losing that disk.
         const masterId = cluster.groupState()?.masterBrokerId;
-        const mayBeMaster = masterId === undefined || masterId === cluster.brokerIdOf(node.name);
+        const isElected = masterId === undefined || masterId === cluster.brokerIdOf(node.name);
+        const mayBeMaster = cluster.controllers.length > 0 && isElected;
         return !(mayBeMaster && this.isDisturbed) && this.guard.admit(node);
       }
       case 'lose-store':
@@ -190,7 +223,7 @@ export class FaultRunner {
     const { cluster } = this;
     const master = chooseNode(cluster, 'master', 0);
     const [host = '', port] = master.address.split(':');
-    this.untrustedPeer ??= new UntrustedPeer(cluster.client('stranger'));
+    this.untrustedPeer ??= new UntrustedPeer(cluster.client(STRANGER));
     this.untrustedPeer.start({
       ha: { host, port: Number(port) + 1 },
       brokerId: cluster.brokerIdOf(replica.name) ?? 0,
@@ -224,12 +257,13 @@ export class FaultRunner {
   }
 
   /** As `mqadmin electMaster`. */
-  private elect({ name }: SimulatedNode): void {
+  private elect({ name }: SimulatedNode, options: { unclean?: boolean } = {}): void {
     const header = {
       clusterName: CLUSTER_NAME,
       brokerName: BROKER_NAME,
       brokerId: this.cluster.brokerIdOf(name),
       designateElect: true,
+      ...options,
     };
     this.pending++;
     void this.operator.call(RequestCode.CONTROLLER_ELECT_MASTER, header).then(() => this.pending--);

@@ -8,6 +8,7 @@ import type { Prng } from '@batonmq/simulator';
  *   The next may follow only after recovery: with ASYNC_FLUSH, an ack only covers each member's page cache.
  * - All brokers of a group may lose power at once, unless one of them has not recovered from an earlier loss.
  * - One broker's disk may temporarily fail or fill up, or be replaced by an empty one, under the same rule as power loss.
+ * - Without controllers, only slaves may lose data.
  * - An operator may switch the master at any time, also to a replaced replica as soon as it is in sync (`promote`).
  * - Controllers and name servers may lose power at any time, because controllers sync before responding.
  * - A controller may lose its store while all others are voters.
@@ -36,7 +37,10 @@ export type Fault =
   | { readonly kind: 'impersonate'; readonly ms: number }
   | { readonly kind: 'heal' };
 
-/** A fault of one node that does not heal by itself. `slow` adds 300 ms to each round trip to the other brokers. */
+/** What a lasting `slow` fault adds to each round trip to the other brokers. */
+export const SLOW_ROUND_TRIP_MS = 300;
+
+/** A fault of one node that does not heal by itself. */
 export interface LastingFault {
   readonly target: 'master' | 'replica' | 'controller-leader' | 'namesrv';
   readonly how: 'dead' | 'partitioned' | 'slow';

@@ -52,6 +52,11 @@ export function guaranteeOf({ allAckInSyncStateSet, inSyncReplicas, flushDiskTyp
   return GUARANTEES.find((one) => one.ack === ack && one.flush === flushDiskType) as Guarantee;
 }
 
+/** Whether sends stop waiting for one slave of a complete group that stays slow. */
+export function outrunsSlowSlave(keys: DurabilityKeys, replicas: number): boolean {
+  return survivesLossOfOne(keys, replicas) && (replicas > 2 || !keys.allAckInSyncStateSet);
+}
+
 /** Whether a complete group of `replicas` (not counting learners) accepts sends after one of them has failed for good. */
 export function survivesLossOfOne(keys: DurabilityKeys, replicas: number): boolean {
   return replicas - 1 >= Math.max(keys.minInSyncReplicas, keys.allAckInSyncStateSet ? 1 : keys.inSyncReplicas);

@@ -1,6 +1,8 @@
 import { Prng } from '@batonmq/simulator';
-import { FAULT_KINDS, generateFaults, generateLastingFault, type PlannedFault } from '../faults/fault';
-import { planFeatures, withFaults, type ScenarioPlan } from './scenario-plan';
+import { FAULT_KINDS, generateFaults, generateLastingFault, type Fault, type PlannedFault } from '../faults/fault';
+import { failoverAndBack, failoverWithLag, quietFailoverAndBack } from '../faults/sequences';
+import { workloads } from '../workloads';
+import { planFeatures, withFaults, type Round, type ScenarioPlan } from './scenario-plan';
 import { DEPLOYMENT_SETTINGS, type Setting } from './settings';
 
 type Properties = Readonly<Record<string, string>>;
@@ -14,6 +16,8 @@ const TINY_LIMITS: Properties = {
   popCkMaxBufferSize: '4',
   maxIndexNum: '64',
 };
+const HOUR_MS = 3_600_000;
+const NEED_CONTROLLERS: readonly Setting[] = ['learner', 'unclean-elections', 'power-loss-of-set'];
 const SLOW_SLAVE = { target: 'replica', how: 'slow' } as const;
 /** The workloads whose state a replica must have although it has not copied the older files of the log. */
 const WITHOUT_OLD_FILES = ['compaction', 'groups', 'users'];
@@ -26,7 +30,7 @@ const AT_HIGH_RATE = ['replication', 'sends', 'timers', 'compaction', 'compactio
  */
 export function planScenario(seed: number): ScenarioPlan {
   const prng = new Prng(seed).split('deployment');
-  const steps = [drawReplication, drawFaultMix, drawSettings, drawLastingFault];
+  const steps = [drawReplication, drawFaultMix, drawSettings, drawSequence, drawLastingFault];
   return steps.reduce((plan, step, index) => step(plan, prng.split(`step ${index}`)), planFeatures(seed));
 }
 
@@ -82,8 +86,8 @@ const APPLY: Record<keyof typeof DEPLOYMENT_SETTINGS, (plan: ScenarioPlan, prng:
   }),
   'tiny-limits': (plan) => withProperties(plan, TINY_LIMITS),
   'sync-from-last-file': (plan) => {
-    const workloads = WITHOUT_OLD_FILES.filter((name) => name !== 'users' || plan.settings.includes('acl'));
-    return withProperties({ ...plan, workloads }, { syncFromLastFile: 'true' });
+    const kept = WITHOUT_OLD_FILES.filter((name) => name !== 'users' || plan.settings.includes('acl'));
+    return withProperties({ ...plan, workloads: kept }, { syncFromLastFile: 'true' });
   },
   'high-rate': (plan, prng) => {
     const allowed = plan.settings.includes('sync-from-last-file') ? ['compaction'] : AT_HIGH_RATE;
@@ -102,7 +106,36 @@ const APPLY: Record<keyof typeof DEPLOYMENT_SETTINGS, (plan: ScenarioPlan, prng:
     };
     return withProperties(fast, { mappedFileSizeCommitLog: '262144', mappedFileSizeConsumeQueue: '12000' });
   },
+  classic: (plan, prng) => {
+    const classic = prng.pick(['ASYNC_MASTER', 'SYNC_MASTER'] as const);
+    const settings = plan.settings.filter((name) => !NEED_CONTROLLERS.includes(name));
+    const cluster = { ...plan.cluster, classic, controllers: 0, learners: 0 };
+    const deployed = { ...without(plan, ['repair']), settings, cluster };
+    const kept = withFaults(deployed, (faults) => faults.filter(({ fault }) => isClassic(fault)));
+    const inSyncReplicas = classic === 'SYNC_MASTER' ? '2' : '1';
+    // The classic protocol cannot authenticate a slave.
+    return withProperties(kept, { ...DEFAULT_ACKS, inSyncReplicas, haTrustedAddresses: '10.0.0.0/16' });
+  },
+  hours: (plan, prng) => {
+    const later = (round: Round): Round => ({ ...round, pauseMs: prng.between(1, 1.2) * HOUR_MS });
+    const [first, last] = [plan.rounds[0] as Round, plan.rounds.at(-1) as Round];
+    // The cost is that of the heartbeats, so there are few nodes and no shortened intervals.
+    const costly: readonly Setting[] = ['retention', 'idle', 'high-rate', 'two-groups'];
+    const settings = [...new Set<Setting>([...plan.settings, 'default-timeouts'])].filter(
+      (one) => !costly.includes(one),
+    );
+    const dropped = workloads.filter(({ requires }) => requires && costly.includes(requires)).map(({ name }) => name);
+    const cluster = { ...plan.cluster, controllers: Math.min(1, plan.cluster.controllers as number), nameServers: 1 };
+    return { ...without(plan, dropped), cluster, settings, rounds: [first, later(last), later(first)] };
+  },
 };
+
+/** Whether the fault exists without controllers. */
+function isClassic(fault: Fault): boolean {
+  if (['switch', 'lose-store', 'impersonate', 'crash-all'].includes(fault.kind)) return false;
+  if (fault.kind === 'replace-disk' && fault.promote) return false;
+  return !('target' in fault && fault.target.startsWith('controller'));
+}
 
 function drawSettings(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
   let result = plan;
@@ -114,17 +147,47 @@ function drawSettings(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
   return result;
 }
 
+function drawSequence(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
+  const { brokerProperties = {}, classic } = plan.cluster;
+  // Replicas differ most if they need not all acknowledge.
+  const share = brokerProperties['allAckInSyncStateSet'] === 'false' ? 0.5 : 0.1;
+  if (!hasFaults(plan) || classic !== undefined || plan.settings.includes('high-rate') || !prng.chance(share))
+    return plan;
+  const isQuorum = Number(brokerProperties['inSyncReplicas']) > 1;
+  const draw = prng.chance(isQuorum ? 0.8 : 0.1) ? failoverWithLag : prng.pick([failoverAndBack, quietFailoverAndBack]);
+  const sequence = draw(prng);
+  const durationMs = (sequence.faults.at(-1) as PlannedFault).atMs + 200;
+  const round = { ...sequence, durationMs, quiet: [] };
+  if (draw !== quietFailoverAndBack || plan.settings.includes('sync-from-last-file'))
+    return { ...plan, rounds: [...plan.rounds, round] };
+  // Only with the default timeouts and clients that keep their route does a replaced master go on writing.
+  return {
+    ...plan,
+    settings: [...new Set<Setting>([...plan.settings, 'default-timeouts'])],
+    workloads: [...new Set([...plan.workloads, 'replication'])],
+    rounds: [...plan.rounds, { ...round, quiet: plan.workloads.filter((name) => name !== 'replication') }],
+  };
+}
+
 function drawLastingFault(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
-  if (!hasFaults(plan) || plan.settings.includes('high-rate') || prng.chance(0.75)) return plan;
+  if (!hasFaults(plan) || plan.settings.includes('high-rate')) return plan;
   const { brokerProperties, brokers = 0, learners = 0 } = plan.cluster;
   // Only such a group both waits for a slow slave and can do without it.
   const waitsForAll = brokerProperties?.['allAckInSyncStateSet'] !== 'false' && brokers - learners > 2;
-  const lasting = waitsForAll && prng.chance(0.5) ? SLOW_SLAVE : generateLastingFault(prng);
+  const isSlow = waitsForAll && prng.chance(0.5);
+  if (!isSlow && prng.chance(0.75)) return plan;
+  const lasting = isSlow ? SLOW_SLAVE : generateLastingFault(prng);
+  if (plan.settings.includes('classic') && lasting.target !== 'replica' && lasting.target !== 'namesrv') return plan;
   const round = { durationMs: 300, faults: [], quiet: [], lasting };
   return { ...plan, rounds: [...plan.rounds, round] };
 }
 
 const hasFaults = ({ rounds }: ScenarioPlan): boolean => rounds.some(({ faults }) => faults.length > 0);
+
+function without(plan: ScenarioPlan, names: readonly string[]): ScenarioPlan {
+  const kept = plan.workloads.filter((name) => !names.includes(name));
+  return { ...plan, workloads: kept.length > 0 ? kept : ['sends'] };
+}
 
 function withProperties(plan: ScenarioPlan, properties: Properties): ScenarioPlan {
   const brokerProperties = { ...plan.cluster.brokerProperties, ...properties };

@@ -7,12 +7,11 @@ import { guaranteeOf } from '../model/guarantees';
 import { Losses } from '../model/losses';
 import { WrittenRecords } from '../model/written-records';
 import type { Workload } from '../workloads/workload';
-import { isExpectedErrorLog } from './error-logs';
+import { awaitsFailedMember, isExpectedErrorLog } from './error-logs';
 import type { ScenarioPlan } from './scenario-plan';
 import { CLUSTER_USER, RETENTION_HOURS, SECOND_GROUP, type Setting } from './settings';
+import { LATE_SLAVE_RETURNS_MS, recoveryLimitMs, type Timeouts } from './time-limits';
 
-/** Liveness: each stage of a recovery must complete within this many virtual ms. */
-export const RECOVERY_LIMIT_MS = 40_000;
 const POLL_MS = 50;
 
 const BROKER_PROPERTIES = {
@@ -46,6 +45,10 @@ export class Environment {
   readonly allowedErrorLogs: RegExp[] = [];
   /** Messages sent before this virtual time may have expired. */
   expiredUntilMs = -1;
+  private brokerConfig: Broker['core']['config'] | undefined;
+  private controllerTimeouts = { scanNotActiveBrokerInterval: 0, jRaftElectionTimeoutMs: 0 };
+  /** Clients are silent and no fault is in effect, so checks need not poll as often. */
+  isPaused = false;
 
   constructor(
     private readonly plan: ScenarioPlan,
@@ -68,20 +71,34 @@ export class Environment {
       },
       onErrorLog: (line) => {
         const isAllowed = this.allowedErrorLogs.some((pattern) => pattern.test(line));
+        if (Number(this.brokerConfig?.inSyncReplicas) > 1 && awaitsFailedMember(line, this.disruptions)) return;
         if (!isAllowed && !isExpectedErrorLog(line, this.disruptions)) this.fail(`error log: ${line}`);
       },
     });
     this.groups.set(BROKER_NAME, this.cluster.brokers);
     if (this.has('two-groups')) this.groups.set(SECOND_GROUP, this.cluster.addReplicaGroup(SECOND_GROUP, 2));
+    this.cluster.brokers[0]?.onCreated(({ core }) => (this.brokerConfig = core.config));
+    this.cluster.controllers[0]?.onCreated((controller) => {
+      const { configuration } = controller as unknown as { configuration: { current: Timeouts } };
+      const { scanNotActiveBrokerInterval, jRaftElectionTimeoutMs } = configuration.current;
+      this.controllerTimeouts = { scanNotActiveBrokerInterval, jRaftElectionTimeoutMs };
+    });
     this.logs = [...this.groups].map(
       ([name, replicas]) => new WrittenRecords(name, replicas, () => this.cluster.world.now()),
     );
   }
 
+  /** Known once the nodes have started. Those of controllers are 0 in a classic group. */
+  get timeouts(): Timeouts {
+    return { ...(this.brokerConfig as Broker['core']['config']), ...this.controllerTimeouts };
+  }
+
   /** From now on, what the table of guarantees names for the brokers' settings may be lost. What exists so far may not. */
   async allowLosses(): Promise<void> {
+    if (this.has('classic')) return;
     const brokers = [...this.groups.values()].flat().map(({ service }) => service as Broker);
-    if (this.has('power-loss-of-set')) await Promise.all(brokers.map(({ store }) => store.log.sync()));
+    if (this.has('power-loss-of-set') || this.has('unclean-elections'))
+      await Promise.all(brokers.map(({ store }) => store.log.sync()));
     this.losses.allow(guaranteeOf((brokers[0] as Broker).core.config), this.logs);
   }
 
@@ -99,7 +116,7 @@ export class Environment {
       this.disruptions.beforeEachCheck.push(poll);
       void (async () => {
         for (;;) {
-          await this.sleep(POLL_MS).then(poll);
+          await this.sleep(this.isPaused ? 1000 : POLL_MS).then(poll);
           this.losses.update();
         }
       })();
@@ -119,12 +136,26 @@ export class Environment {
     return new Promise((resolve) => void this.cluster.world.after(ms, resolve));
   }
 
-  /** @throws Error unless the condition becomes true within the recovery limit */
-  async until(what: string, condition: () => boolean): Promise<void> {
+  /**
+   * @param extraMs extends the limit, which follows from the configured timeouts
+   * @throws Error unless the condition becomes true in time
+   */
+  async until(what: string, condition: () => boolean, extraMs = 0): Promise<void> {
+    const limitMs = recoveryLimitMs(this.timeouts) + extraMs;
     for (let waitedMs = 0; !condition(); waitedMs += POLL_MS) {
-      if (waitedMs > RECOVERY_LIMIT_MS) throw new Error(`not within ${RECOVERY_LIMIT_MS} ms: ${what}`);
+      if (waitedMs > limitMs) throw new Error(`not within ${limitMs} ms: ${what}`);
       await this.sleep(POLL_MS);
     }
+  }
+
+  /** Waits until `isHealthy`, and until `haveFaultsEnded`, which is called at each poll. */
+  untilHealthy(what: string, haveFaultsEnded = (): boolean => true): Promise<void> {
+    const { disruptions, brokerConfig } = this;
+    const isSlow = disruptions.isInEffect('slow-link') || disruptions.isInEffect('slow-disk');
+    const lateMs = isSlow && brokerConfig?.allAckInSyncStateSet ? LATE_SLAVE_RETURNS_MS : 0;
+    // A classic slave learns where its master is when it registers with a name server.
+    const registrationMs = this.has('classic') ? this.timeouts.registerNameServerPeriod : 0;
+    return this.until(what, () => haveFaultsEnded() && this.isHealthy(), lateMs + registrationMs);
   }
 
   /** The replicas that consider themselves master; a deposed one may be among them. */
@@ -138,10 +169,14 @@ export class Environment {
       this.cluster.isComplete() &&
       [...this.groups].every(([name, replicas]) => {
         const [master, ...deposed] = this.masters(name);
-        const { syncStateSet, masterEpoch } = master?.service?.replication?.state() ?? {};
+        if (this.has('classic'))
+          return replicas.every((node) => node === master || node.service?.core.group.state().transferring);
+        const { syncStateSet, masterEpoch, controllerLeader } = master?.service?.replication?.state() ?? {};
         const follows = ({ service }: SimulatedNode<Broker>): boolean =>
           service?.replication?.state().masterEpoch === masterEpoch;
         const members = replicas.filter((node) => !this.cluster.learners.includes(node));
+        // A controller that the master has not reached again may still replace it.
+        if (controllerLeader === undefined) return false;
         return deposed.length === 0 && syncStateSet?.length === members.length && replicas.every(follows);
       })
     );

@@ -39,6 +39,12 @@ const EXPECTED: readonly Expected[] = [
 
 export const FAULT_ERROR_LOGS = [CLOCK_WENT_BACK, ...EXPECTED.map(({ line }) => line)];
 
+/** With `inSyncReplicas` above 1, an election waits for the reports of members, which a failed one cannot send. */
+export function awaitsFailedMember(line: string, disruptions: Disruptions): boolean {
+  const failures: readonly Fault['kind'][] = [...POWER, ...DISK, 'kill', 'kill-all', 'stop'];
+  return line.includes('could not be confirmed') && failures.some((kind) => disruptions.isInEffect(kind));
+}
+
 /** @param line starts with the name of the machine and a colon */
 export function isExpectedErrorLog(line: string, disruptions: Disruptions): boolean {
   // Injected errors carry this mark, and only the faulty node gets them.

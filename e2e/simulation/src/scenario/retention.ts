@@ -1,5 +1,5 @@
 import { RequestCode } from '@batonmq/remoting';
-import { expectOk, type WireClient } from '../clients/wire-client';
+import { expectOk, expectOkAfterFaults, type WireClient } from '../clients/wire-client';
 import type { Environment } from './environment';
 import { TIME_SKIP_MS } from './settings';
 
@@ -17,7 +17,7 @@ export async function expireLog(environment: Environment, admin: WireClient): Pr
   const { fileSize = 0 } = master?.service?.store.log ?? {};
   const end = master?.service?.store.log.maxOffset() ?? 0;
   // The newest segment is never deleted.
-  await expectOk(admin.createTopic('filler'));
+  await expectOkAfterFaults(() => admin.createTopic('filler'));
   for (let at = end % fileSize; at <= fileSize; at += FILLER.length) await expectOk(admin.send('filler', FILLER));
 
   world.note('the retention time passes');
@@ -27,7 +27,8 @@ export async function expireLog(environment: Environment, admin: WireClient): Pr
   const deletedUpTo = (): number => Math.min(...brokers.map(({ service }) => service?.store.log.minOffset() ?? 0));
   for (let attempt = 0; attempt < ATTEMPTS && deletedUpTo() < end; attempt++) {
     await environment.sleep(1000);
-    for (const { address } of brokers) await expectOk(admin.to(address).call(RequestCode.DELETE_EXPIRED_COMMITLOG));
+    for (const { address } of brokers)
+      await expectOkAfterFaults(() => admin.to(address).call(RequestCode.DELETE_EXPIRED_COMMITLOG));
   }
   world.note(`the log is deleted up to ${deletedUpTo()} of ${end}`);
   return deletedUpTo() > 0;

@@ -10,6 +10,10 @@ export interface Round {
   readonly faults: readonly PlannedFault[];
   /** Workloads that send nothing until the faults are over. */
   readonly quiet: readonly string[];
+  /** When the producers stop; by default, during the recovery. */
+  readonly loadMs?: number;
+  /** How long clients are silent before this round. */
+  readonly pauseMs?: number;
   /** Follows `durationMs`, and heals only after the group has shown that it serves despite it. */
   readonly lasting?: LastingFault;
 }

@@ -12,7 +12,7 @@ import { workloads } from '../workloads';
 import { replication } from '../workloads/replication';
 import type { Workload } from '../workloads/workload';
 import { Availability } from './availability';
-import { Environment, RECOVERY_LIMIT_MS } from './environment';
+import { Environment } from './environment';
 import { expireLog } from './retention';
 import type { Round, ScenarioPlan } from './scenario-plan';
 import type { Phase } from './traffic';
@@ -36,7 +36,7 @@ export interface ScenarioReport {
 }
 
 /** Longer than the 60 s for which a queue stays locked to an ordered consumer. */
-const DRAIN_LIMIT_MS = 2 * RECOVERY_LIMIT_MS;
+const DRAIN_LIMIT_MS = 80_000;
 const RUN_LIMIT_MS = 1_000_000;
 /** The longest outlasts the 120 s after which idle connections and clients expire. */
 const IDLE_MS = [8000, 8000, 8000, 12_000, 12_000, 35_000, 130_000];
@@ -56,7 +56,7 @@ export async function runScenario(
   mutate?.(cluster);
   observeBrokerAcks(cluster, history);
   watchElections(environment);
-  if (cluster.controllers.length > 1) watchControllers(cluster, history);
+  if (cluster.controllers.length > 1) watchControllers(cluster, history, () => (environment.isPaused ? 1000 : 10));
   watchDerivedState(cluster, history);
 
   const scenario = new Scenario(plan, environment, selected);
@@ -66,7 +66,8 @@ export async function runScenario(
     .run()
     .catch(crashed)
     .finally(() => (isOver = true));
-  await cluster.until('the scenario ends', RUN_LIMIT_MS, () => isOver).catch(crashed);
+  const limitMs = plan.rounds.reduce((sum, { pauseMs = 0 }) => sum + pauseMs, RUN_LIMIT_MS);
+  await cluster.until('the scenario ends', limitMs, () => isOver).catch(crashed);
   return {
     violations: [...history.violations, ...environment.violations],
     confirmed: [...scenario.contexts.keys()].reduce((sum, { traffic }) => sum + traffic.confirmed, 0),
@@ -102,7 +103,7 @@ class Scenario {
     const { environment } = this;
     try {
       for (const node of environment.cluster.nodes) node.start();
-      await environment.until('the group is complete', () => environment.isHealthy());
+      await environment.untilHealthy('the group is complete');
       environment.watchMasters();
       await this.forEach((context, workload) => workload.setUp(context));
       // Slaves and name servers learn of the last change shortly after it is confirmed.
@@ -110,6 +111,7 @@ class Scenario {
       await environment.allowLosses();
       for (const [index, round] of this.plan.rounds.entries()) {
         if (index === 1) await this.betweenRounds();
+        if (round.pauseMs !== undefined) await this.pause(round.pauseMs);
         await this.runRound(round);
       }
       await this.drainAndCheck();
@@ -120,7 +122,7 @@ class Scenario {
     }
   }
 
-  private async runRound({ durationMs, faults, quiet, lasting }: Round): Promise<void> {
+  private async runRound({ durationMs, faults, quiet, loadMs, lasting }: Round): Promise<void> {
     const { environment } = this;
     const { cluster, disruptions } = environment;
     const runner = new FaultRunner(cluster, environment.clientMachines, ({ kind }, node) => {
@@ -131,6 +133,7 @@ class Scenario {
     cluster.world.note('phase: load');
     for (const { name, traffic } of this.contexts.keys()) traffic.enter(quiet.includes(name) ? 'drain' : 'load');
     runner.start(faults);
+    if (loadMs !== undefined) cluster.world.after(loadMs, () => this.enter('drain'));
     await environment.sleep(durationMs);
     if (lasting !== undefined) {
       const inject = (): void => runner.startLasting(lasting, this.operator.random.next());
@@ -142,15 +145,20 @@ class Scenario {
     runner.end();
     // The load goes on during the first part of the recovery, which is when most elections happen.
     const stopLoad = cluster.world.after(1500, () => this.enter('drain'));
-    await environment.until('the group is complete again', () => {
+    await environment.untilHealthy('the group is complete again', () => {
       runner.restartFailedStarts();
       runner.emptyExpiredReplicas();
-      return runner.isIdle() && environment.isHealthy();
+      if (disruptions.isInEffect('crash-all')) runner.electBeyondLastMember();
+      return runner.isIdle();
     });
     stopLoad();
     this.enter('probe');
-    await this.forEach(({ traffic }) => environment.until('operations are confirmed again', () => traffic.hasProbed()));
-    await environment.until('the group is complete again', () => environment.isHealthy());
+    // A restarted name server has no routes until the brokers register again.
+    const { registerNameServerPeriod } = environment.timeouts;
+    await this.forEach(({ traffic }) =>
+      environment.until('operations are confirmed again', () => traffic.hasProbed(), registerNameServerPeriod),
+    );
+    await environment.untilHealthy('the group is complete again');
     disruptions.recovered();
     this.enter('drain');
   }
@@ -158,10 +166,7 @@ class Scenario {
   private async betweenRounds(): Promise<void> {
     const { environment, operator } = this;
     if (environment.has('idle')) {
-      this.enter('idle');
-      await environment.sleep(operator.random.pick(IDLE_MS));
-      this.enter('drain');
-      environment.disruptions.resumed();
+      await this.pause(operator.random.pick(IDLE_MS));
       this.features.push('idle');
     }
     if (environment.has('retention')) {
@@ -170,6 +175,16 @@ class Scenario {
       if (await expireLog(environment, operator.admin)) this.features.push('retention');
       await this.runHooks('expired');
     }
+  }
+
+  private async pause(ms: number): Promise<void> {
+    const { environment } = this;
+    this.enter('idle');
+    environment.isPaused = true;
+    await environment.sleep(ms);
+    environment.isPaused = false;
+    this.enter('drain');
+    environment.disruptions.resumed();
   }
 
   private async drainAndCheck(): Promise<void> {

@@ -27,6 +27,10 @@ export const DEPLOYMENT_SETTINGS = {
   'sync-from-last-file': 0.04,
   /** One workload sends 1,000 to 2,000 messages a second. */
   'high-rate': 0.03,
+  /** Roles are configured, and there are no controllers. */
+  classic: 0.06,
+  /** An hour passes between two rounds, twice. It costs as much as 40 other seeds. */
+  hours: 0.002,
 };
 
 export type Setting = keyof typeof SETTINGS | keyof typeof DEPLOYMENT_SETTINGS;

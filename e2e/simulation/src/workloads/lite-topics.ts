@@ -88,15 +88,22 @@ export const liteExclusive: Workload = {
         {},
         { subscriptionSet: [{ action, clientId, group, topic: topic.name, liteTopicSet: ['chat'] }] },
       );
-    const consumers = ['one', 'two'].map((id) => ({ id, evictedMs: Infinity, unconfirmedMs: -Infinity }));
+    const consumers = ['one', 'two'].map((id) => ({
+      id,
+      evictingMs: Infinity,
+      evictedMs: Infinity,
+      unconfirmedMs: -Infinity,
+    }));
     let turn = 0;
     const takeOver = async (): Promise<boolean> => {
       const [next, previous] = turn++ % 2 === 0 ? consumers : consumers.toReversed();
       if (next === undefined || previous === undefined) return false;
       next.evictedMs = Infinity;
+      const evictingMs = context.now();
       const { ok } = await control(next.id, 'PARTIAL_ADD');
       if (!ok) next.unconfirmedMs = context.now();
-      else if (context.now() > previous.unconfirmedMs + LATE_MS) previous.evictedMs = context.now();
+      else if (context.now() > previous.unconfirmedMs + LATE_MS)
+        Object.assign(previous, { evictingMs, evictedMs: context.now() });
       return ok;
     };
     await takeOver();
@@ -116,7 +123,9 @@ export const liteExclusive: Workload = {
         if (!popped.ok) return context.sleep(100);
         for (const { body, properties } of decodeMessages(popped.body)) {
           const consumption = model.deliver(body);
-          if (consumption.message.sentMs > consumer.evictedMs)
+          // The change of owner is as durable as a message.
+          const { evictingMs, evictedMs } = consumer;
+          if (consumption.message.sentMs > evictedMs && !context.losses.between(evictingMs, evictedMs))
             context.fail(`two owners: ${consumer.id} received ${String(body)} after it was evicted`);
           consumption.processed = true;
           const offset = properties.get('INNER_MULTI_QUEUE_OFFSET');

@@ -1,6 +1,7 @@
 import type { Broker } from '@batonmq/broker';
 import type { SimulatedCluster } from '@batonmq/testing';
-import { runScenario, type ScenarioPlan } from '../../src';
+import { planScenario, runScenario, type ScenarioPlan } from '../../src';
+import { deploymentMutants } from './deployment-mutants';
 
 type Round = ScenarioPlan['rounds'][number];
 
@@ -44,23 +45,6 @@ describe('a master that dies while it is cut off from its slaves', () => {
   });
 });
 
-it('detected: a master stops serving when it has not heard from a controller', async () => {
-  interface Roles {
-    readonly deps: { createMastership(scope: unknown): { isCutOff(): boolean; msSinceContact(): number } };
-  }
-  const needsLease = inBrokers(({ replication, core }) => {
-    const { deps } = (replication as unknown as { roles: Roles }).roles;
-    const create = deps.createMastership.bind(deps);
-    deps.createMastership = (scope) => {
-      const mastership = create(scope);
-      mastership.isCutOff = () => mastership.msSinceContact() > core.config.controllerHeartBeatTimeoutMills;
-      return mastership;
-    };
-  });
-  const plan = planOf(1, { durationMs: 100, lasting: { target: 'controller-leader', how: 'dead' } });
-  expect((await runScenario(plan, needsLease)).violations).toContainEqual(expect.stringMatching(/^unavailable/));
-});
-
 it('detected: an election that no fault calls for', async () => {
   const { violations } = await runScenario(planOf(2, {}), (cluster) => {
     const restartMaster = (): void => {
@@ -71,4 +55,17 @@ it('detected: an election that no fault calls for', async () => {
     restartMaster();
   });
   expect(violations).toContainEqual(expect.stringMatching(/^needless election/));
+});
+
+const SEEDS = 200;
+
+it.each(deploymentMutants)(`detected within ${SEEDS} seeds: $name`, async (mutant) => {
+  for (let index = 0; index < SEEDS; index++) {
+    const plan = { ...planScenario(1 + ((mutant.seed - 1 + index) % SEEDS)), drainLimitMs: 20_000 };
+    if (plan.settings.includes('hours') || !mutant.isPromising(plan)) continue;
+    const { violations } = await runScenario(plan, inBrokers(mutant.mutate));
+    if (!violations.some((line) => mutant.detectedBy.test(line))) continue;
+    if ((await runScenario(plan)).violations.length === 0) return;
+  }
+  throw new Error('no seed fails with the mutant and passes without it');
 });

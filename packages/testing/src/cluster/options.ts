@@ -5,12 +5,17 @@ import type { WorldOptions } from '@batonmq/simulator';
 export interface SimulatedClusterOptions extends WorldOptions {
   /** 1 to 3. Default 1. */
   readonly nameServers?: number;
-  /** Default 3. */
+  /** Default 3, or none with `classic`. */
   readonly controllers?: number;
   /** Replicas of the one group. Default 3. */
   readonly brokers?: number;
   /** How many of `brokers`, counted from the last, have `asyncLearner=true`. Default 0. */
   readonly learners?: number;
+  /**
+   * Runs master-slave replication without controllers. The first broker of each group has this `brokerRole`, and the
+   * others are its slaves.
+   */
+  readonly classic?: 'ASYNC_MASTER' | 'SYNC_MASTER';
   /** `quick` (default): about an eighth of RocketMQ's timeouts; `default`: RocketMQ's timeouts. */
   readonly pace?: 'quick' | 'default';
   /** RocketMQ keys that override the cluster's settings. */

@@ -68,6 +68,12 @@ export function controllerProperties(
   };
 }
 
+/** The keys that fix the role of a group's `index`th broker, counted from 0; none in controller mode. */
+export function classicRole({ classic }: SimulatedClusterOptions, index: number): NodeProperties {
+  if (classic === undefined) return {};
+  return { enableControllerMode: 'false', brokerRole: index === 0 ? classic : 'SLAVE', brokerId: String(index) };
+}
+
 export function brokerProperties(
   options: SimulatedClusterOptions,
   address: string,

@@ -18,6 +18,7 @@ import {
   NAMESRV_PORT,
   RAFT_PORT,
   brokerProperties,
+  classicRole,
   controllerProperties,
   namesrvProperties,
   type NodeProperties,
@@ -65,7 +66,7 @@ export class SimulatedCluster {
     const machines = (kind: string, count: number): SimMachine[] =>
       Array.from({ length: count }, (_, index) => this.machine(`${kind}-${index + 1}`));
     const names = machines('namesrv', options.nameServers ?? 1);
-    const controllers = machines('controller', options.controllers ?? 3);
+    const controllers = machines('controller', options.controllers ?? (options.classic === undefined ? 3 : 0));
     const brokers = machines('broker', options.brokers ?? 3);
     this.namesrvAddress = addresses(names, NAMESRV_PORT);
     this.controllerAddress = addresses(controllers, CONTROLLER_PORT);
@@ -74,7 +75,7 @@ export class SimulatedCluster {
     this.controllers = controllers.map((machine, index) => this.controller(machine, `n${index}`, peers));
     const members = brokers.length - (options.learners ?? 0);
     this.brokers = brokers.map((machine, index) =>
-      this.broker(machine, index < members ? {} : { asyncLearner: 'true' }),
+      this.broker(machine, index < members ? classicRole(options, index) : { asyncLearner: 'true' }),
     );
     this.learners = this.brokers.slice(members);
   }
@@ -90,7 +91,7 @@ export class SimulatedCluster {
    */
   addReplicaGroup(brokerName: string, replicas: number): readonly SimulatedNode<Broker>[] {
     const nodes = Array.from({ length: replicas }, (_, index) =>
-      this.broker(this.machine(`${brokerName}-${index + 1}`), { brokerName }),
+      this.broker(this.machine(`${brokerName}-${index + 1}`), { brokerName, ...classicRole(this.options, index) }),
     );
     this.otherBrokers.push(...nodes);
     return nodes;
@@ -175,7 +176,7 @@ export class SimulatedCluster {
     let best: SimulatedNode<Broker> | undefined;
     let bestEpoch = -1;
     for (const node of this.brokers) {
-      const state = node.service?.replication?.state();
+      const state = node.service?.core.group.state();
       if (state?.role !== 'master' || state.masterEpoch <= bestEpoch) continue;
       best = node;
       bestEpoch = state.masterEpoch;
@@ -238,9 +239,17 @@ export class SimulatedCluster {
     );
   }
 
-  /** Whether the master and the active controller agree that all replicas but the learners are in the SyncStateSet. */
+  /**
+   * Whether the master and the active controller agree that all replicas but the learners are in the SyncStateSet. With
+   * `classic`: whether all slaves follow the master.
+   */
   isComplete(): boolean {
     const { master } = this;
+    if (this.options.classic !== undefined) {
+      const follows = ({ service }: SimulatedNode<Broker>): boolean =>
+        service?.core.group.state().transferring === true;
+      return master !== undefined && this.brokers.every((node) => node === master || follows(node));
+    }
     const state = this.groupState();
     if (master === undefined || state === undefined) return false;
     const replica = master.service?.replication?.state();

@@ -1,0 +1,47 @@
+import type { LastingFault } from '../faults/fault';
+
+/** The configured timeouts of brokers and controllers, in ms. */
+export type Timeouts = Readonly<
+  Record<
+    | 'controllerHeartBeatTimeoutMills'
+    | 'haHousekeepingInterval'
+    | 'haMaxTimeSlaveNotCatchup'
+    | 'registerNameServerPeriod'
+    | 'syncBrokerMetadataPeriod'
+    | 'scanNotActiveBrokerInterval'
+    | 'jRaftElectionTimeoutMs',
+    number
+  >
+>;
+
+/** For the round trips of an election and of a request, on the slowest network that a seed draws. */
+export const ROUND_TRIPS_MS = 1500;
+/** A request whose response is lost is repeated after this time. No key changes it. */
+const REQUEST_TIMEOUT_MS = 3000;
+/** Sends wait for a late slave for this long (docs/durability.md). */
+const LATE_SLAVE_LEAVES_MS = 5000;
+/** Without messages, a late slave returns after this time (docs/durability.md). */
+export const LATE_SLAVE_RETURNS_MS = 30_000;
+
+/** The time to detect a lasting fault, and to act on it. */
+export function serviceLimitMs({ target, how }: LastingFault, timeouts: Timeouts): number {
+  if (how === 'slow') return LATE_SLAVE_LEAVES_MS;
+  if (target === 'master') return masterSilenceMs(timeouts) + ROUND_TRIPS_MS;
+  if (target === 'replica') return timeouts.haMaxTimeSlaveNotCatchup + ROUND_TRIPS_MS;
+  return raftElectionMs(timeouts) + ROUND_TRIPS_MS;
+}
+
+/**
+ * The time from the end of all faults until every replica is in sync. In turn, the controllers elect a leader, dead masters and
+ * connections are detected, and the brokers ask for their roles. Each of these steps can lose a request.
+ */
+export function recoveryLimitMs(timeouts: Timeouts): number {
+  const detectionMs = Math.max(masterSilenceMs(timeouts), timeouts.haHousekeepingInterval);
+  const stepsMs = raftElectionMs(timeouts) + detectionMs + timeouts.syncBrokerMetadataPeriod;
+  return stepsMs + 3 * REQUEST_TIMEOUT_MS + ROUND_TRIPS_MS;
+}
+
+const masterSilenceMs = (timeouts: Timeouts): number =>
+  timeouts.controllerHeartBeatTimeoutMills + timeouts.scanNotActiveBrokerInterval;
+
+const raftElectionMs = (timeouts: Timeouts): number => 2 * timeouts.jRaftElectionTimeoutMs;

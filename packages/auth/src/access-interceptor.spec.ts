@@ -106,6 +106,18 @@ describe('AccessInterceptor', () => {
     expect(ack('%RETRY%other_orders')).toContain('Group:other_orders');
   });
 
+  it('lets no other group read the pop retries that share a retry topic', () => {
+    const entries = [{ resource: 'Group:shop_*', actions: ['Sub'], decision: 'Allow' }];
+    directory.createUser('shop', { password: 'secret-4' });
+    directory.addPolicies('shop', readPolicies({ policies: [{ entries }] }));
+    const read = (code: number, consumerGroup: string): string | undefined =>
+      remark(request(code, { topic: '%RETRY%shop_orders', consumerGroup }, undefined, ['shop', 'secret-4']));
+    for (const code of [RequestCode.PULL_MESSAGE, RequestCode.POP_MESSAGE, RequestCode.PEEK_MESSAGE]) {
+      expect(read(code, 'shop_orders')).toBeUndefined();
+      expect(read(code, 'shop_other')).toContain('Group:shop (Sub)');
+    }
+  });
+
   it('denies unknown and malformed requests', () => {
     expect(remark(request(4711, {}, undefined, rocket))).toContain('requires a Super user');
     expect(remark(request(4711, {}, undefined, admin))).toBeUndefined();

@@ -38,6 +38,9 @@ export function findDeniedPermission(
   return undefined;
 }
 
+/** The store's limit. It bounds the work for a made-up name. */
+const MAX_TOPIC_LENGTH = 255;
+
 const PUBLISH: RequiredPermission = { on: 'Topic', oneOf: Action.Pub };
 
 /** Returns the denial for the first topic that the user may not publish to. */
@@ -79,18 +82,33 @@ function checkNamedResource(
   if (name === permission.except) return undefined;
   if (!name.startsWith(RETRY_PREFIX)) return checkResource(context, permission, permission.on, name);
   const rest = name.slice(RETRY_PREFIX.length);
+  const isRead = permission.oneOf === Action.Sub;
   // Ordered consumers, and others whose send-back failed, send retries and dead letters to their retry topic themselves.
   if (permission.oneOf === Action.Pub) permission = { ...permission, oneOf: Action.Sub };
   const plus = rest.indexOf('+');
   if (plus >= 0) return checkResource(context, permission, 'Group', rest.slice(0, plus));
   const group = permission.retryOf === undefined ? undefined : resourceNames(context.request, permission.retryOf)[0];
-  if (!group || !rest.startsWith(`${group}_`)) return checkResource(context, permission, 'Group', rest);
+  if (!group || !rest.startsWith(`${group}_`)) {
+    const reader = isRead ? (group ?? resourceNames(context.request, 'consumerGroup')[0]) : undefined;
+    for (const owner of reader !== undefined && reader !== rest ? [rest, ...popGroupsIn(rest)] : [rest]) {
+      const denied = checkResource(context, permission, 'Group', owner);
+      if (denied !== undefined) return denied;
+    }
+    return undefined;
+  }
   // The pop retry topic of group g and topic t. Both are checked, because the name could also mean group `g_t`.
   return (
     checkResource(context, permission, 'Group', group) ??
     checkResource(context, permission, 'Topic', rest.slice(group.length + 1))
   );
 }
+
+/**
+ * The groups whose pop retries `%RETRY%a_b_c` can hold besides those of group `a_b_c`: `a` and `a_b`. A broker hides
+ * them from that group, but not from an unrelated one, such as a tool's.
+ */
+const popGroupsIn = (name: string): string[] =>
+  [...name.slice(0, MAX_TOPIC_LENGTH).matchAll(/(?<=.)_/g)].map(({ index }) => name.slice(0, index));
 
 function checkResource(
   context: AuthorizationContext,

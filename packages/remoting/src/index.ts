@@ -16,6 +16,7 @@ export { RemotingError, RequestRejected, type RemotingErrorCode } from './errors
 export type { LocalServer } from './local-peer';
 export { InputBudget, type FrameHolder } from './input-budget';
 export { MemoryBudget, entryBytes, retainedBytes, type Payer, type Reservation } from './memory-budget';
+export { SharedCount } from './shared-count';
 export { FrameReader, MAX_FRAME_BYTES, decodeFrame, encodeFrame, type OutgoingFrame } from './frame';
 export {
   flag,

@@ -3,12 +3,16 @@ import { ResponseCode } from './response-code';
 
 /** Bytes that are charged to a {@link MemoryBudget}. */
 export interface Reservation {
+  /** Its payer's user. */
+  readonly user?: string | undefined;
   /** Returns the bytes. Does nothing the second time, or after the reservation was replaced. */
   release(): void;
 }
 
 /** A user or a connection, as charged by a {@link MemoryBudget}. */
 export interface Payer {
+  /** Undefined for a connection. */
+  readonly user: string | undefined;
   /**
    * @param replaces is released if this succeeds. Replacing one's own reservation with no more bytes always does
    * @returns undefined if the budget is exceeded
@@ -18,7 +22,7 @@ export interface Payer {
   reserve(bytes: number, replaces?: Reservation): Reservation;
 }
 
-/** The least that a poll, a transaction or a session is charged: by default, one payer then gets fewer than 100,000. */
+/** The least that a poll, a transaction or a session is charged: by default, one connection then gets fewer than 100,000. */
 const ENTRY_BYTES = 1400;
 
 /**
@@ -48,8 +52,10 @@ export class MemoryBudget {
   /** @param user the authenticated user. Without one, the connection is charged */
   payer(user: string | undefined, connection: number | string): Payer {
     const owner = user === undefined ? `connection ${connection}` : `user ${user}`;
-    const tryReserve: Payer['tryReserve'] = (bytes, replaces) => this.tryReserve(owner, bytes, replaces as Charge);
+    const tryReserve: Payer['tryReserve'] = (bytes, replaces) =>
+      this.tryReserve(user, owner, bytes, replaces as Charge);
     return {
+      user,
       tryReserve,
       reserve: (bytes, replaces) => {
         const reservation = tryReserve(bytes, replaces);
@@ -60,7 +66,12 @@ export class MemoryBudget {
     };
   }
 
-  private tryReserve(owner: string, bytes: number, replaces: Charge | undefined): Reservation | undefined {
+  private tryReserve(
+    user: string | undefined,
+    owner: string,
+    bytes: number,
+    replaces: Charge | undefined,
+  ): Reservation | undefined {
     const growth = bytes - (replaces?.owner === owner ? replaces.bytes : 0);
     if (growth > 0 && (this.held.get(owner) ?? 0) + growth > this.maxBytes - this.total - growth) {
       this.rejected += 1;
@@ -68,7 +79,7 @@ export class MemoryBudget {
     }
     replaces?.release();
     this.add(owner, bytes);
-    return new Charge(owner, bytes, this.add);
+    return new Charge(user, owner, bytes, this.add);
   }
 
   private readonly add = (owner: string, bytes: number): void => {
@@ -81,6 +92,7 @@ export class MemoryBudget {
 
 class Charge implements Reservation {
   constructor(
+    readonly user: string | undefined,
     readonly owner: string,
     public bytes: number,
     private readonly add: (owner: string, bytes: number) => void,

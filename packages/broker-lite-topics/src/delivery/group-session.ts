@@ -1,6 +1,6 @@
 import type { Cancel, Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import type { Payer, Peer, Reservation } from '@batonmq/remoting';
+import type { Payer, Peer, Reservation, SharedCount } from '@batonmq/remoting';
 import type { BoundGroup } from '../topics/catalog';
 import { Inbox } from './inbox';
 import type { WildcardScan } from './wildcard-scan';
@@ -52,8 +52,8 @@ export function currentAttempt({ attemptIds }: LiteClient, attemptId: string | u
 
 /** Counts over all groups, for the broker's limits. */
 export interface Totals {
-  clients: number;
-  subscriptions: number;
+  readonly clients: SharedCount;
+  readonly subscriptions: SharedCount;
 }
 
 const NOBODY: ReadonlySet<LiteClient> = new Set();
@@ -103,7 +103,7 @@ export class GroupSession {
       reservation: payer.reserve(CLIENT_BYTES),
     };
     this.clients.set(id, client);
-    this.totals.clients++;
+    this.totals.clients.add(payer.user, 1);
     return client;
   }
 
@@ -111,7 +111,7 @@ export class GroupSession {
     for (const liteTopic of client.liteTopics) this.unsubscribe(client, liteTopic);
     this.clients.delete(client.id);
     client.reservation.release();
-    this.totals.clients--;
+    this.totals.clients.add(client.payer.user, -1);
     if (client.inbox !== this.sharedInbox) client.inbox.close();
   }
 
@@ -126,7 +126,7 @@ export class GroupSession {
   }
 
   subscribe(client: LiteClient, liteTopic: string): void {
-    if (!client.liteTopics.has(liteTopic)) this.totals.subscriptions++;
+    if (!client.liteTopics.has(liteTopic)) this.totals.subscriptions.add(client.payer.user, 1);
     client.liteTopics.add(liteTopic);
     this.subscribers.set(liteTopic, (this.subscribers.get(liteTopic) ?? new Set<LiteClient>()).add(client));
     client.inbox.add(liteTopic);
@@ -134,7 +134,7 @@ export class GroupSession {
 
   unsubscribe(client: LiteClient, liteTopic: string): void {
     if (!client.liteTopics.delete(liteTopic)) return;
-    this.totals.subscriptions--;
+    this.totals.subscriptions.add(client.payer.user, -1);
     reserveSubscriptions(client, 0);
     client.inbox.candidates.delete(liteTopic);
     const others = this.subscribers.get(liteTopic);

@@ -1,6 +1,6 @@
 import type { BrokerCore } from '@batonmq/broker';
 import { parseLiteQueueName } from '@batonmq/message';
-import { RequestRejected, ResponseCode, type Payer, type Peer } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, SharedCount, type Payer, type Peer } from '@batonmq/remoting';
 import { Cursors } from '../cursors/cursors';
 import { GroupRecords, checkNameLengths } from '../cursors/group-records';
 import type { LiteSettings } from '../settings';
@@ -17,7 +17,7 @@ export const MAX_ID_LENGTH = 256;
 /** Everything that lasts for one period as master. It starts empty, so a failover does not depend on the number of lite topics. */
 export class MasterState {
   readonly cursors: Cursors;
-  readonly totals: Totals = { clients: 0, subscriptions: 0 };
+  readonly totals: Totals = { clients: new SharedCount(), subscriptions: new SharedCount() };
   isClosed = false;
   private readonly records: GroupRecords;
   private readonly sessions = new Map<string, GroupSession>();
@@ -75,10 +75,10 @@ export class MasterState {
   join(session: GroupSession, clientId: string, peer: Peer, payer: Payer): LiteClient {
     if (clientId === '' || clientId.length > MAX_ID_LENGTH)
       throw invalid(`a client id has 1 to ${MAX_ID_LENGTH} characters, not ${clientId.length}`);
-    if (this.totals.clients >= MAX_CLIENTS && !session.clients.has(clientId))
+    if (!session.clients.has(clientId) && !this.totals.clients.allows(payer.user, MAX_CLIENTS))
       throw new RequestRejected(
         ResponseCode.LITE_SUBSCRIPTION_QUOTA_EXCEEDED,
-        `this broker has ${MAX_CLIENTS} lite consumers`,
+        `a broker allows ${MAX_CLIENTS} lite consumers, and one user at most half`,
       );
     return session.join(clientId, peer, payer);
   }

@@ -3,6 +3,7 @@ import { ORDERED, Requests } from '@batonmq/protocol';
 import {
   RequestRejected,
   ResponseCode,
+  SharedCount,
   entryBytes,
   type Incoming,
   type Peer,
@@ -51,7 +52,7 @@ interface LongPoll {
 
 /** POP_LITE_MESSAGE, and NOTIFICATION for lite consumers. @source PopLiteMessageProcessor */
 export class PopRequests {
-  suspended = 0;
+  private readonly suspended = new SharedCount();
   private readonly popper: Popper;
 
   constructor(private readonly service: LiteService) {
@@ -124,8 +125,9 @@ export class PopRequests {
     for (const liteTopic of session.blockedBy(attemptId)) session.recheck(liteTopic);
     if (poll.attempt(call)) return undefined;
     if (waitMs <= EARLY_MS) return poll.empty;
-    if (this.suspended >= settings.maxPopPollingSize) return poll.full;
-    const reservation = core.tenants.payerOf(poll.request, poll.peer).tryReserve(entryBytes(poll.request));
+    const payer = core.tenants.payerOf(poll.request, poll.peer);
+    if (!this.suspended.allows(payer.user, settings.maxPopPollingSize)) return poll.full;
+    const reservation = payer.tryReserve(entryBytes(poll.request));
     if (reservation === undefined) return poll.full;
     this.suspend(poll, call, core.tenants.waitMs(waitMs - EARLY_MS), reservation);
     return undefined;
@@ -146,7 +148,7 @@ export class PopRequests {
       cancel();
       reservation.release();
       inbox.waiters.delete(key);
-      this.suspended--;
+      this.suspended.add(reservation.user, -1);
       return (isOver = true);
     };
     const end = (): void => void (finish() && peer.respond(request, poll.empty));
@@ -163,7 +165,7 @@ export class PopRequests {
     };
     const cancel: Cancel = this.service.core.host.timers.after(waitMs, end);
     request.wasSuspended = true;
-    this.suspended++;
+    this.suspended.add(reservation.user, 1);
     inbox.waiters.set(key, { retry, end });
     // The first attempt may have stopped before it had examined everything.
     inbox.wake();

@@ -68,8 +68,8 @@ export class SubscriptionRequests {
     const added = new Set(names.filter((name) => !client.liteTopics.has(name))).size;
     if (added > 0 && client.liteTopics.size + added > group.quota)
       throw overQuota(`lite.sub.client.quota of ${group.name} allows ${group.quota} lite topics per consumer`);
-    if (added > 0 && state.totals.subscriptions + added > max)
-      throw overQuota(`maxLiteSubscriptionCount allows ${max} subscriptions`);
+    if (added > 0 && !state.totals.subscriptions.allows(client.payer.user, max, added))
+      throw overQuota(`maxLiteSubscriptionCount allows ${max} subscriptions, and one user at most half`);
     reserveSubscriptions(client, added);
     const isLogged = group.isExclusive || option !== undefined;
     const evicted: [LiteClient, string][] = [];
@@ -118,10 +118,12 @@ export class SubscriptionRequests {
     const wanted = new Set(names);
     for (const name of client.liteTopics) if (!wanted.has(name)) session.unsubscribe(client, name);
     // Confirmed subscriptions must be restored even after the limit was lowered, so this one only bounds memory.
-    const max = 2 * this.service.settings.maxLiteSubscriptionCount;
+    // A user's share is at most 3/4 of the limit, so it cannot keep others from subscribing in this way.
+    const { user } = client.payer;
+    const max = (user === undefined ? 2 : 1.5) * this.service.settings.maxLiteSubscriptionCount;
     const added = wanted.size - client.liteTopics.size;
-    if (added > 0 && state.totals.subscriptions + added > max)
-      throw overQuota(`a broker restores at most ${max} subscriptions`);
+    if (added > 0 && !state.totals.subscriptions.allows(user, max, added))
+      throw overQuota(`a broker restores at most ${max} subscriptions, and of one user at most half`);
     reserveSubscriptions(client, added);
     for (const name of wanted) {
       if (client.liteTopics.has(name)) continue;

@@ -1,6 +1,6 @@
 import type { Cancel, Timers } from '@batonmq/host';
 import { popRetryTopic } from '@batonmq/protocol';
-import type { Reservation } from '@batonmq/remoting';
+import { SharedCount, type Reservation } from '@batonmq/remoting';
 
 /** A request that waits for a message. */
 export interface SuspendedPop {
@@ -50,7 +50,7 @@ export class SuspendedPops {
   private readonly waitLists = new Map<string, WaitList>();
   /** Wait lists by the topic that wakes them: their own topic and its retry topics. */
   private readonly byArrival = new Map<string, Set<WaitList>>();
-  private count = 0;
+  private readonly count = new SharedCount();
 
   constructor(
     private readonly timers: Pick<Timers, 'after'>,
@@ -58,7 +58,7 @@ export class SuspendedPops {
   ) {}
 
   get size(): number {
-    return this.count;
+    return this.count.total;
   }
 
   sizeOf(topic: string, group: string, queueId: number): number {
@@ -72,22 +72,25 @@ export class SuspendedPops {
   suspend(pop: SuspendedPop, waitMs: number): boolean {
     const { popPollingSize, maxPopPollingSize } = this.limits();
     const queueId = Math.max(pop.queueId, ANY);
-    if (this.count >= maxPopPollingSize || this.sizeOf(pop.topic, pop.group, queueId) >= popPollingSize) return false;
+    if (this.sizeOf(pop.topic, pop.group, queueId) >= popPollingSize) return false;
     const reservation = pop.reserve();
-    if (reservation === undefined) return false;
+    if (reservation === undefined || !this.count.allows(reservation.user, maxPopPollingSize)) {
+      reservation?.release();
+      return false;
+    }
     const waitList = this.waitListOf(pop);
     const cancel = this.timers.after(waitMs, () => this.expire(waitList, queueId, waiter));
     const waiter: Waiter = { pop, cancel, reservation };
     const waiters = waitList.queues.get(queueId);
     if (waiters === undefined) waitList.queues.set(queueId, [waiter]);
     else waiters.push(waiter);
-    this.count++;
+    this.count.add(reservation.user, 1);
     return true;
   }
 
   /** Called when a message becomes visible. `offset` is a queue offset. */
   arrived(topic: string, queueId: number, offset: number, tagsCode: number): void {
-    if (this.count === 0) return;
+    if (this.count.total === 0) return;
     const waitLists = this.byArrival.get(topic);
     if (waitLists === undefined) return;
     const interval = this.limits().popLongPollingForceNotifyInterval;
@@ -139,7 +142,7 @@ export class SuspendedPops {
     waiters.splice(at, 1);
     waiter.cancel();
     waiter.reservation.release();
-    this.count--;
+    this.count.add(waiter.reservation.user, -1);
     if (waiters.length === 0) waitList.queues.delete(queueId);
     if (waitList.queues.size === 0) this.removeWaitList(waitList);
     return true;

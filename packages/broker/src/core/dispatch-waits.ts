@@ -1,6 +1,13 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
-import { RequestRejected, ResponseCode, contentBytesOf, type RemotingCommand } from '@batonmq/remoting';
+import {
+  RequestRejected,
+  ResponseCode,
+  SharedCount,
+  accessKeyOf,
+  contentBytesOf,
+  type RemotingCommand,
+} from '@batonmq/remoting';
 
 /** Longer than a master takes by default to remove an unresponsive slave, which holds back dispatch until then. */
 const TIMEOUT_MS = 30_000;
@@ -16,7 +23,7 @@ const busy = (reason: string): RequestRejected => new RequestRejected(ResponseCo
 
 /** Holds requests that name a record which is stored, and possibly acknowledged, but not in its queue yet. */
 export class DispatchWaits {
-  private bytes = 0;
+  private readonly bytes = new SharedCount();
 
   constructor(
     private readonly timers: Pick<Host['timers'], 'after'>,
@@ -32,8 +39,10 @@ export class DispatchWaits {
     const { store, timers } = this;
     if (offset < store.dispatchedOffset() || offset >= store.log.maxOffset()) return undefined;
     const bytes = OVERHEAD_BYTES + contentBytesOf(request);
-    if (this.bytes + bytes > MAX_BYTES) throw busy('too many requests wait for their messages to be dispatched');
-    this.bytes += bytes;
+    const user = accessKeyOf(request);
+    if (!this.bytes.allows(user, MAX_BYTES, bytes))
+      throw busy('too many requests wait for their messages to be dispatched');
+    this.bytes.add(user, bytes);
     return new Promise((resolve, reject) => {
       const fail = (reason: string): void => reject(busy(`the message at offset ${offset} ${reason}`));
       const cancelTimer = timers.after(TIMEOUT_MS, () => fail(`was not dispatched within ${TIMEOUT_MS} ms`));
@@ -43,7 +52,7 @@ export class DispatchWaits {
       void store
         .whenDispatched(offset + 1)
         .finally(() => {
-          this.bytes -= bytes;
+          this.bytes.add(user, -bytes);
           cancelTimer();
           unsubscribe();
         })

@@ -1,5 +1,5 @@
 import { type MessageInput, type PutResult } from '@batonmq/broker-store';
-import { ResponseCode, type ExtFields, type Payer, type Response } from '@batonmq/remoting';
+import { ResponseCode, type ExtFields, type Payer, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { isPropertyValue, SYS_FLAG } from '@batonmq/message';
 
 /**
@@ -22,10 +22,14 @@ export interface PutMessageHook {
 /** @param isBatch the body is a client batch, whose messages will be stored separately */
 type Validator = (message: MessageInput, isBatch: boolean) => Response | undefined;
 
+/** @returns the encoded properties to store */
+type Stamp = (properties: string, request: RemotingCommand) => string;
+
 /** Runs the put hooks in order. The first one that replaces or rejects a message wins. */
 export class PutHooks {
   private readonly hooks: PutMessageHook[] = [];
   private readonly validators: Validator[] = [];
+  private readonly stamps: Stamp[] = [];
   private readonly annotators: ((placed: MessageInput) => ExtFields | undefined)[] = [];
   /** All trigger properties in one pattern, so that a plain message costs a single test. */
   private triggerPattern = /(?!)/;
@@ -41,6 +45,17 @@ export class PutHooks {
    */
   addValidator(rule: Validator): void {
     this.validators.push(rule);
+  }
+
+  /** Adds a change to the properties of a single message that depends on its request. Runs on every such send. */
+  addStamp(stamp: Stamp): void {
+    this.stamps.push(stamp);
+  }
+
+  /** Applies the stamps to encoded properties. */
+  stamped(properties: string, request: RemotingCommand): string {
+    for (const stamp of this.stamps) properties = stamp(properties, request);
+    return properties;
   }
 
   /** Runs the validators and returns the first rejection. */

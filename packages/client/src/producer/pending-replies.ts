@@ -12,7 +12,6 @@ export interface Reply {
 /** Tracks requests awaiting a reply, which a broker pushes over the producer's connection (broker.md 16). */
 export class PendingReplies {
   private readonly waiting = new Map<string, (reply: Reply) => void>();
-  private counter = 0;
 
   constructor(private readonly session: Session) {
     session.remoting.handle(Requests.PushReplyMessageToClient, ({ header, body }) => {
@@ -32,7 +31,8 @@ export class PendingReplies {
     signal?: AbortSignal,
   ): Promise<Reply> {
     const { session } = this;
-    const id = `${session.clientId}-${++this.counter}`;
+    // Any user may send a reply, so the id must not be guessable.
+    const id = session.host.random.bytes(16).toString('hex');
     const arrival = new Promise<Reply>((resolve, reject) => {
       this.waiting.set(id, resolve);
       send({ CORRELATION_ID: id, REPLY_TO_CLIENT: session.clientId, TTL: String(Math.ceil(timeoutMs)) }).catch(reject);

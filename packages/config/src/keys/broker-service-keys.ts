@@ -22,6 +22,9 @@ export const brokerTransactionKeys = {
     doc: 'batching interval for transaction op messages',
   }),
   storeReplyMessageEnable: flag(true, { doc: 'stores replies too' }),
+  bindRepliesToUser: flag(false, {
+    doc: 'with access control, delivers a reply only to the user that sent the request; needs BatonMQ on all masters',
+  }),
   recallMessageEnable: flag(false, { doc: 'allows delayed messages to be recalled' }),
   allowRecallWhenBrokerNotWriteable: flag(true, { doc: 'allows recalls while the broker is not writable' }),
 };

@@ -8,6 +8,8 @@ import { CONTENT_TYPE, failureTrailers } from './headers';
 export interface CallOwner {
   /** `ip:port` */
   readonly remote: string;
+  /** The signer of its first authenticated call. */
+  user: string | undefined;
   readonly log: Logger;
   readonly maxMessageBytes: number;
   /** Charges memory to the connection, which may close it. @param bytes negative to release memory */
@@ -51,7 +53,7 @@ export abstract class ServerCall implements GrpcCall {
   private trailers: OutgoingHttpHeaders | undefined = undefined;
 
   constructor(
-    private readonly owner: CallOwner,
+    protected readonly owner: CallOwner,
     { stream, headers, headerBytes, deadlineMs }: IncomingCall,
   ) {
     this.stream = stream;
@@ -78,6 +80,10 @@ export abstract class ServerCall implements GrpcCall {
 
   header(name: string): string | undefined {
     return this.headers[name]?.toString();
+  }
+
+  authenticated(user: string): void {
+    this.owner.user ??= user;
   }
 
   /** Starts reading the request. */

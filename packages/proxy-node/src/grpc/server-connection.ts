@@ -47,6 +47,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
   readonly maxMessageBytes: number;
   /** Resolves when the socket has closed. */
   readonly closed: Promise<void>;
+  user: string | undefined = undefined;
   bytes = 0;
   private readonly session: ServerHttp2Session;
   private openCalls = 0;

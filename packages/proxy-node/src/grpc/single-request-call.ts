@@ -12,13 +12,14 @@ export class SingleRequestCall extends ServerCall {
   private readonly headerBytes: number;
   /** Memory that the running method holds; 0 for a small request, whose number the method limits itself. */
   private methodBytes = 0;
-  private isClosed = false;
+  /** Set if the call closes while its method runs: who is charged for `methodBytes` from then on. */
+  private abandonedBy: { readonly user: string | undefined } | undefined = undefined;
 
   constructor(
     owner: CallOwner,
     incoming: IncomingCall,
     private readonly method: GrpcMethod & { readonly requestStream: false },
-    private readonly budget: Pick<MemoryBudget, 'abandonedBytes' | 'isExhausted'>,
+    private readonly budget: Pick<MemoryBudget, 'addAbandoned' | 'isExhaustedFor'>,
   ) {
     super(owner, incoming);
     this.headerBytes = incoming.headerBytes;
@@ -43,7 +44,7 @@ export class SingleRequestCall extends ServerCall {
     this.request = undefined;
     const bytes = this.headerBytes + request.length;
     if (bytes > CALL_BYTES) {
-      if (this.budget.isExhausted)
+      if (this.budget.isExhaustedFor(this.owner.user))
         throw new GrpcError('RESOURCE_EXHAUSTED', 'cancelled calls hold too much memory', { hint: 'retry later' });
       this.methodBytes = bytes;
     }
@@ -56,14 +57,16 @@ export class SingleRequestCall extends ServerCall {
     } catch (error) {
       this.fail(error);
     }
-    if (this.isClosed) this.budget.abandonedBytes -= this.methodBytes;
+    if (this.abandonedBy !== undefined) this.budget.addAbandoned(this.abandonedBy.user, -this.methodBytes);
     this.methodBytes = 0;
   }
 
   protected override closed(): void {
     this.cancelTimer?.();
-    this.isClosed = true;
-    this.budget.abandonedBytes += this.methodBytes;
+    if (this.methodBytes > 0) {
+      this.abandonedBy = { user: this.owner.user };
+      this.budget.addAbandoned(this.owner.user, this.methodBytes);
+    }
     super.closed();
   }
 }

@@ -10,12 +10,17 @@ import { StatusError } from '../errors';
  */
 const DATE_TIME = /^(\d{5,8}T\d{6}Z|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d))$/;
 
+/** Further calls with an unknown signature are rejected without waiting for the users to be fetched. */
+const MAX_WAITING = 10_000;
+
 /**
  * Authenticates a client by its `authorization` header:
  *
  *     MQv2-HMAC-SHA1 Credential=<accessKey>, SignedHeaders=x-mq-date-time, Signature=<hex>
  */
 export class ClientAuthenticator {
+  private waiting = 0;
+
   constructor(
     private readonly host: Pick<Host, 'checksums'>,
     private readonly accounts: Accounts,
@@ -36,10 +41,19 @@ export class ClientAuthenticator {
     const known = this.signer(accessKey, Signature, dateTime);
     if (known !== undefined) return known;
     // The cache may be stale: the user or password may be new.
-    await this.accounts.refresh?.();
+    if (this.waiting < MAX_WAITING) await this.refresh();
     const learnt = this.signer(accessKey, Signature, dateTime);
     if (learnt === undefined) throw new StatusError('UNAUTHORIZED', `wrong user or signature: ${accessKey}`);
     return learnt;
+  }
+
+  private async refresh(): Promise<void> {
+    this.waiting += 1;
+    try {
+      await this.accounts.refresh?.();
+    } finally {
+      this.waiting -= 1;
+    }
   }
 
   private signer(accessKey: string, signature: string, dateTime: string): Credentials | undefined {

@@ -1,5 +1,5 @@
 import type { Cancel, Host } from '@batonmq/host';
-import { entryBytes, type Credentials, type MemoryBudget, type Reservation } from '@batonmq/remoting';
+import { SharedCount, entryBytes, type Credentials, type MemoryBudget, type Reservation } from '@batonmq/remoting';
 import type { Call } from '../call';
 import { StatusError } from '../errors';
 import type { Settings } from '../proto/messaging.gen';
@@ -40,6 +40,7 @@ const SWEEP_MS = 10_000;
 /** The registered clients. Heartbeats keep a session alive, even while its telemetry stream reconnects. */
 export class Sessions {
   private readonly known = new Map<string, Session>();
+  private readonly count = new SharedCount();
   /** Producers by topic. */
   private readonly producers = new Map<string, Map<string, Session>>();
   private readonly leaveListeners: LeaveListener[] = [];
@@ -82,15 +83,16 @@ export class Sessions {
   register(call: Call, session: Omit<Session, 'clientId' | 'remote' | 'credentials' | 'seenMs' | 'reservation'>): void {
     this.checkOwner(call);
     const { clientId, remote, credentials } = call;
-    if (!this.known.has(clientId) && this.known.size >= MAX_SESSIONS) {
-      throw new StatusError('TOO_MANY_REQUESTS', `${MAX_SESSIONS} clients are connected already`, {
+    if (!this.known.has(clientId) && !this.count.allows(credentials?.accessKey, MAX_SESSIONS)) {
+      throw new StatusError('TOO_MANY_REQUESTS', `a proxy allows ${MAX_SESSIONS} clients, and one user at most half`, {
         hint: 'add another proxy',
       });
     }
     const before = this.known.get(clientId);
     const described = { ...session, clientId, remote, credentials };
     const reservation = this.reserve(described, before?.reservation);
-    if (before !== undefined) this.forgetProducer(before);
+    if (before === undefined) this.count.add(credentials?.accessKey, 1);
+    else this.forgetProducer(before);
     const entered = { ...described, reservation, seenMs: this.host.clock.monotonicMs() };
     this.known.set(clientId, entered);
     if (session.group === undefined) for (const topic of session.topics) this.produces(entered, topic);
@@ -134,6 +136,7 @@ export class Sessions {
     const session = this.known.get(clientId);
     if (session === undefined) return false;
     this.known.delete(clientId);
+    this.count.add(session.credentials?.accessKey, -1);
     session.reservation.release();
     this.forgetProducer(session);
     for (const listener of this.leaveListeners) listener(session, isSilent);

@@ -93,7 +93,7 @@ export class ReceiveMessage {
     }
     if (response.code !== ResponseCode.SUCCESS) throw popError(response, params);
     const popped = await this.forThisClient(popper.decode(response, brokerName), params, context);
-    const { clientId } = call;
+    const { clientId, credentials } = call;
     // Decompression can outlast the deadline of `context`.
     const release = (unsent: readonly Popped[], afterMs?: number): Promise<void> =>
       this.release(unsent, params, withDeadline(call, this.deps.host.clock.monotonicMs() + CALL_MS), afterMs);
@@ -109,7 +109,8 @@ export class ReceiveMessage {
     for (const [index, one] of popped.entries()) {
       const given = writeHandle(one.handle);
       const attempt = one.reconsumeTimes + 1;
-      if (params.isRenewed) this.deps.renewals.add(clientId, given, deliveryOf(one, params), attempt);
+      if (params.isRenewed)
+        this.deps.renewals.add(clientId, given, deliveryOf(one, params), attempt, credentials?.accessKey);
       const topic = request.messageQueue?.topic;
       write({
         message: receivedMessage(this.deps.host, one.message, topic, given, attempt, bodies[index] as ClientBody),

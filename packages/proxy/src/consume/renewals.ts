@@ -1,5 +1,6 @@
 import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
 import { ORDERED } from '@batonmq/protocol';
+import { SharedCount } from '@batonmq/remoting';
 import type { ProxySettings } from '../settings';
 import type { Deliveries, Delivery } from './deliveries';
 import type { ReceiptLookup } from './receipt-lookup';
@@ -22,6 +23,7 @@ export const maxRenewAheadMs = (config: ProxySettings): number =>
 /** Times are monotonic, because the wall clocks of the proxy and the broker may differ or jump. */
 interface Renewal {
   readonly clientId: string;
+  readonly user: string | undefined;
   /** The handle that the client has. */
   readonly given: string;
   delivery: Delivery;
@@ -53,7 +55,7 @@ export class Renewals {
   private readonly held = new Map<string, Map<string, Renewal>>();
   /** By broker name. */
   private readonly backlogs = new Map<string, Backlog>();
-  private count = 0;
+  private readonly count = new SharedCount();
   /** Messages whose renewal stopped since the last warning. */
   private dropped = 0;
   private dropReason = '';
@@ -77,20 +79,23 @@ export class Renewals {
   }
 
   get size(): number {
-    return this.count;
+    return this.count.total;
   }
 
   /** Call right after the pop. @param given the handle that the client receives */
-  add(clientId: string, given: string, delivery: Delivery, attempt: number): void {
-    if (this.count >= MAX_MESSAGES) return this.drop({ clientId, given }, `more than ${MAX_MESSAGES} are held`);
+  add(clientId: string, given: string, delivery: Delivery, attempt: number, user?: string): void {
+    this.forget(clientId, given);
+    if (!this.count.allows(user, MAX_MESSAGES))
+      return this.drop({ clientId, given }, `a proxy renews ${MAX_MESSAGES} messages, and of one user at most half`);
     let ofClient = this.held.get(clientId);
     if (ofClient === undefined) this.held.set(clientId, (ofClient = new Map()));
-    if (!ofClient.has(given)) this.count += 1;
+    this.count.add(user, 1);
     const nowMs = this.host.clock.monotonicMs();
     const lastMs = nowMs + this.config.renewMaxTimeMillis;
     const expiresMs = nowMs + delivery.handle.invisibleTime;
     ofClient.set(given, {
       clientId,
+      user,
       given,
       delivery,
       attempt,
@@ -125,8 +130,10 @@ export class Renewals {
   /** Stops renewing a message. */
   forget(clientId: string, given: string): void {
     const ofClient = this.held.get(clientId);
-    if (ofClient?.delete(given) !== true) return;
-    this.count -= 1;
+    const held = ofClient?.get(given);
+    if (ofClient === undefined || held === undefined) return;
+    ofClient.delete(given);
+    this.count.add(held.user, -1);
     if (ofClient.size === 0) this.held.delete(clientId);
   }
 
@@ -135,7 +142,7 @@ export class Renewals {
     const ofClient = this.held.get(clientId);
     if (ofClient === undefined) return;
     this.held.delete(clientId);
-    this.count -= ofClient.size;
+    for (const { user } of ofClient.values()) this.count.add(user, -1);
     const deadlineMs = this.host.clock.monotonicMs() + CALL_MS;
     const remaining = ofClient.values();
     const work = async (): Promise<void> => {
@@ -151,7 +158,7 @@ export class Renewals {
   private renewDue(): void {
     const { config, backlogs } = this;
     const nowMs = this.host.clock.monotonicMs();
-    const aheadMs = Math.min(minRenewAheadMs(config) + this.count * AHEAD_MS_PER_MESSAGE, maxRenewAheadMs(config));
+    const aheadMs = Math.min(minRenewAheadMs(config) + this.size * AHEAD_MS_PER_MESSAGE, maxRenewAheadMs(config));
     for (const backlog of backlogs.values()) backlog.due = [];
     for (const ofClient of this.held.values())
       for (const held of ofClient.values()) {

@@ -22,3 +22,16 @@ it('leaves room for other users, and returns a share when its calls end', async 
   await Promise.all(running);
   expect(await start('greedy')).toBe('admitted');
 });
+
+it('gives no place to calls that wait for their authentication, and reports the user of the others', async () => {
+  const check = (accessKey: string) =>
+    accessKey === 'known' ? Promise.resolve({ accessKey, secretKey: '' }) : new Promise<never>(() => {});
+  const admission = new AdmissionControl(nodeHost(silentLog), { check }, 2);
+  const authenticated = jest.fn();
+  const start = (user: string): Promise<string> =>
+    admission.admit({ header: () => user, authenticated } as unknown as GrpcCall, async () => 'served');
+
+  for (let count = 0; count < 3; count++) void start('unknown');
+  expect(await start('known')).toBe('served');
+  expect(authenticated.mock.calls).toEqual([['known']]);
+});

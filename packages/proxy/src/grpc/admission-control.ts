@@ -1,4 +1,5 @@
 import type { Clock, Logger } from '@batonmq/host';
+import { SharedCount } from '@batonmq/remoting';
 import type { ClientAuthenticator } from '../access/client-authenticator';
 import type { Call } from '../call';
 import { StatusError } from '../errors';
@@ -7,8 +8,7 @@ import type { GrpcCall } from './transport';
 
 /** Authenticates calls and limits their concurrency. No user may run more calls than remain free. */
 export class AdmissionControl {
-  private running = 0;
-  private readonly runningByUser = new Map<string, number>();
+  private readonly running = new SharedCount();
 
   constructor(
     private readonly host: { readonly clock: Clock; readonly log: Logger },
@@ -23,18 +23,19 @@ export class AdmissionControl {
 
   /** @throws StatusError TOO_MANY_REQUESTS, CLIENT_ID_REQUIRED, UNAUTHORIZED, and what `serve` throws */
   async admit<T>(call: GrpcCall, serve: (call: Call) => Promise<T>): Promise<T> {
-    if (this.running >= this.maxRunning) {
-      throw new StatusError('TOO_MANY_REQUESTS', `${this.running} calls are already in progress`, {
+    // Counted only afterwards: calls with a wrong signature must not take the places of others.
+    const caller = this.identity === undefined ? new Caller(call, this.host.clock) : await this.authenticate(call);
+    const user = caller.credentials?.accessKey;
+    if (!this.running.allows(user, this.maxRunning)) {
+      throw new StatusError('TOO_MANY_REQUESTS', `${this.running.total} calls are already in progress`, {
         hint: 'add another proxy',
       });
     }
-    this.running += 1;
+    this.running.add(user, 1);
     try {
-      return await (this.identity === undefined
-        ? serve(new Caller(call, this.host.clock))
-        : this.withinShare(await this.authenticate(call), serve));
+      return await serve(caller);
     } finally {
-      this.running -= 1;
+      this.running.add(user, -1);
     }
   }
 
@@ -43,26 +44,8 @@ export class AdmissionControl {
     const caller = new Caller(call, this.host.clock);
     if (this.identity !== undefined) {
       caller.credentials = await this.identity.check(caller.header('authorization'), caller.header('x-mq-date-time'));
+      call.authenticated?.(caller.credentials.accessKey);
     }
     return caller;
-  }
-
-  private async withinShare<T>(call: Call, serve: (call: Call) => Promise<T>): Promise<T> {
-    const { runningByUser } = this;
-    const user = call.credentials?.accessKey ?? '';
-    const held = runningByUser.get(user) ?? 0;
-    if (held > 0 && held >= this.maxRunning - this.running) {
-      throw new StatusError('TOO_MANY_REQUESTS', `${held} calls of ${user} are already in progress`, {
-        hint: 'add another proxy',
-      });
-    }
-    runningByUser.set(user, held + 1);
-    try {
-      return await serve(call);
-    } finally {
-      const left = (runningByUser.get(user) ?? 0) - 1;
-      if (left > 0) runningByUser.set(user, left);
-      else runningByUser.delete(user);
-    }
   }
 }

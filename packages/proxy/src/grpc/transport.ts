@@ -20,6 +20,8 @@ export interface GrpcCall {
   readonly cancelled: boolean;
   /** @param name in lower case */
   header(name: string): string | undefined;
+  /** Reports who signed the call, so that the transport can charge its memory to that user. */
+  authenticated?(user: string): void;
 }
 
 /** A call that streams in both directions. Its methods do nothing once it is `cancelled`. */

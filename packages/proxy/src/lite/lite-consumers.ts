@@ -1,6 +1,6 @@
 import { LiteSubscriptions, type InvokeBroker } from '@batonmq/cluster-client';
 import type { Cancel, Host } from '@batonmq/host';
-import { ResponseCode } from '@batonmq/remoting';
+import { ResponseCode, SharedCount } from '@batonmq/remoting';
 import { withDeadline, type CallContext } from '../access/call-context';
 import type { Session, Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
@@ -16,6 +16,8 @@ const UNREGISTER_MS = 3000;
 /** What this proxy knows of one lite consumer. */
 export interface LiteConsumer {
   readonly topic: string;
+  /** The sender of its first call, against whose share it counts. */
+  readonly user: string | undefined;
   readonly subscriptions: LiteSubscriptions;
   /** Whether the client has sent its full list to this proxy. */
   isComplete: boolean;
@@ -40,6 +42,7 @@ const keyOf = (clientId: string, group: string): string => `${group} ${clientId}
  */
 export class LiteConsumers {
   private readonly known = new Map<string, LiteConsumer>();
+  private readonly count = new SharedCount();
   private cancel: Cancel = () => {};
 
   constructor(private readonly deps: Deps) {}
@@ -47,7 +50,7 @@ export class LiteConsumers {
   start(): void {
     const { clock, timers } = this.deps.host;
     this.cancel = timers.every(SWEEP_MS, () => {
-      for (const [key, { seenMs }] of this.known) if (clock.monotonicMs() - seenMs > IDLE_MS) this.known.delete(key);
+      for (const [key, { seenMs }] of this.known) if (clock.monotonicMs() - seenMs > IDLE_MS) this.forget(key);
     });
   }
 
@@ -64,12 +67,26 @@ export class LiteConsumers {
     const current = { seenMs: this.deps.host.clock.monotonicMs(), credentials };
     const known = this.of(clientId, group);
     if (known?.topic === topic) return Object.assign(known, current);
-    if (this.known.size >= MAX_CONSUMERS)
-      throw new StatusError('TOO_MANY_REQUESTS', `${MAX_CONSUMERS} lite consumers are connected already`, {
-        hint: 'add another proxy',
-      });
+    const user = credentials?.accessKey;
+    if (!this.count.allows(user, MAX_CONSUMERS))
+      throw new StatusError(
+        'TOO_MANY_REQUESTS',
+        `a proxy allows ${MAX_CONSUMERS} lite consumers, and one user at most half`,
+        {
+          hint: 'add another proxy',
+        },
+      );
     const subscriptions = new LiteSubscriptions({ clientId, group, topic });
-    const consumer = { topic, subscriptions, isComplete: false, changedMs: new Map<string, number>(), ...current };
+    const consumer = {
+      topic,
+      user,
+      subscriptions,
+      isComplete: false,
+      changedMs: new Map<string, number>(),
+      ...current,
+    };
+    this.forget(keyOf(clientId, group));
+    this.count.add(user, 1);
     this.known.set(keyOf(clientId, group), consumer);
     return consumer;
   }
@@ -78,7 +95,7 @@ export class LiteConsumers {
   async remove({ clientId, group = '' }: Pick<Session, 'clientId' | 'group'>): Promise<void> {
     const consumer = this.of(clientId, group);
     if (consumer === undefined) return;
-    this.known.delete(keyOf(clientId, group));
+    this.forget(keyOf(clientId, group));
     const context = {
       credentials: consumer.credentials,
       deadlineMs: this.deps.host.clock.monotonicMs() + UNREGISTER_MS,
@@ -107,5 +124,11 @@ export class LiteConsumers {
       const response = await this.deps.brokers.invoke(brokerName, request, withDeadline(context, context.deadlineMs));
       if (response.code !== ResponseCode.SUCCESS) throw brokerError(response, `lite subscriptions at ${brokerName}`);
     };
+  }
+
+  private forget(key: string): void {
+    const consumer = this.known.get(key);
+    if (consumer !== undefined) this.count.add(consumer.user, -1);
+    this.known.delete(key);
   }
 }

@@ -14,6 +14,7 @@ import {
 } from '@batonmq/protocol';
 import {
   ResponseCode,
+  SharedCount,
   accessKeyOf,
   onlyDeclared,
   relayedRequest,
@@ -90,8 +91,8 @@ const unavailable = (reason: string): Response => ({
  * retried only if it is idempotent or can be deduplicated; otherwise the client gets an error.
  */
 export class Forwarder {
-  private open = 0;
-  private bytes = 0;
+  private readonly open = new SharedCount();
+  private readonly bytes = new SharedCount();
   private readonly sendIds: SendIds;
   /** The target of the last request. */
   private lastTarget: Master = { address: '', epoch: 0 };
@@ -107,7 +108,7 @@ export class Forwarder {
 
   /** The number of requests in flight. */
   get openCount(): number {
-    return this.open;
+    return this.open.total;
   }
 
   /**
@@ -117,15 +118,16 @@ export class Forwarder {
    */
   async forward(request: RemotingCommand, client = NO_ORIGIN): Promise<Response | undefined> {
     const bytes = request.body?.length ?? 0;
-    if (this.open >= MAX_OPEN || this.bytes + bytes > MAX_BYTES)
+    const user = accessKeyOf(request);
+    if (!this.open.allows(user, MAX_OPEN) || !this.bytes.allows(user, MAX_BYTES, bytes))
       return unavailable('too many requests are waiting for a master');
-    this.open += 1;
-    this.bytes += bytes;
+    this.open.add(user, 1);
+    this.bytes.add(user, bytes);
     try {
       return await this.forwardWithRetry(request, client);
     } finally {
-      this.open -= 1;
-      this.bytes -= bytes;
+      this.open.add(user, -1);
+      this.bytes.add(user, -bytes);
     }
   }
 

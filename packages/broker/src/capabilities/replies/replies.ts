@@ -12,11 +12,12 @@ import {
 import { propertyOf, withProperty } from '@batonmq/message';
 import { capability } from '../../capability';
 import { bornHostOf } from '../../core/born-host';
+import { withUser } from './reply-address';
 import { ReplyDelivery } from './reply-delivery';
 import { Requesters } from './requesters';
 
 const Push = Requests.PushReplyMessageToClient;
-const keys = part(brokerConfig, 'replies', ['brokerClusterName', 'storeReplyMessageEnable']);
+const keys = part(brokerConfig, 'replies', ['brokerClusterName', 'storeReplyMessageEnable', 'bindRepliesToUser']);
 
 const declaration = { keys, requests: [...replyRequests, Requests.PushReplyMessageToClient] };
 
@@ -39,10 +40,23 @@ export const replies = capability(declaration, (core, settings) => {
   const requesters = new Requesters(clients);
   const delivery = new ReplyDelivery(core, requesters);
 
+  /** Where the replies to a message go; empty if it expects none. */
+  const addressOf = (properties: string | undefined, request: RemotingCommand): string => {
+    const address = requesterOf(properties);
+    if (address === '' || !settings.bindRepliesToUser) return address;
+    return withUser(address, core.tenants.access?.originOf(request));
+  };
+
+  if (settings.bindRepliesToUser)
+    core.putHooks.addStamp((properties, request) => {
+      const address = addressOf(properties, request);
+      return address === '' ? properties : withProperty(properties, 'REPLY_TO_CLIENT', address);
+    });
+
   requests.intercept((request, peer) => {
-    const clientId = requesterOf(variantOf(sendRequests, request.code)?.header.field(request, 'properties'));
-    if (clientId !== '' && ForwardingHeader.field(request, 'hop') === undefined)
-      requesters.sent(clientId, peer, () => core.tenants.principalOf(request, peer));
+    const address = addressOf(variantOf(sendRequests, request.code)?.header.field(request, 'properties'), request);
+    if (address !== '' && ForwardingHeader.field(request, 'hop') === undefined)
+      requesters.sent(address, peer, () => core.tenants.principalOf(request, peer));
     return undefined;
   });
 

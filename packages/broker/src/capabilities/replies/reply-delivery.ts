@@ -32,9 +32,9 @@ export class ReplyDelivery {
    * @param mayRelay false for a reply that another replica has relayed
    * @returns why the reply was not delivered; undefined on success
    */
-  async push(clientId: string, push: OutgoingRequest, mayRelay: boolean): Promise<string | undefined> {
-    const registered = this.requesters.registered(clientId);
-    const peer = registered ?? this.requesters.sender(clientId);
+  async push(replyAddress: string, push: OutgoingRequest, mayRelay: boolean): Promise<string | undefined> {
+    const registered = this.requesters.registered(replyAddress);
+    const peer = registered ?? this.requesters.sender(replyAddress);
     // In parallel, because a replica may be unreachable. Clients ignore a second reply.
     const attempts = peer === undefined ? [] : [accepted(peer.invoke(push, PUSH_TIMEOUT_MS))];
     if (registered === undefined && mayRelay) attempts.push(this.relay(push));
@@ -42,8 +42,8 @@ export class ReplyDelivery {
       await Promise.any(attempts);
       return undefined;
     } catch (error) {
-      if (peer === undefined) return `the client ${clientId} that waits for this reply is not connected here`;
-      return `failed to push the reply to the client ${clientId}: ${textOf((error as AggregateError).errors[0])}`;
+      if (peer === undefined) return `the client ${replyAddress} that waits for this reply is not connected here`;
+      return `failed to push the reply to the client ${replyAddress}: ${textOf((error as AggregateError).errors[0])}`;
     }
   }
 

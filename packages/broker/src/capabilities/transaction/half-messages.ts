@@ -1,9 +1,11 @@
 import { type MessageInput, type PutResult } from '@batonmq/broker-store';
-import { ResponseCode, entryBytes, type Payer, type Response } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, entryBytes, type Payer, type Response } from '@batonmq/remoting';
 import { HALF_TOPIC, MAX_PROPERTIES_BYTES, propertyOf, SYS_FLAG } from '@batonmq/message';
 import type { PutHooks, PutMessageHook } from '../../core/put-hooks';
 import { isTransactional, toHalf } from './half-message';
 import type { TransactionService } from './transaction-service';
+
+const TOO_MANY = '[TRANSACTIONS]broker busy: too many transactions are open';
 
 export interface HalfMessageRules {
   readonly rejectTransactionMessage: boolean;
@@ -15,7 +17,7 @@ export class HalfMessages implements PutMessageHook {
   readonly triggerProperties = ['TRAN_MSG'];
 
   constructor(
-    private readonly service: Pick<TransactionService, 'isFull' | 'makeTopics' | 'opened'>,
+    private readonly service: Pick<TransactionService, 'isFull' | 'hasRoomFor' | 'makeTopics' | 'opened'>,
     private readonly rules: HalfMessageRules,
     private readonly putHooks: Pick<PutHooks, 'place'>,
   ) {}
@@ -32,6 +34,7 @@ export class HalfMessages implements PutMessageHook {
 
   charge({ topic, properties }: MessageInput, payer: Payer): ((result: PutResult) => void) | undefined {
     if (topic !== HALF_TOPIC) return undefined;
+    if (!this.service.hasRoomFor(payer.user)) throw new RequestRejected(ResponseCode.SYSTEM_BUSY, TOO_MANY);
     // An open transaction keeps substrings of the properties, and with them the whole text.
     const reservation = payer.reserve(entryBytes(properties));
     return ({ status, queueOffset }) =>
@@ -61,6 +64,6 @@ export class HalfMessages implements PutMessageHook {
       return { code: ResponseCode.MESSAGE_ILLEGAL, remark };
     }
     if (!this.service.isFull) return undefined;
-    return { code: ResponseCode.SYSTEM_BUSY, remark: '[TRANSACTIONS]broker busy: too many transactions are open' };
+    return { code: ResponseCode.SYSTEM_BUSY, remark: TOO_MANY };
   }
 }

@@ -1,14 +1,16 @@
 import { textOf, type Cancel, type Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import type { OutgoingRequest, Peer } from '@batonmq/remoting';
+import type { OutgoingRequest } from '@batonmq/remoting';
 import {
   decodeMessage,
+  HALF_TOPIC,
   TRANS_CHECK_MAX_TIME_TOPIC,
   numberOf,
   propertyOf,
   readdressed,
   type StoredMessage,
 } from '@batonmq/message';
+import type { ClientConnection } from '../../core/clients/client-registry';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';
 import { toDiscarded, type Half } from './half-message';
@@ -29,7 +31,8 @@ export interface TransactionCheckOptions {
 const SCANNED_PER_TICK = 4096;
 const CHECKS_PER_TICK = 64;
 /**
- * Checks include the message, so this bounds what is buffered for stalled producers. The rest wait for later rounds.
+ * Checks include the message, so this bounds what is buffered for a user's stalled producers. The rest wait for
+ * later rounds.
  */
 const BYTES_PER_ROUND = 16 << 20;
 
@@ -41,7 +44,8 @@ const BYTES_PER_ROUND = 16 << 20;
 export class TransactionCheck {
   private cancelTick: Cancel = () => {};
   private nextProducer = 0;
-  private bytesLeft = 0;
+  /** In this round, by `accountOf`. */
+  private readonly sentBytes = new Map<string, number>();
 
   constructor(
     private readonly deps: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'clients' | 'acks' | 'publishers'>,
@@ -61,7 +65,7 @@ export class TransactionCheck {
     const { leader } = this.transactions;
     if (leader === undefined || this.deps.acks.rejection() !== undefined) return;
     this.cancelTick();
-    this.bytesLeft = BYTES_PER_ROUND;
+    this.sentBytes.clear();
     this.scan(leader, leader.open());
   }
 
@@ -70,7 +74,7 @@ export class TransactionCheck {
     let checked = 0;
     for (let looked = 0; looked < SCANNED_PER_TICK && checked < CHECKS_PER_TICK; looked++) {
       const next = halves.next();
-      if (next.done === true || this.bytesLeft <= 0) return;
+      if (next.done === true) return;
       try {
         checked += this.examine(next.value, leader.checksOf(next.value));
       } catch (error) {
@@ -110,6 +114,9 @@ export class TransactionCheck {
     const producer = shouldDiscard ? undefined : this.producerOf(half);
     if (!shouldDiscard && producer === undefined)
       return clients.producerGroup(half.producerGroup) === undefined ? 0 : 1;
+    const account = producer === undefined ? '' : this.accountOf(producer, half);
+    const sentBytes = this.sentBytes.get(account) ?? 0;
+    if (producer !== undefined && sentBytes >= BYTES_PER_ROUND) return 1;
     const record = store.recordAtTrustedOffset(half.physicalOffset);
     if (record === undefined) {
       if (!tooOld && half.physicalOffset >= store.log.minOffset()) return 1;
@@ -123,8 +130,8 @@ export class TransactionCheck {
       return 1;
     }
     checks.count++;
-    this.bytesLeft -= record.length;
-    producer.oneway(this.checkRequest(half, message, record));
+    this.sentBytes.set(account, sentBytes + record.length);
+    producer.peer.oneway(this.checkRequest(half, message, record));
     return 1;
   }
 
@@ -141,13 +148,19 @@ export class TransactionCheck {
   }
 
   /** A check reveals the message and any client can join a producer group, so only authorized publishers are chosen. */
-  private producerOf({ producerGroup, realTopic }: Half): Peer | undefined {
+  private producerOf({ producerGroup, realTopic }: Half): ClientConnection | undefined {
     const { clients, publishers } = this.deps;
     const fit = [...(clients.producerGroup(producerGroup)?.values() ?? [])].filter(
       ({ peer, principal }) =>
         !peer.closed && (publishers?.mayPublish(principal.username, peer.remote, realTopic) ?? true),
     );
-    return fit[this.nextProducer++ % Math.max(1, fit.length)]?.peer;
+    return fit[this.nextProducer++ % Math.max(1, fit.length)];
+  }
+
+  /** Whose bytes a check counts against. A proxy, which may publish anywhere, serves the users of many topics. */
+  private accountOf({ principal: { username }, peer }: ClientConnection, { realTopic }: Half): string {
+    const isProxy = this.deps.publishers?.mayPublish(username, peer.remote, HALF_TOPIC) ?? false;
+    return isProxy ? `topic ${realTopic}` : `user ${username ?? ''}`;
   }
 
   /** Builds CHECK_TRANSACTION_STATE (39). The producer responds with END_TRANSACTION. */

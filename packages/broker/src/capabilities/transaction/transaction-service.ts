@@ -1,6 +1,6 @@
 import type { Scope } from '@batonmq/host';
 import { HALF_TOPIC, OP_TOPIC } from '@batonmq/message';
-import type { Reservation } from '@batonmq/remoting';
+import { SharedCount, type Reservation } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';
 import type { StateHandle } from '../../state/derived-state';
@@ -18,6 +18,7 @@ export class TransactionService {
   private readonly state: StateHandle<ResolvedBelow, TransactionLeader>;
   /** By half queue offset. The log does not name senders, so inherited transactions have none. */
   private readonly reservations = new Map<number, Reservation>();
+  private readonly charged = new SharedCount();
   private readonly waiting: (() => void)[] = [];
 
   constructor(private readonly deps: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'offsets' | 'role' | 'state'>) {
@@ -30,8 +31,7 @@ export class TransactionService {
 
   lead(scope: Scope): void {
     scope.onEnd(() => {
-      for (const reservation of this.reservations.values()) reservation.release();
-      this.reservations.clear();
+      for (const offset of this.reservations.keys()) this.release(offset);
       this.wakeAll();
     });
   }
@@ -43,6 +43,12 @@ export class TransactionService {
 
   get isFull(): boolean {
     return this.open.halves.size >= MAX_OPEN;
+  }
+
+  /** Whether the user is within its share of what the inherited transactions leave free. */
+  hasRoomFor(user: string | undefined): boolean {
+    const inherited = Math.max(0, this.open.halves.size - this.charged.total);
+    return this.charged.allows(user, MAX_OPEN - inherited);
   }
 
   /** Resolves after recovery, on losing the master role, or at once if too many callers wait. Check `leader` next. */
@@ -59,15 +65,23 @@ export class TransactionService {
 
   /** Keeps the sender's reservation until the transaction at this half queue offset ends. */
   opened(offset: number, reservation: Reservation): void {
-    this.reservations.get(offset)?.release();
+    this.release(offset);
     this.reservations.set(offset, reservation);
+    this.charged.add(reservation.user, 1);
   }
 
   /** See `TransactionLeader.end`. */
   ended(offset: number): number | undefined {
-    this.reservations.get(offset)?.release();
-    this.reservations.delete(offset);
+    this.release(offset);
     return this.leader?.end(offset);
+  }
+
+  private release(offset: number): void {
+    const reservation = this.reservations.get(offset);
+    if (reservation === undefined) return;
+    this.reservations.delete(offset);
+    this.charged.add(reservation.user, -1);
+    reservation.release();
   }
 
   private wakeAll(): void {

@@ -20,6 +20,8 @@ export interface ClientConnection {
   readonly language: string;
   readonly version: number;
   readonly reservation: Reservation;
+  /** When the connection joined the group with this client id. */
+  readonly joinedMs: number;
   lastSeenMs: number;
 }
 
@@ -136,7 +138,9 @@ export class ClientRegistry {
     before: ClientConnection | undefined,
   ): ClientConnection {
     const reservation = payer.reserve(bytesOf([clientId, language, group, topics]), before?.reservation);
-    return { clientId, peer, principal, topics, language, version, reservation, lastSeenMs: this.clock.monotonicMs() };
+    const lastSeenMs = this.clock.monotonicMs();
+    const joinedMs = before?.clientId === clientId ? before.joinedMs : lastSeenMs;
+    return { clientId, peer, principal, topics, language, version, reservation, joinedMs, lastSeenMs };
   }
 
   private register(data: ConsumerData, from: Registrant, clientId: string): void {

@@ -7,11 +7,14 @@ export type CompileFilter = (expression: string | undefined) => MessageFilter | 
 
 /** Size of the compiled filter cache. Each subscription needs one entry. */
 const MAX_KEPT = 4096;
+/** Total length of the cached expressions. */
+const MAX_KEPT_CHARS = 4 << 20;
 
 /** Compiles and caches message filters by expression type. `TAG` is built in. */
 export class MessageFilters {
   private readonly compilers = new Map<string, CompileFilter>([['TAG', tagFilter]]);
   private readonly kept = new Map<string, MessageFilter | undefined>();
+  private keptChars = 0;
 
   add(expressionType: string, compile: CompileFilter): void {
     this.compilers.set(expressionType, compile);
@@ -33,8 +36,13 @@ export class MessageFilters {
     const key = `${type} ${expression ?? ''}`;
     if (this.kept.has(key)) return this.kept.get(key);
     const filter = this.compilerOf(type)(expression);
-    if (this.kept.size >= MAX_KEPT) this.kept.delete(this.kept.keys().next().value as string);
     this.kept.set(key, filter);
+    this.keptChars += key.length;
+    for (const oldest of this.kept.keys()) {
+      if (this.kept.size <= MAX_KEPT && this.keptChars <= MAX_KEPT_CHARS) break;
+      this.kept.delete(oldest);
+      this.keptChars -= oldest.length;
+    }
     return filter;
   }
 }

@@ -1,6 +1,6 @@
 import type { Clock } from '@batonmq/host';
 import type { MessageQueue } from '@batonmq/protocol';
-import { retainedBytes, type Payer, type Reservation } from '@batonmq/remoting';
+import { SharedCount, retainedBytes, type Payer, type Reservation } from '@batonmq/remoting';
 
 /** Lock lifetime without renewal (rocketmq.broker.rebalance.lockMaxLiveTime). */
 const LOCK_LIVES_MS = 60_000;
@@ -26,7 +26,7 @@ type GroupLocks = Map<string, Lock>;
 export class QueueLocks {
   /** Least recently used first. */
   private readonly groups = new Map<string, GroupLocks>();
-  private count = 0;
+  private count = new SharedCount();
   /** Called when a lock gets a holder or loses it; not for renewals. */
   onChange: (group: string, queue: MessageQueue, clientId: string | undefined) => void = () => {};
 
@@ -51,7 +51,7 @@ export class QueueLocks {
     const granted = queues.filter((queue) => {
       const key = keyOf(queue);
       const held = locks.get(key);
-      if (held === undefined ? this.count >= MAX_LOCKS : held.clientId !== clientId) return false;
+      if (held === undefined ? !this.count.allows(payer?.user, MAX_LOCKS) : held.clientId !== clientId) return false;
       if (held !== undefined) {
         locks.delete(key);
         locks.set(key, { ...held, renewedMs });
@@ -60,7 +60,7 @@ export class QueueLocks {
       const reservation = payer?.tryReserve(retainedBytes([key, group, queue, clientId]));
       if (payer !== undefined && reservation === undefined) return false;
       locks.set(key, { group, queue, clientId, renewedMs, reservation });
-      this.count += 1;
+      this.count.add(reservation?.user, 1);
       this.onChange(group, queue, clientId);
       return true;
     });
@@ -95,7 +95,7 @@ export class QueueLocks {
   clear(): void {
     for (const locks of this.groups.values()) for (const { reservation } of locks.values()) reservation?.release();
     this.groups.clear();
-    this.count = 0;
+    this.count = new SharedCount();
   }
 
   private drop(locks: GroupLocks, key: string): void {
@@ -103,7 +103,7 @@ export class QueueLocks {
     if (lock === undefined) return;
     locks.delete(key);
     lock.reservation?.release();
-    this.count -= 1;
+    this.count.add(lock.reservation?.user, -1);
     this.onChange(lock.group, lock.queue, undefined);
   }
 

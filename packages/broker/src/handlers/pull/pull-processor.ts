@@ -137,7 +137,7 @@ export class PullProcessor {
           offset: pull.queueOffset,
           filter,
           deadlineMs,
-          reservation: this.deps.tenants.payerOf(request, peer).reserve(entryBytes(request)),
+          reservation: this.deps.tenants.payerOf(request, peer).reserve(this.bytesOf(pull, request)),
         })
       )
         return undefined;
@@ -168,6 +168,11 @@ export class PullProcessor {
       peer.respond(request, isMaster ? response : againFrom(pull.queueOffset, 'this broker may no longer be master'));
     });
     return undefined;
+  }
+
+  /** A suspended pull also keeps its filter, whose expression may come from a heartbeat. */
+  private bytesOf({ consumerGroup, topic }: Pull, request: RemotingCommand): number {
+    return entryBytes([request, this.deps.clients.consumerGroup(consumerGroup)?.subscriptions.get(topic)?.subString]);
   }
 
   /** @throws RequestRejected with the code a client expects (broker.md 6.2) */

@@ -1,6 +1,6 @@
 import type { MessageFilter } from '@batonmq/broker-store';
 import type { Cancel, Clock, Timers } from '@batonmq/host';
-import type { Peer, RemotingCommand, Reservation } from '@batonmq/remoting';
+import { SharedCount, type Peer, type RemotingCommand, type Reservation } from '@batonmq/remoting';
 
 export interface SuspendedPull {
   readonly request: RemotingCommand;
@@ -20,7 +20,7 @@ const WOKEN_PER_TICK = 100;
 /** Pulls that found nothing and wait for a message (long polling). @source PullRequestHoldService */
 export class SuspendedPulls {
   private readonly queues = new Map<string, SuspendedPull[]>();
-  private count = 0;
+  private readonly count = new SharedCount();
   /** Pulls that are ready but not yet resumed. */
   private woken: SuspendedPull[] = [];
   private isWaking = false;
@@ -44,12 +44,12 @@ export class SuspendedPulls {
   }
 
   get size(): number {
-    return this.count;
+    return this.count.total;
   }
 
   /** @returns false if the limit is reached; the caller must respond immediately */
   suspend(topic: string, queueId: number, pull: SuspendedPull): boolean {
-    if (this.count >= this.limit) {
+    if (!this.count.allows(pull.reservation.user, this.limit)) {
       pull.reservation.release();
       return false;
     }
@@ -57,13 +57,13 @@ export class SuspendedPulls {
     const waiting = this.queues.get(key);
     if (waiting === undefined) this.queues.set(key, [pull]);
     else waiting.push(pull);
-    this.count += 1;
+    this.count.add(pull.reservation.user, 1);
     return true;
   }
 
   /** Wakes the pulls of the queue whose filter may match a newly visible message. */
   arrived(topic: string, queueId: number, maxOffset: number, tagsCode: number): void {
-    if (this.count === 0) return;
+    if (this.count.total === 0) return;
     const key = keyOf(topic, queueId);
     if (this.queues.has(key))
       this.release(key, (pull) => maxOffset > pull.offset && pull.filter?.matchesTags?.(tagsCode) !== false);
@@ -91,8 +91,10 @@ export class SuspendedPulls {
 
   private wakeSome(): void {
     const some = this.woken.splice(0, WOKEN_PER_TICK);
-    this.count -= some.length;
-    for (const { reservation } of some) reservation.release();
+    for (const { reservation } of some) {
+      this.count.add(reservation.user, -1);
+      reservation.release();
+    }
     this.isWaking = true;
     for (const pull of some) if (!pull.peer.closed) this.wake(pull);
     this.isWaking = this.woken.length > 0;

@@ -151,6 +151,7 @@ export class SendProcessor {
   }
 
   private putOne(request: RemotingCommand, peer: Peer, send: Send, target: Target): Response | undefined {
+    const { putHooks, store } = this.deps;
     const message: MessageInput = {
       topic: target.topic,
       queueId: target.queueId,
@@ -161,13 +162,12 @@ export class SendProcessor {
       reconsumeTimes: send.reconsumeTimes,
       preparedTransactionOffset: 0,
       body: request.body ?? Buffer.alloc(0),
-      properties: this.deps.brokerProperties.add(withSendId(target.properties, request)),
+      properties: this.deps.brokerProperties.add(withSendId(putHooks.stamped(target.properties, request), request)),
     };
     if (isMalformedBatch(message))
       return this.rejected(
         reject(ResponseCode.MESSAGE_ILLEGAL, 'the body is not an inner batch of INNER_NUM messages'),
       );
-    const { putHooks, store } = this.deps;
     const placed = putHooks.rejectionOf(message) ?? putHooks.place(message);
     if ('code' in placed) return this.rejected(placed);
     // The store gives such a record no queue offset, so it would be acknowledged and never delivered.

@@ -1,0 +1,124 @@
+import { decodeMessages, pair } from '@batonmq/message';
+import {
+  RemotingClient,
+  RequestCode,
+  ResponseCode,
+  signWith,
+  writeJson,
+  type OutgoingRequest,
+} from '@batonmq/remoting';
+import { settle } from '../raw-client';
+import { SecuredProxy } from './secured-proxy';
+
+const { SUCCESS, SYSTEM_ERROR, POLLING_FULL, LITE_SUBSCRIPTION_QUOTA_EXCEEDED } = ResponseCode;
+const USERS = ['honest', 'hostile'];
+
+/** Each user has a topic and a group of its own name. */
+async function startTenants(keys: Record<string, string>, attributes = { topic: '', group: (_user: string) => ({}) }) {
+  const at = await new SecuredProxy(keys).start();
+  for (const user of USERS) {
+    const topic = { topic: user, defaultTopic: 'TBW102', readQueueNums: '1', writeQueueNums: '1', perm: '6' };
+    await at.operate(RequestCode.UPDATE_AND_CREATE_TOPIC, { ...topic, attributes: attributes.topic });
+    const group = { groupName: user, attributes: attributes.group(user) };
+    await at.operate(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, {}, group);
+    const resources = [`Topic:${user}`, `Group:${user}`];
+    await at.user(user, ...resources.map((resource) => ({ resource, actions: ['Pub', 'Sub'], decision: 'Allow' })));
+  }
+  const connect = (user: string) => {
+    const sign = signWith(at.clientHost.checksums, { accessKey: user, secretKey: `${user}-secret` });
+    const client = new RemotingClient(at.clientHost, { sign });
+    const pushed: string[] = [];
+    for (const code of [RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, RequestCode.CHECK_TRANSACTION_STATE])
+      client.handle(code, ({ extFields }) => (pushed.push(String(extFields['topic'])), { code: SUCCESS }));
+    const start = (request: OutgoingRequest) => client.invoke(at.cluster.master?.address ?? '', request, 60_000);
+    const invoke = (request: OutgoingRequest) => settle(at.cluster, start(request));
+    const join = (clientID: string, groupName: string) =>
+      invoke({ code: RequestCode.HEART_BEAT, body: writeJson({ clientID, producerDataSet: [{ groupName }] }) });
+    return { pushed, start, invoke, join };
+  };
+  return { world: at.cluster.world, connect, honest: connect('honest'), hostile: connect('hostile') };
+}
+
+const send = (topic: string, properties: string, bytes = 1): OutgoingRequest => ({
+  code: RequestCode.SEND_MESSAGE_V2,
+  header: { a: 'p', b: topic, c: 'TBW102', d: 1, e: 0, f: 0, g: 1, h: 0, i: properties },
+  body: Buffer.alloc(bytes),
+});
+const reply = (address: string): OutgoingRequest => ({
+  ...send('replies', pair('REPLY_TO_CLIENT', address)),
+  code: RequestCode.SEND_REPLY_MESSAGE_V2,
+});
+const queueOf = (user: string) => ({ topic: user, consumerGroup: user, queueId: 0, maxMsgNums: 1 });
+
+describe("a tenant who reports another's client id", () => {
+  it('cannot take the replies from a registered producer', async () => {
+    const { honest, hostile } = await startTenants({});
+    await hostile.join('other', 'older');
+    await honest.join('shop', 'newer');
+    await hostile.join('shop', 'older');
+    await honest.invoke(reply('shop'));
+    expect([honest.pushed, hostile.pushed]).toEqual([['replies'], []]);
+  });
+
+  it('receives no reply with bindRepliesToUser, even if it was first', async () => {
+    const { honest, hostile, connect } = await startTenants({ bindRepliesToUser: 'true' });
+    await hostile.join('shop', 'p');
+    await hostile.invoke(send('hostile', pair('REPLY_TO_CLIENT', 'shop#user=honest')));
+    expect((await honest.invoke(reply('shop#user=honest'))).code).toBe(SYSTEM_ERROR);
+
+    await honest.invoke(send('honest', pair('REPLY_TO_CLIENT', 'shop')));
+    const pull = { queueOffset: 0, sysFlag: 6, commitOffset: 0, subscription: '*', subVersion: 0 };
+    const header = { ...queueOf('honest'), ...pull, suspendTimeoutMillis: 1000 };
+    const { body = Buffer.alloc(0) } = await honest.invoke({ code: RequestCode.PULL_MESSAGE, header });
+    const address = decodeMessages(body)[0]?.properties.get('REPLY_TO_CLIENT') ?? '';
+    await hostile.join(address, 'q');
+    await honest.invoke(reply(address));
+    const reconnected = connect('honest');
+    await reconnected.join('shop', 'p');
+    await honest.invoke(reply(address));
+    expect([honest.pushed, reconnected.pushed, hostile.pushed]).toEqual([['replies'], ['replies'], []]);
+  });
+});
+
+describe('a tenant cannot use up', () => {
+  it('the bytes of a round of transaction checks', async () => {
+    const store = { mappedFileSizeCommitLog: String(32 << 20), maxMessageSize: String(4 << 20) };
+    const { honest, hostile, world } = await startTenants(store);
+    const half = (group: string): string => pair('TRAN_MSG', 'true') + pair('PGROUP', group);
+    for (let count = 0; count < 6; count++)
+      expect((await hostile.invoke(send('hostile', half('large'), 3 << 20))).code).toBe(SUCCESS);
+    await honest.invoke(send('honest', half('small')));
+    await world.run(1000);
+    await hostile.join('hostile', 'large');
+    await honest.join('honest', 'small');
+    await world.run(2500);
+    expect([hostile.pushed[0], honest.pushed[0]]).toEqual(['hostile', 'honest']);
+  });
+
+  it('maxPopPollingSize', async () => {
+    const { honest, hostile, world } = await startTenants({ maxPopPollingSize: '8' });
+    const pop = (user: string): OutgoingRequest => ({
+      code: RequestCode.POP_MESSAGE,
+      header: { ...queueOf(user), invisibleTime: 60_000, pollTime: 2000, bornTime: 0, initMode: 0 },
+    });
+    const rejected: number[] = [];
+    for (let count = 0; count < 8; count++) void hostile.start(pop('hostile')).then(({ code }) => rejected.push(code));
+    await world.run(500);
+    expect(rejected).toEqual(Array(4).fill(POLLING_FULL));
+    expect((await honest.invoke(pop('honest'))).code).toBe(ResponseCode.POLLING_TIMEOUT);
+  });
+
+  it.each(['PARTIAL_ADD', 'COMPLETE_ADD'])('maxLiteSubscriptionCount, with %s', async (greedyAction) => {
+    const attributes = { topic: '+message.type=LITE', group: (user: string) => ({ '+lite.bind.topic': user }) };
+    const { honest, hostile } = await startTenants({ maxLiteSubscriptionCount: '8' }, attributes);
+    const subscribe = (user: string, action: string, clientId: string): OutgoingRequest => ({
+      code: RequestCode.LITE_SUBSCRIPTION_CTL,
+      body: writeJson({ subscriptionSet: [{ action, clientId, topic: user, group: user, liteTopicSet: ['a'] }] }),
+    });
+    const codes = new Set<number>();
+    for (let count = 0; count < 8; count++)
+      codes.add((await hostile.invoke(subscribe('hostile', greedyAction, `c${count}`))).code);
+    expect([...codes]).toEqual([SUCCESS, LITE_SUBSCRIPTION_QUOTA_EXCEEDED]);
+    expect((await honest.invoke(subscribe('honest', 'PARTIAL_ADD', 'c'))).code).toBe(SUCCESS);
+  });
+});

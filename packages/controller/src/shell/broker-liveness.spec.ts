@@ -137,6 +137,22 @@ describe('known-losses: busy-is-not-dead: the controller stalls for longer than 
     host.pass(9000);
     expect([lost, liveness.isAlive(key)]).toEqual([[], true]);
   });
+  test('a broker that has reconnected meanwhile is not lost', () => {
+    const { host, lost, liveness } = setUp();
+    host.stall(30_000);
+    liveness.peerClosed(peer);
+    host.pass(0);
+    liveness.heartbeat(heartbeat, { ...peer, id: 2 } as unknown as Peer);
+    host.pass(9000);
+    expect([lost, liveness.isAlive(key)]).toEqual([[], true]);
+  });
+  test('a broker whose connection has closed meanwhile is lost a second later, before its heartbeat expires', () => {
+    const { host, lost, liveness } = setUp();
+    host.stall(7000);
+    liveness.peerClosed(peer);
+    host.pass(1001);
+    expect([lost, liveness.isAlive(key)]).toEqual([[1], false]);
+  });
   test('a broker that really was silent is lost a second later', () => {
     const { host, lost } = setUp();
     host.stall(30_000);

@@ -38,6 +38,8 @@ export class BrokerLiveness {
   private checkDueMs = Number.POSITIVE_INFINITY;
   /** After a stall, liveness is evaluated as of this time until pending heartbeats are read. */
   private frozenMs: number | undefined;
+  /** Brokers reconnect to a controller that does not respond, so these closes count only after the stall. */
+  private readonly closedDuringStall = new Set<number>();
   private stopped = false;
 
   constructor(
@@ -50,7 +52,8 @@ export class BrokerLiveness {
     if (peer.closed || this.stopped) return;
     this.peers.set(peer.id, peer);
     const primary = this.table.connectionOf(heartbeat, this.effectiveNowMs());
-    if (primary === undefined || primary === peer.id) return this.count(heartbeat, peer);
+    if (primary === undefined || primary === peer.id || this.closedDuringStall.has(primary))
+      return this.count(heartbeat, peer);
     if (this.conflicts.add({ heartbeat, peer, heardMs: this.now() })) void this.checkConflict(heartbeat, peer);
   }
 
@@ -83,7 +86,8 @@ export class BrokerLiveness {
 
   peerClosed(peer: Peer): void {
     if (!this.peers.delete(peer.id)) return;
-    this.lost(this.table.connectionClosed(peer.id, this.now()));
+    if (this.stallStartMs() !== undefined) this.closedDuringStall.add(peer.id);
+    else this.lost(this.table.connectionClosed(peer.id, this.now()));
   }
 
   /** Whether the broker is bound to a connection other than `peer`. */
@@ -210,9 +214,11 @@ export class BrokerLiveness {
 
   /** The time at which liveness is evaluated: now, or the start of a process stall. */
   private effectiveNowMs(): number {
-    if (this.frozenMs !== undefined) return this.frozenMs;
-    const nowMs = this.now();
-    return nowMs - this.checkDueMs > STALL_MS ? this.checkDueMs : nowMs;
+    return this.stallStartMs() ?? this.now();
+  }
+
+  private stallStartMs(): number | undefined {
+    return this.frozenMs ?? (this.now() - this.checkDueMs > STALL_MS ? this.checkDueMs : undefined);
   }
 
   /** Schedules the check for the earliest possible expiry. */
@@ -235,10 +241,12 @@ export class BrokerLiveness {
       return;
     }
     this.frozenMs = undefined;
+    const closed = [...this.closedDuringStall].flatMap((id) => this.table.connectionClosed(id, this.now()));
+    this.closedDuringStall.clear();
     const expired = this.table.expire(this.now());
     this.armCheck();
     for (const { key, connection } of expired) this.dropConnection(key, connection);
-    this.lost(expired.map(({ key }) => key));
+    this.lost([...closed, ...expired.map(({ key }) => key)]);
   }
 
   /** A slow broker reconnects; a dead one must not leak its connection. */

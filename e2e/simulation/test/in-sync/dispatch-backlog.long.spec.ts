@@ -4,9 +4,9 @@ import { COMPACTED, Group, type BrokerNode } from './group';
 
 const MIB = 1 << 20;
 
-async function start(): Promise<Group> {
+async function start(keys: Record<string, string> = {}): Promise<Group> {
   const files = { mappedFileSizeCommitLog: `${8 * MIB}`, maxMessageSize: `${2 * MIB}`, fileReservedTime: '72' };
-  const group = await Group.start(files, { pace: 'default' });
+  const group = await Group.start({ ...files, ...keys }, { pace: 'default' });
   await group.createTopic('Orders');
   return group;
 }
@@ -50,7 +50,7 @@ it.each(['restart', 'pause'])(
   },
 );
 
-describe('a restarted replica joins once its derived state has caught up', () => {
+describe('a replica joins once its derived state has caught up', () => {
   /** Each read of the topic returns one message and takes `readMs`, also in later processes. @returns the last offset read */
   function slowReads(node: BrokerNode, topic: string, readMs: number): () => number {
     let position = -1;
@@ -86,12 +86,11 @@ describe('a restarted replica joins once its derived state has caught up', () =>
     expect(position()).toBe(799);
   });
 
-  it('timer wheel', async () => {
-    const group = await start();
-    const { cluster, slave } = group;
+  /** Reads of timer messages return nothing, also in later processes. @returns a function that resumes them */
+  function stallTimerReads(node: BrokerNode): () => void {
     allowErrorLogs(/cannot be read/);
     let isStalled = true;
-    slave.onCreated(({ store }) => {
+    const stall = ({ store }: Broker): void => {
       const scan = store.scan.bind(store);
       store.scan = (topic, queueId, offset, ...limits) => {
         const found = scan(topic, queueId, offset, ...limits);
@@ -99,18 +98,45 @@ describe('a restarted replica joins once its derived state has caught up', () =>
           ? { ...found, messages: [], count: 0, nextBeginOffset: offset }
           : found;
       };
-    });
-    slave.start();
+    };
+    node.onCreated(stall);
+    stall(node.service!);
+    return () => void (isStalled = false);
+  }
+
+  const sendTimers = (group: Group, count: number) => group.send('Orders', count, { TIMER_DELAY_SEC: '3600' });
+
+  async function expectToJoinAfter(resume: () => void, group: Group, node: BrokerNode): Promise<void> {
+    const { cluster } = group;
+    expect(await cluster.world.run(10_000, () => cluster.groupState()?.syncStateSet.length === 2)).toBe(false);
+    expect(node.service!.core.admission.missing()).toEqual([expect.stringMatching(/^timer/)]);
+    resume();
     await group.inSync(2);
-    for (let sent = 0; sent <= 10_000; sent += 100) await group.send('Orders', 100, { TIMER_DELAY_SEC: '3600' });
+  }
+
+  it('timer wheel', async () => {
+    const group = await start();
+    const { cluster, slave } = group;
+    const resume = stallTimerReads(slave);
+    for (let sent = 0; sent <= 10_000; sent += 100) await sendTimers(group, 100);
     await cluster.world.run(4000);
     slave.kill();
     await group.inSync(1);
     slave.start();
-    expect(await cluster.world.run(5000, () => cluster.groupState()?.syncStateSet.length === 2)).toBe(false);
-    expect(slave.service!.core.admission.missing()).toEqual([expect.stringMatching(/^timer/)]);
-    isStalled = false;
-    await group.inSync(2);
+    await expectToJoinAfter(resume, group, slave);
+  });
+
+  it('timer wheel, which a truncation has invalidated', async () => {
+    const group = await start({ allAckInSyncStateSet: 'false' });
+    const { cluster, master, slave } = group;
+    for (let sent = 0; sent <= 10_000; sent += 100) await sendTimers(group, 100);
+    await cluster.world.run(6000);
+    cluster.world.partition([master.name], [slave.name, cluster.controllers[0]!.name]);
+    await sendTimers(group, 1);
+    await cluster.world.run(16_000);
+    const resume = stallTimerReads(master);
+    cluster.heal();
+    await expectToJoinAfter(resume, group, master);
   });
 });
 

@@ -80,6 +80,13 @@ describe('a persistently late slave', () => {
     expect([group.run(5000), group.run(60_000)]).toEqual([['123'], []]);
   });
 
+  it('stays out if it is so late that each write evicts it as stalled', () => {
+    const group = Object.assign(new Group([0, 3400]), { writeEveryMs: 4000 });
+    expect([group.run(20_000).at(-1), group.run(120_000)]).toEqual(['12', []]);
+    group.delays = [0, 0];
+    expect(group.run(15_000)).toEqual(['123']);
+  });
+
   it('leaves if writes come in bursts, as from a few senders that wait for their responses', () => {
     const group = Object.assign(new Group([0, 300]), { writeEveryMs: 400, burst: 2 });
     expect([group.run(5000), group.run(60_000)]).toEqual([['12'], []]);

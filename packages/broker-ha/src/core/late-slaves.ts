@@ -27,9 +27,14 @@ export function reviewLateness(slaves: readonly Replica[], memberIds: readonly n
     const { lateness, lastDelay } = slave;
     const others = slaves.filter((one) => one !== slave && isHealthy(one));
     const baseMs = others.map((one) => one.delayMs(nowMs)).sort((a, b) => a - b)[neededSlaves - 1];
-    // The acks of a replica that is still copying the log say nothing about its latency.
-    if (baseMs === undefined || !(isMember(slave) || lateness.isLate)) lateness.clear();
+    if (baseMs === undefined) {
+      lateness.clear();
+      continue;
+    }
+    // The acks of a replica that is still copying the log say nothing about its latency. It keeps its score, or a
+    // slave that is late enough to be evicted as stalled would leave and join with every write.
+    if (!isMember(slave) && !lateness.isLate) continue;
     // If everything is slow, so is the variation between slaves.
-    else lateness.update(lastDelay.ackedMs, lastDelay.ms - baseMs > Math.max(rule.lateMs, baseMs), nowMs);
+    lateness.update(lastDelay.ackedMs, lastDelay.ms - baseMs > Math.max(rule.lateMs, baseMs), nowMs);
   }
 }

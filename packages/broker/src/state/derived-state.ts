@@ -78,7 +78,9 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
   }
 
   /** Whether a takeover would have to wait noticeably. */
-  get isBehind(): boolean {
+  isBehind(): boolean {
+    // After a truncation, the backlog is known only once a snapshot is loaded.
+    if (!this.isLoaded) this.catchUp();
     return this.isCurrent && this.applier.reader.backlog > MAX_BACKLOG_AT_JOIN;
   }
 

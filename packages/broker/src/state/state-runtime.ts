@@ -61,7 +61,7 @@ export class StateRuntime implements Lifecycle {
     for (const topic of state.topics) this.listen(topic, () => state.arrived(topic));
     for (const topicName of state.systemTopics) topics.reserve({ topicName, closed: true });
     store.retention.hold({ name: name.replaceAll('-', ' '), offset: () => state.neededFrom(), yieldsToFullDisk: true });
-    admission.addReader(name.replaceAll('-', ' '), () => state.isBehind);
+    admission.addReader(name.replaceAll('-', ' '), () => state.isBehind());
     checkpointer.add(() => state.save());
     if (java?.importPolled !== undefined) {
       const fromJava = new JavaProgress(store, java, state);

@@ -11,7 +11,7 @@ export type Transfer = (master: TransferSource) => Promise<void>;
 
 export interface AdmissionDeps extends TransferSourceDeps {
   readonly host: Pick<Host, 'log'>;
-  readonly store: Pick<MessageStore, 'dispatchedOffset' | 'log'>;
+  readonly store: Pick<MessageStore, 'dispatchedOffset' | 'log' | 'onTruncate'>;
 }
 
 /**
@@ -26,7 +26,9 @@ export class Admission {
   private lacksLogStart = false;
   private readonly catchUp = new CatchUp();
 
-  constructor(private readonly deps: AdmissionDeps) {}
+  constructor(private readonly deps: AdmissionDeps) {
+    deps.store.onTruncate(() => this.catchUp.restart());
+  }
 
   /**
    * Keeps this replica out of the SyncStateSet while a condition is false; a member leaves the set when it turns false.
@@ -37,8 +39,8 @@ export class Admission {
   }
 
   /**
-   * Adds a reader of the log that must have nearly caught up after a start or a bulk copy. Its later lag does not
-   * remove a member from the SyncStateSet.
+   * Adds a reader of the log that must have nearly caught up after a start, a truncation or a bulk copy. Its later lag
+   * does not remove a member from the SyncStateSet.
    * @param isBehind whether a takeover would now wait noticeably for it; must be cheap
    */
   addReader(name: string, isBehind: () => boolean): void {

@@ -14,6 +14,11 @@ export class CatchUp {
     this.readers.push({ name, isBehind });
   }
 
+  /** Call when readers may have to process the log again. */
+  restart(): void {
+    this.isCatchingUp = true;
+  }
+
   /** @param uncopiedBytes how much of the master's confirmed log this replica lacks @returns whether it has caught up */
   update(uncopiedBytes: number): boolean {
     const isCopying = uncopiedBytes > BACKLOG_BYTES;

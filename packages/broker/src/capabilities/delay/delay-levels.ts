@@ -27,17 +27,19 @@ export const delayLevels = capability(declaration, (core, settings) => {
   });
   core.topics.reserve({ topicName: SCHEDULE_TOPIC, queues: levels.length, closed: true });
   core.putHooks.add(delayHook(levels.length));
-  core.requests.handle(Requests.GetAllDelayOffset, () => ({
-    code: ResponseCode.SUCCESS,
-    body: writeJson(java.toJson(state.progress)),
-  }));
+  const usedLevels = () =>
+    levels.flatMap((_, queueId) => {
+      const max = store.maxOffsetInQueue(SCHEDULE_TOPIC, queueId);
+      return max > 0 ? [{ level: queueId + 1, delivered: state.progress?.[queueId + 1] ?? 0, max }] : [];
+    });
+  core.requests.handle(Requests.GetAllDelayOffset, () => {
+    // RocketMQ also lists the levels that have delivered nothing yet.
+    const offsets = Object.fromEntries(usedLevels().map(({ level, delivered }) => [level, delivered]));
+    return { code: ResponseCode.SUCCESS, body: writeJson(java.toJson({ ...offsets, ...state.progress })) };
+  });
   core.runtimeInfo.add(() =>
     Object.fromEntries(
-      levels.flatMap((_, queueId) => {
-        const max = store.maxOffsetInQueue(SCHEDULE_TOPIC, queueId);
-        const delivered = state.progress?.[queueId + 1] ?? 0;
-        return max > 0 ? [[`scheduleMessageOffset_${queueId + 1}`, `${delivered},${max}`]] : [];
-      }),
+      usedLevels().map(({ level, delivered, max }) => [`scheduleMessageOffset_${level}`, `${delivered},${max}`]),
     ),
   );
 });

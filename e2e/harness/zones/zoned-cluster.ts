@@ -7,7 +7,7 @@ import { E2E_ROOT } from '../paths';
 import { mustRun } from '../run-command';
 
 export const ZONES = [1, 2, 3];
-export const GROUPS = ['broker-a', 'broker-b'];
+const GROUPS = ['broker-a', 'broker-b'];
 /** The machine of the clients and their balancer, in a zone of its own. */
 export const BALANCER = '10.0.0.1';
 const DELAY_MS = 2;

@@ -5,6 +5,7 @@ import type { Connection } from '@batonmq/host';
 import { FrameReader, RequestCode, ResponseCode, decodeFrame } from '@batonmq/remoting';
 import { fuzzEffort } from '@batonmq/simulator';
 import { SimulatedCluster } from '@batonmq/testing';
+import { allowErrorLogs } from '../error-logs';
 import { createProxy } from '../proxied/proxied-run';
 import { MalformedRequests, frameOf } from './malformed-requests';
 
@@ -82,6 +83,8 @@ jest.setTimeout(24 * 3600_000);
 it.each(['broker', 'controller', 'namesrv', 'proxy'] as const)(
   'a %s handles malformed requests without internal errors and keeps working',
   async (kind) => {
+    // A mutated role notification can contradict the controller. The broker reports and ignores it.
+    allowErrorLogs(/two masters in one epoch/);
     const cluster = new SimulatedCluster({ seed, brokers: 1, controllers: 1, network: { lossRate: 0 } });
     await cluster.start();
     // The broker must also survive whatever the proxy forwards.

@@ -4,10 +4,10 @@ import { runScenario } from '../../src';
 
 const VICTIMS = ['transactions', 'timers', 'delay-levels'];
 
-async function violationsWith(mutate: (core: BrokerCore) => void): Promise<string> {
+async function violationsWith(mutate: (core: BrokerCore) => void, seed = 1): Promise<string> {
   const { violations } = await runScenario(
     {
-      cluster: { seed: 1, brokers: 2, controllers: 1 },
+      cluster: { seed, brokers: 2, controllers: 1 },
       settings: ['acl'],
       workloads: ['hostile-tenant', ...VICTIMS],
       rounds: [{ durationMs: 3000, faults: [], quiet: [] }],
@@ -36,5 +36,8 @@ it.each<[string, (core: BrokerCore) => void, RegExp]>([
     /^transactions: /m,
   ],
 ])('it detects the mutant: %s', async (_name, mutate, expected) => {
-  expect(await violationsWith(mutate)).toMatch(expected);
+  // The intruder picks its targets at random, and hits an open transaction in about one run of four.
+  let violations = '';
+  for (let seed = 1; seed <= 20 && !expected.test(violations); seed++) violations = await violationsWith(mutate, seed);
+  expect(violations).toMatch(expected);
 });

@@ -29,6 +29,7 @@ it("errors start with RocketMQ's text, which applications match on", async () =>
   expect(await receive(1)).toMatch(/^the invisibleTime is too small. min is 10000/);
   expect(await receive(1e6)).toMatch(/^the invisibleTime is too large. max is 43200000/);
   const entries = [{ receiptHandle: '0 1 1000 0 0 broker-a 0 0 0' }];
-  const { status } = await settle(at.cluster, client.invoke('AckMessage', { group: GROUP, topic: TOPIC, entries }));
-  expect(status?.message).toMatch(/^receipt handle is expired/);
+  const ack = await settle(at.cluster, client.invoke('AckMessage', { group: GROUP, topic: TOPIC, entries }));
+  expect(ack.status?.message).toMatch(/^INVALID_RECEIPT_HANDLE/);
+  expect(ack.entries?.[0]?.status?.message).toMatch(/^receipt handle is expired/);
 });

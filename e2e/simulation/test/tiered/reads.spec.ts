@@ -112,7 +112,8 @@ describe('messages that only the object store has', () => {
     await tiered.cluster.world.run(10_000);
     expect(await pop(tiered)).toMatchObject({ code: ResponseCode.SYSTEM_ERROR });
     tiered.bucket.fault = undefined;
-    await tiered.cluster.world.run(40_000);
+    // Up to three backoffs, of 10, 20 and 30 s, pass before the object store is tried again.
+    await tiered.cluster.world.run(70_000);
     const again: string[] = [];
     for (let round = 0; round < 30; round++) again.push(...bodiesOf(await pop(tiered, { invisibleTime: '60000' })));
     expect(again.sort()).toEqual(numbered(60).sort());

@@ -82,7 +82,10 @@ export const electMaster = subcommand({
       throw new ClientError('BAD_OPTION', '-b, --brokerId and -c, --clusterName are required, except with --preview');
     const before = await admin.replicaGroup(brokerName);
     const what = `make replica ${brokerId} master of ${brokerName} in place of ${before?.masterBrokerId ?? '(none)'}`;
-    await confirmAction(`${what}${unclean ? await costOf(admin, brokerName, brokerId) : ''}`);
+    // New controllers can adopt a group with this election, but have nothing to preview.
+    const cost = async (): Promise<string> =>
+      before === undefined ? '; messages that only other replicas have are lost' : costOf(admin, brokerName, brokerId);
+    await confirmAction(`${what}${unclean ? await cost() : ''}`);
     await admin.controllers.elect(cluster, brokerName, brokerId, unclean);
     const group = await admin.replicaGroup(brokerName);
     const members = [...(group?.inSync ?? []), ...(group?.notInSync ?? [])].sort((a, b) => a.brokerId - b.brokerId);

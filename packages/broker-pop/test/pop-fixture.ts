@@ -100,7 +100,7 @@ export class PopFixture {
       ...{ host, store, replication: undefined },
       acks: { rejection: () => undefined },
       topics: { reserve: () => {} },
-      admission: { addReader: () => {} },
+      admission: { addReader: () => {}, recheckReaders: () => {} },
       metadataSync: { pollJavaMaster: () => {}, forgetProgress: () => {} },
       checkpointer: { add: (save: (safeEnd: number) => unknown) => void host.timers.every(5000, () => void save(0)) },
     };

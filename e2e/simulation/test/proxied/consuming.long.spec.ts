@@ -31,5 +31,7 @@ it("errors start with RocketMQ's text, which applications match on", async () =>
   const entries = [{ receiptHandle: '0 1 1000 0 0 broker-a 0 0 0' }];
   const ack = await settle(at.cluster, client.invoke('AckMessage', { group: GROUP, topic: TOPIC, entries }));
   expect(ack.status?.message).toMatch(/^INVALID_RECEIPT_HANDLE/);
-  expect(ack.entries?.[0]?.status?.message).toMatch(/^receipt handle is expired/);
+  expect(ack).toMatchObject({
+    entries: [{ status: { message: expect.stringMatching(/^receipt handle is expired/) } }],
+  });
 });

@@ -13,7 +13,7 @@ interface StateRuntimeDeps extends Pick<BrokerCore, 'host' | 'store'> {
   readonly acks: Pick<BrokerCore['acks'], 'rejection'>;
   readonly replication: { epochAt(offset: number): number } | undefined;
   readonly topics: Pick<BrokerCore['topics'], 'reserve'>;
-  readonly admission: Pick<BrokerCore['admission'], 'addReader'>;
+  readonly admission: Pick<BrokerCore['admission'], 'addReader' | 'recheckReaders'>;
   readonly metadataSync: Pick<BrokerCore['metadataSync'], 'pollJavaMaster' | 'forgetProgress'>;
   readonly checkpointer: Pick<BrokerCore['checkpointer'], 'add'>;
 }
@@ -42,6 +42,7 @@ export class StateRuntime implements Lifecycle {
     store.beforeTruncate((offset) => {
       for (const state of this.states.values()) if (state.beforeTruncate(offset)) deps.metadataSync.forgetProgress();
     });
+    store.onTruncate(() => deps.admission.recheckReaders());
   }
 
   /**

@@ -11,7 +11,7 @@ export type Transfer = (master: TransferSource) => Promise<void>;
 
 export interface AdmissionDeps extends TransferSourceDeps {
   readonly host: Pick<Host, 'log'>;
-  readonly store: Pick<MessageStore, 'dispatchedOffset' | 'log' | 'onTruncate'>;
+  readonly store: Pick<MessageStore, 'dispatchedOffset' | 'log'>;
 }
 
 /**
@@ -26,9 +26,7 @@ export class Admission {
   private lacksLogStart = false;
   private readonly catchUp = new CatchUp();
 
-  constructor(private readonly deps: AdmissionDeps) {
-    deps.store.onTruncate(() => this.catchUp.restart());
-  }
+  constructor(private readonly deps: AdmissionDeps) {}
 
   /**
    * Keeps this replica out of the SyncStateSet while a condition is false; a member leaves the set when it turns false.
@@ -45,6 +43,11 @@ export class Admission {
    */
   addReader(name: string, isBehind: () => boolean): void {
     this.catchUp.add(name, isBehind);
+  }
+
+  /** Makes the readers catch up again before this replica joins. Call it when they may have lost their state. */
+  recheckReaders(): void {
+    this.catchUp.restart();
   }
 
   /**

@@ -54,7 +54,7 @@ test('a controller is replaced online, and controller state is backed up and res
       await master.kill();
       await groupWhen(admin, 'there is another', (group) => group.masterEpoch > masterEpoch && inSync(2)(group));
       await send('after');
-      expect(mqadmin('electionHistory', '-b', GROUP)).toMatch(/master-lost[^]*exit 0$/);
+      expect(mqadmin('electionHistory', '-b', GROUP)).toMatch(/master-disconnected[^]*exit 0$/);
 
       // Erase and restore the controller state.
       await master.start();

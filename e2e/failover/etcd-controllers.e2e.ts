@@ -80,7 +80,7 @@ interopSuite('controllers on etcd', ['etcd', 'etcdctl'], () => {
       reportMeasurements('etcd-faults', counts);
       for (const { directory } of group.controllers) expect(readdirSync(directory).sort()).toEqual(['conf', 'log']);
       expect(await group.mqadmin('getControllerMetaData')).toMatch(/#Consensus\tetcd\n(#Peer:.*\n){3}exit 0$/);
-      expect(await group.mqadmin('electionHistory', '-b', GROUP)).toMatch(/(master-lost[^]*){4}exit 0$/);
+      expect(await group.mqadmin('electionHistory', '-b', GROUP)).toMatch(/(master-(disconnected|lost)[^]*){4}exit 0$/);
       await expect(group.admin.controllers.removePeer('n1')).rejects.toMatchObject({
         responseCode: ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
         message: expect.stringContaining('update controllerDLegerPeers'),

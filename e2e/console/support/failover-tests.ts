@@ -82,7 +82,7 @@ export function failoverTests(scene: Scene<LocalCluster>, shop: () => Shop): voi
 
     await tab.click('All elections');
     await tab.fill({ 'Replica group': 'broker-a' });
-    const elections = await mqadmin<Election[]>('electionHistory');
+    const { elections } = await mqadmin<{ elections: Election[] }>('electionHistory');
     const [{ formerMasterBrokerId: from, masterBrokerId: to, masterEpoch, durationMs }] = elections as [Election];
     const entries = tab.page.locator('.timeline > li');
     await soon('the timeline', async () => expect(await entries.count()).toBe(elections.length));

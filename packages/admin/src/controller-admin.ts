@@ -6,6 +6,7 @@ import { readProperties, type AdminRpc } from './admin-rpc';
 import { discoverControllers } from './address-discovery';
 import { clusterInfo } from './cluster';
 import { isDenied } from './errors';
+import { lossOf, type History } from './incidents';
 import { RocketMqControllers } from './rocketmq-controllers';
 
 /** A member of a replica group. `brokerId` is assigned by the controller and does not indicate the role. */
@@ -160,17 +161,20 @@ export class ControllerAdmin {
     await this.rpc.invoke(await this.leader(), `electing ${brokerId} in ${brokerName}`, request);
   }
 
-  /** Lists elections, newest first. Like preview, peer changes and `saveState`, this needs BatonMQ controllers. */
-  async elections(brokerName?: string, clusterName?: string, count = 100): Promise<Election[]> {
+  /**
+   * Lists up to `count` elections and as many SyncStateSet changes. Like preview, peer changes and `saveState`, this
+   * needs BatonMQ controllers.
+   */
+  async history(brokerName?: string, clusterName?: string, count = 100): Promise<History> {
     const header = { clusterName, brokerName, count };
-    const { elections } = await this.rpc.json(
+    const { elections, syncStateChanges } = await this.rpc.json(
       await this.leader(),
       'the elections',
       Requests.ControllerGetElections,
       header,
       { timeoutMs: 10_000 },
     );
-    return [...elections];
+    return { elections: elections.map((one) => ({ ...one, loss: lossOf(one) })), syncStateChanges };
   }
 
   /** Lists the candidates of an election without holding it. */

@@ -2,6 +2,7 @@ export { Admin, type AdminOptions } from './admin';
 export { allocateAveragely } from '@batonmq/client/internal';
 export { ClientError, responseCodeOf, type ClientErrorCode } from '@batonmq/cluster-client';
 export { isDenied, isUnsupported } from './errors';
+export { incidentsOf, type History, type Incident, type Loss } from './incidents';
 export { readDeliveries, type Delivery } from '@batonmq/client/internal';
 
 export type { ClientOptions } from '@batonmq/client/internal';
@@ -26,6 +27,7 @@ export type {
   EpochCache,
   GroupConfig,
   HaStatus,
+  SyncStateChange,
   TopicConfig,
 } from '@batonmq/protocol';
 export type { BrokerOverview, BrokerSummary, BrokerTraffic } from './broker-status';

@@ -6,6 +6,7 @@ import { ControllerSession } from './controller/controller-session';
 import { LogReporter } from './controller/log-reporter';
 import { assignmentOf } from './controller/requests';
 import { ReplicaAddresses } from './controller/replica-addresses';
+import { TruncationReport } from './controller/truncation-report';
 import type { ReplicatedCallback, ReplicationOutcome } from './core/replication-waiters';
 import { EpochFile } from './epochs/epoch-file';
 import { HaError } from './errors';
@@ -56,6 +57,7 @@ export class ReplicationService implements ReplicaGroup {
   private readonly diskHealth: DiskHealthMonitor;
   private readonly addressPusher: HaAddressPusher;
   private readonly logReporter: LogReporter;
+  private readonly truncations: TruncationReport;
   private readonly cancels: Cancel[] = [];
   private stopped = false;
   private startedMs = 0;
@@ -71,6 +73,7 @@ export class ReplicationService implements ReplicaGroup {
     this.epochs = new EpochFile(host, options.storePathEpochFile);
     this.declined = new DeclinedElection(host, `${options.storePathEpochFile}.declined`);
     this.logReporter = new LogReporter(host.clock, options, log);
+    this.truncations = new TruncationReport(host.clock);
     const replicaAddresses = new ReplicaAddresses(
       () => host.clock.monotonicMs(),
       options.brokerName,
@@ -97,6 +100,7 @@ export class ReplicationService implements ReplicaGroup {
       },
       beforeTransfer: (address, epoch) => this.listener?.beforeTransfer?.(address, epoch),
       onLost: () => this.session.readSoon(),
+      onTruncated: (truncation) => this.truncations.add(truncation),
     });
     this.session = this.makeSession();
     this.roles = new RoleChanger(host, {
@@ -129,7 +133,7 @@ export class ReplicationService implements ReplicaGroup {
       diskWaitMs: () => log.diskWaitMs?.() ?? 0,
       isMaster: () => this.mastership !== undefined,
       isReplaceable: () => this.mastership === undefined || this.mastership.set.ids.length > 1,
-      suspendHeartbeats: () => this.session.suspendHeartbeats(),
+      suspendHeartbeats: () => this.session.suspendHeartbeats('disk'),
       resumeHeartbeats: () => this.session.resumeHeartbeats(),
     });
   }
@@ -182,6 +186,7 @@ export class ReplicationService implements ReplicaGroup {
       this.host.timers.every(PRUNE_EPOCHS_MS, () => this.epochs.truncatePrefix(this.log.minOffset() - 1)),
     );
     this.logReporter.start();
+    this.truncations.hasLostTail = this.log.unsyncedTailLost?.() ?? false;
     this.session.start();
     this.diskHealth.start();
   }
@@ -192,8 +197,7 @@ export class ReplicationService implements ReplicaGroup {
     this.stopped = true;
     for (const cancel of this.cancels) cancel();
     this.diskHealth.stop();
-    // Controllers remember how much a stopped replica had.
-    if (this.roles.own.role === 'slave') this.session.heartbeat();
+    if (this.roles.own.role !== 'none') this.session.announceStop();
     this.session.stop();
     this.roles.stop();
     this.client.detach();
@@ -213,7 +217,7 @@ export class ReplicationService implements ReplicaGroup {
     const lagBytes = (): number => (mastership.scope.hasEnded ? 0 : log.maxOffset() - mastership.set.replicatedToAll());
     if (!(await this.waitUntil(() => lagBytes() <= 0, limitMs)))
       this.host.log.warn({ lagBytes: lagBytes() }, 'stepping down before all in-sync replicas have caught up');
-    this.session.suspendHeartbeats();
+    this.session.suspendHeartbeats(lagBytes() <= 0 ? 'transfer' : 'stop');
     return this.waitUntil(() => roles.own.role === 'slave' && roles.own.masterId !== undefined, limitMs);
   }
 
@@ -408,6 +412,7 @@ export class ReplicationService implements ReplicaGroup {
         assignedEpoch: this.roles.assignedEpoch,
         maxOffset: log.maxOffset(),
         confirmOffset: log.confirmOffset(),
+        truncation: this.truncations.current,
         ...this.logReporter.report(),
       }),
       identified: (id) => {

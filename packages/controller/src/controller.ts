@@ -29,6 +29,7 @@ import { ControllerConfiguration, type ControllerSettings } from './shell/contro
 import { ControllerCounters } from './shell/counters';
 import { CommandExecutor } from './shell/command-executor';
 import { Failover } from './shell/failover';
+import { HistoryRecorder } from './shell/history-recorder';
 import { HungMasterDetector } from './shell/hung-master-detector';
 import { FailoverStats } from './shell/failover-stats';
 import { OperatorRequests } from './shell/operator-requests';
@@ -55,6 +56,13 @@ export interface ControllerStatus extends ConsensusStatus {
   readonly selfId: string;
   readonly sets: BrokerSets;
   readonly liveBrokerCount: number;
+}
+
+interface Leadership {
+  readonly term: number;
+  readonly scope: Scope;
+  readonly failover: Failover;
+  readonly history: HistoryRecorder;
 }
 
 /**
@@ -84,7 +92,7 @@ export class Controller implements Lifecycle {
   private readonly hung: HungMasterDetector;
   private readonly adoption: Adoption;
   /** Set while this controller is a ready leader. Everything that it does by its own initiative belongs to `scope`. */
-  private leadership: { readonly term: number; readonly scope: Scope; readonly failover: Failover } | undefined;
+  private leadership: Leadership | undefined;
   private unlisten: () => void = () => {};
 
   /**
@@ -115,7 +123,10 @@ export class Controller implements Lifecycle {
         this.failoverStats.lost(brokers, this.machine.sets);
         this.leadership?.failover.lost(brokers);
       },
-      appeared: (broker) => this.leadership?.failover.appeared(broker),
+      appeared: (broker) => {
+        this.leadership?.failover.appeared(broker);
+        this.leadership?.history.appeared(broker.brokerName);
+      },
       isReachable: async ({ brokerName, brokerId }, reportedAddress) => {
         const address = this.machine.sets.get(brokerName)?.members.get(brokerId)?.address ?? reportedAddress;
         return (await this.probe.statusOf(address, brokerName, brokerId)) !== 'absent';
@@ -245,18 +256,7 @@ export class Controller implements Lifecycle {
     new AdminRequests(machine, liveness, executor, consensus, this.group, this.configuration).register(table);
     const { group } = this;
     const { clock } = this.host;
-    const { failoverStats } = this;
-    new OperatorRequests({
-      group,
-      clock,
-      machine,
-      liveness,
-      probe,
-      executor,
-      consensus,
-      client,
-      failoverStats,
-    }).register(table);
+    new OperatorRequests({ group, clock, machine, liveness, probe, executor, consensus, client }).register(table);
     for (const one of requests) table.add(one.type, ({ header }) => one.handle(header));
     server.onPeerClosed((peer) => liveness.peerClosed(peer));
     return server;
@@ -276,9 +276,11 @@ export class Controller implements Lifecycle {
     const settings = (): ControllerSettings => this.configuration.current;
     const scope = new Scope(host, `leader of term ${term}`);
     const failover = new Failover(host, scope, machine, liveness, consensus, settings, counters);
-    this.leadership = { term, scope, failover };
+    const history = new HistoryRecorder(host, scope, { machine, liveness, consensus });
+    this.leadership = { term, scope, failover, history };
     scope.onEnd(() => (this.leadership = undefined));
     failover.start();
+    history.start();
     new PreferredMasters(host, scope, {
       ...this.shared(),
       enabled: () => settings().enableElectPreferredMaster,
@@ -289,7 +291,7 @@ export class Controller implements Lifecycle {
 
   /** Called for each committed event, in order, on every controller. */
   private applied(event: Event, set: BrokerSet | undefined): void {
-    this.failoverStats.applied(event, set, this.machine.elections, isReadyLeader(this.consensus.status()));
+    this.failoverStats.applied(event, set, this.machine.elections);
     if (event.kind === 'brokerDataCleaned') this.leadership?.failover.examine(event.brokerName);
     if (set !== undefined) this.leadership?.failover.changed(set);
     // The master must learn that its SyncStateSet has shrunk.

@@ -171,11 +171,15 @@ describe('mqadmin against a cluster', () => {
         `#ControllerLeaderAddress\t${mq.controllers}`,
       );
       await mq.waitForSync();
-      expect(await json('electionHistory', '-a', mq.controllers, '-b', 'broker-a')).toMatchObject([
-        { masterEpoch: 2, masterBrokerId: next, cause: 'operator', because: 'designated' },
-        { masterEpoch: 1, cause: 'broker-request' },
-      ]);
-      expect((await run('electionHistory', '-a', mq.controllers)).out).toMatch(/operator[^]*broker-request/);
+      expect(await json('electionHistory', '-a', mq.controllers, '-b', 'broker-a')).toMatchObject({
+        elections: [
+          { masterEpoch: 2, masterBrokerId: next, cause: 'operator', because: 'designated', loss: { verdict: 'none' } },
+          { masterEpoch: 1, cause: 'broker-request' },
+        ],
+      });
+      expect((await run('electionHistory', '-a', mq.controllers)).out).toMatch(
+        /operator +\S+ +none .*:\d+ -> .*:\d+[^]*broker-request[^]*\d joined +caught-up +\S+:\d+ +\[1, 2\]/,
+      );
       const preview = await run('previewElection', '-a', mq.controllers, '-b', 'broker-a');
       expect(preview.out).toMatch(/^ *\d +127\.0\.0\.1:\d+ +true +true +2 +\d+ +0 +clean$/m);
     },

@@ -133,13 +133,18 @@ export class RemotingClient {
     return Buffer.concat(chunks);
   }
 
-  /** Closes the connection to an address and fails its pending requests. */
-  closeAddress(address: string): void {
+  /**
+   * Closes the connection to an address and fails its pending requests.
+   * @param last a one-way request to send first, if a connection is open
+   */
+  closeAddress(address: string, last?: OutgoingRequest): void {
     const peer = this.opened.get(address);
     if (peer === undefined) return;
     this.opened.delete(address);
     this.connections.delete(address);
-    peer.close(new RemotingError('CONNECTION_CLOSED', 'closed by this side'));
+    if (last === undefined) return peer.close(new RemotingError('CONNECTION_CLOSED', 'closed by this side'));
+    peer.oneway(this.signed(last, address));
+    peer.close();
   }
 
   /** Closes the connection if it has been idle for `ms`: the remote machine may have crashed or rebooted. */

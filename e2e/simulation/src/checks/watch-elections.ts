@@ -6,7 +6,8 @@ interface ElectionRecord {
   readonly masterBrokerId?: number;
   readonly formerMasterBrokerId?: number;
   readonly cause: string;
-  readonly mayLoseMessages?: boolean;
+  readonly because?: string;
+  readonly lossRisk?: string;
 }
 
 /** The part of a controller that records elections. */
@@ -25,7 +26,8 @@ export function watchElections(environment: Environment): void {
   const { cluster, disruptions } = environment;
   const seen = new Set<string>();
   const judge = (record: ElectionRecord, nameOf: (brokerId?: number) => string | undefined): void => {
-    const { brokerName, masterEpoch, cause, mayLoseMessages } = record;
+    const { brokerName, masterEpoch, cause } = record;
+    const mayLoseMessages = record.lossRisk === 'forced';
     const [former, elected] = [nameOf(record.formerMasterBrokerId), nameOf(record.masterBrokerId)];
     const what = `epoch ${masterEpoch} of ${brokerName}, from ${former} to ${elected} (${cause})`;
     cluster.world.note(`election: ${what}${mayLoseMessages ? ', may lose messages' : ''}`);
@@ -33,7 +35,7 @@ export function watchElections(environment: Environment): void {
     if (cause !== 'operator' && cluster.learners.some(({ name }) => name === elected))
       environment.fail(`a learner was elected: ${what}`);
     // These continue an election that was judged before.
-    const lackedReports = cause === 'broker-request' && former === elected && mayLoseMessages === true;
+    const lackedReports = cause === 'broker-request' && former === elected && mayLoseMessages;
     if (former === undefined || lackedReports || cause === 'longer-log' || cause === 'master-unconfirmed') return;
     if (!disruptions.mayDepose(former)) environment.fail(`needless election: ${what}`);
   };
@@ -44,7 +46,7 @@ export function watchElections(environment: Environment): void {
         if (kind !== 'masterElected') return;
         for (const record of machine.elections.all) {
           const key = `${record.brokerName} ${record.masterEpoch}`;
-          if (seen.has(key)) continue;
+          if (seen.has(key) || record.because === 'no-election') continue;
           seen.add(key);
           const members = controller.status().sets.get(record.brokerName)?.members;
           judge(record, (id = -1) => cluster.nodes.find(({ address }) => address === members?.get(id)?.address)?.name);

@@ -39,11 +39,15 @@ export class Traffic {
     await cluster.until('messages flow', 120_000, () => this.acknowledged.size > before + 20 && cluster.isComplete());
   }
 
+  async stop(): Promise<void> {
+    this.sending = false;
+    await settle(this.cluster, Promise.all(this.senders));
+  }
+
   /** Stops sending. @returns the acknowledged messages that are missing */
   async missing(): Promise<string[]> {
     const { cluster } = this;
-    this.sending = false;
-    await settle(cluster, Promise.all(this.senders));
+    await this.stop();
     const got = new Set<string>();
     const options = { host: cluster.client('consumer'), nameServers: cluster.namesrvAddress, group: 'billing' };
     void new Consumer({ ...options, topic: TOPIC }, ({ body }) => void got.add(body.toString())).start();

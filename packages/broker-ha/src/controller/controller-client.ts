@@ -136,10 +136,10 @@ export class ControllerClient {
     }
   }
 
-  /** The next request reconnects. */
-  closeConnections(): void {
+  /** The next request reconnects. @param last sent first on each open connection */
+  closeConnections(last?: OutgoingRequest): void {
     for (const address of new Set([...this.heartbeatTargets(), ...this.known.candidates]))
-      this.remoting.closeAddress(address);
+      this.remoting.closeAddress(address, last);
   }
 
   private heartbeatTargets(): readonly string[] {

@@ -17,6 +17,7 @@ import {
   replicaInfoRequest,
   assignmentOf,
   type HeartbeatValues,
+  type Leaving,
 } from './requests';
 
 export interface SessionPorts {
@@ -51,6 +52,7 @@ export class ControllerSession {
   private id = -1;
   private stopped = false;
   private suspended = false;
+  private leaving: Leaving | undefined;
   private fastPollUntilMs = -Infinity;
   private contactMs = -Infinity;
   private readonly cancels: Cancel[] = [];
@@ -99,14 +101,24 @@ export class ControllerSession {
   }
 
   /** Stops heartbeats and disconnects, so that the controllers elect another master. Polling continues. */
-  suspendHeartbeats(): void {
+  suspendHeartbeats(reason: Leaving): void {
+    this.leaving = reason;
+    // A second announcement would make the controllers count this broker as alive again.
+    const announcement = this.suspended || this.id <= 0 ? undefined : this.buildHeartbeat();
     this.suspended = true;
-    this.controller.closeConnections();
+    this.controller.closeConnections(announcement);
     this.readSoon();
   }
 
   resumeHeartbeats(): void {
     this.suspended = false;
+    this.leaving = undefined;
+    this.heartbeat();
+  }
+
+  /** Tells the controllers how much this broker has, and that the end of its connection is not a crash. */
+  announceStop(): void {
+    this.leaving = 'stop';
     this.heartbeat();
   }
 
@@ -218,7 +230,8 @@ export class ControllerSession {
 
   private buildHeartbeat(): OutgoingRequest {
     const { controllerHeartBeatTimeoutMills: timeoutMs, brokerElectionPriority: priority } = this.options;
-    return heartbeatRequest(this.options, { ...this.ports.heartbeat(), id: this.id, timeoutMs, priority });
+    const { id, leaving } = this;
+    return heartbeatRequest(this.options, { ...this.ports.heartbeat(), id, timeoutMs, priority, leaving });
   }
 
   private periodMs(): number {

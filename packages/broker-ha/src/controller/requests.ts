@@ -4,8 +4,12 @@ import type { RoleAssignment } from '../core/role-machine';
 import type { Proposal, ProposalOutcome } from '../core/sync-state-set';
 import type { HaOptions } from '../options';
 import type { LogReport } from './log-reporter';
+import type { Truncation } from './truncation-report';
 
 type Names = Pick<HaOptions, 'brokerClusterName' | 'brokerName' | 'brokerAddr'>;
+
+/** Why a broker closes its connections to the controllers; see `Requests.BrokerHeartbeat`. */
+export type Leaving = 'stop' | 'transfer' | 'disk';
 
 export interface HeartbeatValues extends LogReport {
   readonly id: number;
@@ -15,6 +19,8 @@ export interface HeartbeatValues extends LogReport {
   readonly confirmOffset: number;
   readonly timeoutMs: number;
   readonly priority: number;
+  readonly leaving?: Leaving | undefined;
+  readonly truncation?: Truncation | undefined;
 }
 
 export function heartbeatRequest(names: Names, values: HeartbeatValues): OutgoingRequest {
@@ -31,6 +37,10 @@ export function heartbeatRequest(names: Names, values: HeartbeatValues): Outgoin
     unverifiedForMs: values.unverifiedForMs,
     heartbeatTimeoutMills: values.timeoutMs,
     electionPriority: values.priority,
+    leaving: values.leaving,
+    truncatedEpoch: values.truncation?.epoch,
+    truncatedBytes: values.truncation?.bytes,
+    truncatedConfirmedBytes: values.truncation?.confirmedBytes,
   });
 }
 

@@ -1,4 +1,5 @@
 import { Scope, codeOf, parseAddress, textOf, type Host } from '@batonmq/host';
+import type { Truncation } from '../controller/truncation-report';
 import type { EpochFile } from '../epochs/epoch-file';
 import { HaError } from '../errors';
 import type { HaOptions } from '../options';
@@ -41,6 +42,8 @@ export interface HaClientPorts {
   securityFor(haAddress: string, brokerAddress: string): Promise<LinkSecurity>;
   /** An established connection was lost. */
   onLost(): void;
+  /** The log has been aligned with a master of a later epoch. */
+  onTruncated(truncation: Truncation): void;
   /** The end of the confirmed log, which every later master has if the ack rule guarantees that. */
   guaranteedEnd(): number;
   /** The log is now a prefix of the master's. */
@@ -190,6 +193,7 @@ export class HaClient {
     scope.throwIfEnded();
     const connection = await connectToMaster(this.host.network, target, security);
     if (scope.hasEnded) return connection.destroy();
+    const promisedEnd = this.options.allAckInSyncStateSet ? this.ports.guaranteedEnd() : 0;
     const link: MasterLink = new MasterLink(this.host, connection, this.log, this.epochs, {
       handshake: {
         brokerId: this.ownId(),
@@ -202,6 +206,10 @@ export class HaClient {
       isLearner: () => this.isLearner(),
       beforeTransfer: ({ lastEpoch }) => this.ports.beforeTransfer(master.address, lastEpoch),
       onTransfer: () => this.onTransfer(master),
+      onTruncated: (point, { epoch, end }) => {
+        const [bytes, confirmedBytes] = [Math.max(0, end - point), Math.max(0, Math.min(end, promisedEnd) - point)];
+        if (epoch > 0 && epoch < master.epoch) this.ports.onTruncated({ epoch, bytes, confirmedBytes });
+      },
       onPacket: ({ confirmOffset, offset, bodyBytes }) => {
         this.masterConfirm = confirmOffset;
         const end = bodyBytes > 0 ? offset + bodyBytes : this.log.maxOffset();

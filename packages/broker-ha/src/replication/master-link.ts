@@ -24,6 +24,8 @@ export interface MasterLinkOptions {
   align(response: HandshakeResponse): { point: number; epoch: number };
   /** Called when the transfer starts. */
   onTransfer(): void;
+  /** Called once the log ends at the truncation point, which may have been its end already. */
+  onTruncated(point: number, before: { epoch: number; end: number }): void;
   /** Called for each valid packet. A master that rejects the slave's offset sends none. */
   onPacket(header: PacketHeader): void;
   /** Called after truncation. The first report waits for the result. */
@@ -125,13 +127,14 @@ export class MasterLink {
 
   /** The log must be durably truncated before its epochs are dropped and before any report. */
   private async truncateTo(point: number, epoch: number): Promise<void> {
-    const end = this.log.maxOffset();
-    if (point < end) {
-      this.host.log.info({ from: end, to: point, confirm: this.log.confirmOffset() }, 'truncating the log');
+    const before = { epoch: this.epochs.lastEpoch(), end: this.log.maxOffset() };
+    if (point < before.end) {
+      this.host.log.info({ from: before.end, to: point, confirm: this.log.confirmOffset() }, 'truncating the log');
       await this.log.truncate(point);
     }
     this.epochs.dropAbove(epoch);
     this.epochs.truncateSuffix(point);
+    this.options.onTruncated(point, before);
   }
 
   private prepareTransfer(response: HandshakeResponse): void {

@@ -31,7 +31,9 @@ export const clusterQueries = {
     v.strictObject({ brokerName: v.optional(text), count: v.pipe(count, v.maxValue(1000)) }),
     async ({ admin, topology }, { brokerName, count }) => {
       if ((await topology.get()).controllers.length === 0) return { elections: undefined };
-      return { elections: await unlessUnsupported(admin.controllers.elections(brokerName, undefined, count)) };
+      return {
+        elections: (await unlessUnsupported(admin.controllers.history(brokerName, undefined, count)))?.elections,
+      };
     },
   ),
 

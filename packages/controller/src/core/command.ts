@@ -1,5 +1,5 @@
 import type { Member } from './broker-set';
-import type { ElectionCause } from './election-history';
+import type { ElectionCause, Truncation } from './election-record';
 import type { LiveView } from './live-view';
 
 /** A master asks for another SyncStateSet (1001). */
@@ -28,6 +28,8 @@ export interface ElectMasterCommand {
   readonly ifMasterEpoch?: number | undefined;
   /** Overrides the cause derived from the other fields. */
   readonly cause?: ElectionCause | undefined;
+  /** The master has paused sends and `brokerId` has caught up. Only the history uses it. */
+  readonly isTransferred?: boolean | undefined;
   /** Replace a live master that has not confirmed its election, if there is another candidate. */
   readonly passOver?: boolean | undefined;
   /** `brokerId` gives up its election of this epoch, in which it has not served. */
@@ -91,6 +93,21 @@ export interface AdoptBrokersCommand {
   readonly live: LiveView;
 }
 
+/** What a leader has seen that changes no set. */
+export type Observation =
+  /** The master of that epoch is gone and cannot be replaced, or it is back without an election. */
+  | { readonly kind: 'outage' | 'masterReturned'; readonly masterEpoch: number }
+  /** A replica whose last epoch was `epoch` has aligned its log with a later master's. */
+  | ({ readonly kind: 'truncation'; readonly epoch: number } & Truncation);
+
+/** Adds an observation to the history. */
+export interface ObserveCommand {
+  readonly kind: 'observe';
+  readonly brokerName: string;
+  readonly observation: Observation;
+  readonly live: LiveView;
+}
+
 /** A replicated request. Every controller evaluates it against the state left by all earlier commands. */
 export type Command =
   | AlterSyncStateSetCommand
@@ -98,7 +115,8 @@ export type Command =
   | RegisterBrokerCommand
   | ApplyBrokerIdCommand
   | CleanBrokerDataCommand
-  | AdoptBrokersCommand;
+  | AdoptBrokersCommand
+  | ObserveCommand;
 
 /** Command format version. Other versions are rejected. */
 const VERSION = 1;

@@ -1,141 +1,133 @@
 import type { BrokerSet } from './broker-set';
-import type { Command } from './command';
+import type { Command, Observation } from './command';
+import { electionRecord, MAX_LISTED, outageRecord, type ElectionRecord, type Vacancy } from './election-record';
 import type { Event } from './event';
 import type { LiveView } from './live-view';
+import { RecentRecords, type RecordFilter } from './recent-records';
+import { syncStateChanges, type SyncStateChange } from './sync-state-change';
+
+/** The JSON form of the history. */
+export interface StoredHistory {
+  readonly elections: readonly ElectionRecord[];
+  readonly syncStateChanges: readonly SyncStateChange[];
+  readonly vacancies: readonly (readonly [brokerName: string, Vacancy])[];
+}
 
 /**
- * What triggered an election.
- * - master-lost: the master's connection closed or its heartbeats expired.
- * - master-restarted: the recorded master registered again.
- * - master-unconfirmed: the elected broker was alive, but did not confirm or gave up.
- * - longer-log: a candidate reported a longer log than the elected broker's.
- * - broker-request: a broker found no master and requested an election.
- * - operator: mqadmin electMaster.
- * - preferred: a broker with a lower brokerElectionPriority caught up.
- * - adopted: the set came from another controller or a saved state.
+ * What happened to each set: elections, outages and changes of the SyncStateSet. Part of the replicated state, but no
+ * decision about a set reads it.
  */
-export type ElectionCause =
-  | 'master-lost'
-  | 'master-restarted'
-  | 'master-unconfirmed'
-  | 'longer-log'
-  | 'broker-request'
-  | 'operator'
-  | 'preferred'
-  | 'adopted';
-
-/** A member's state at election time. The log position is known only for live members. */
-export interface ElectionCandidate {
-  readonly brokerId: number;
-  readonly alive: boolean;
-  readonly inSync: boolean;
-  readonly epoch?: number | undefined;
-  readonly maxOffset?: number | undefined;
-  readonly electionPriority?: number | undefined;
-}
-
-/** A replicated record of one election. Master ids are absent if there was no master. */
-export interface ElectionRecord {
-  /** Unix time by the proposing leader's clock. */
-  readonly timeMs?: number | undefined;
-  readonly clusterName: string;
-  readonly brokerName: string;
-  readonly masterEpoch: number;
-  readonly masterBrokerId?: number | undefined;
-  readonly formerMasterBrokerId?: number | undefined;
-  readonly cause: ElectionCause;
-  /** The reason for the result, as returned by the election policy. */
-  readonly because?: string | undefined;
-  /** An unclean election or an operator's choice that may have lost acknowledged messages. */
-  readonly mayLoseMessages?: boolean | undefined;
-  readonly candidates: readonly ElectionCandidate[];
-}
-
-const KEPT_PER_CLUSTER = 1000;
-/** Cluster names are untrusted input. */
-const MAX_CLUSTERS = 20;
-const MAX_CANDIDATES = 16;
-
-/** The last elections of each cluster, oldest first. Part of the replicated state. */
 export class ElectionHistory {
-  private readonly byCluster = new Map<string, ElectionRecord[]>();
+  private readonly elections: RecentRecords<ElectionRecord>;
+  /** Separate, so that an unstable slave does not displace the elections. */
+  private readonly changes: RecentRecords<SyncStateChange>;
+  /** By broker name. Not evicted with the records, or an outage would be recorded again and again. */
+  private readonly vacancies: Map<string, Vacancy>;
 
-  constructor(records: readonly ElectionRecord[] = []) {
-    for (const record of records) this.add(record);
+  constructor(stored: Partial<StoredHistory> = {}) {
+    this.elections = new RecentRecords(stored.elections);
+    this.changes = new RecentRecords(stored.syncStateChanges);
+    this.vacancies = new Map(stored.vacancies);
   }
 
-  add(record: ElectionRecord): void {
-    const kept = this.byCluster.get(record.clusterName) ?? [];
-    kept.push(record);
-    if (kept.length > KEPT_PER_CLUSTER) kept.shift();
-    this.byCluster.set(record.clusterName, kept);
-    if (this.byCluster.size <= MAX_CLUSTERS) return;
-    for (const cluster of this.byCluster.keys()) {
-      this.byCluster.delete(cluster);
-      return;
-    }
-  }
-
-  newest(clusterName: string): ElectionRecord | undefined {
-    return this.byCluster.get(clusterName)?.at(-1);
+  /** Canonical: fields that are added to a record later are in the same order with and without a restore. */
+  get stored(): StoredHistory {
+    return {
+      elections: this.all.map(({ untilMs, truncations, ...rest }) => ({ ...rest, untilMs, truncations })),
+      syncStateChanges: this.changes.all,
+      vacancies: [...this.vacancies],
+    };
   }
 
   get all(): ElectionRecord[] {
-    return [...this.byCluster.values()].flat();
+    return this.elections.all;
   }
 
-  /** Up to `count` matching elections, newest first. */
-  latest(count: number, wanted: { clusterName?: string | undefined; brokerName?: string | undefined }) {
-    const { clusterName, brokerName } = wanted;
-    const clusters = clusterName === undefined ? [...this.byCluster.keys()] : [clusterName];
-    const found = clusters
-      .flatMap((name) => this.byCluster.get(name) ?? [])
-      .filter((record) => brokerName === undefined || record.brokerName === brokerName)
-      .reverse();
-    return found.sort((a, b) => (b.timeMs ?? 0) - (a.timeMs ?? 0)).slice(0, Math.max(0, count));
+  newest(clusterName: string): ElectionRecord | undefined {
+    return this.elections.of(clusterName).at(-1);
   }
-}
 
-/**
- * The history record of an election; undefined for other events.
- * @param before the set before the event
- */
-export function recordOf(event: Event, before: BrokerSet, command: Command): ElectionRecord | undefined {
-  if (event.kind !== 'masterElected' || !('live' in command)) return undefined;
-  const { live } = command;
-  return {
-    timeMs: live.atMs,
-    clusterName: before.clusterName,
-    brokerName: before.brokerName,
-    masterEpoch: event.masterEpoch,
-    masterBrokerId: event.masterBrokerId,
-    formerMasterBrokerId: before.masterBrokerId,
-    cause: event.because === 'longer-log' ? 'longer-log' : causeOf(command),
-    because: event.because,
-    mayLoseMessages: event.mayLoseMessages,
-    candidates: candidatesIn(before, live),
-  };
-}
+  /** Up to `count` records of each kind, newest first. */
+  latest(count: number, filter: RecordFilter) {
+    const elections = this.elections.latest(count, filter).map(({ untilMs, ...record }) => ({
+      ...record,
+      // An election that needs no confirmation takes no measurable time.
+      durationMs: untilMs !== undefined && untilMs > record.sinceMs ? untilMs - record.sinceMs : undefined,
+      isOngoing:
+        (untilMs === undefined && this.vacancies.get(record.brokerName)?.sinceMs === record.sinceMs) || undefined,
+    }));
+    return { elections, syncStateChanges: this.changes.latest(count, filter) };
+  }
 
-function causeOf(command: Command): ElectionCause {
-  if (command.kind === 'registerBroker') return 'master-restarted';
-  if (command.kind !== 'electMaster') return 'adopted';
-  if (command.cause !== undefined) return command.cause;
-  if (command.passOver === true || command.declinedEpoch !== undefined) return 'master-unconfirmed';
-  if (command.designateElect) return 'operator';
-  return command.brokerId < 0 ? 'master-lost' : 'broker-request';
-}
+  /** Call for each event of a command, with the set before and after it. */
+  record(before: BrokerSet | undefined, after: BrokerSet | undefined, event: Event, command: Command): void {
+    const { brokerName } = event;
+    if (after === undefined) this.vacancies.delete(brokerName);
+    if (before === undefined || after === undefined || !('live' in command)) return;
+    const vacancy = this.vacancies.get(brokerName);
+    if (event.kind === 'masterElected') this.add(electionRecord(before, event, command, vacancy), false);
+    if (event.kind === 'tailLost' && vacancy !== undefined)
+      this.vacancies.set(brokerName, { ...vacancy, lostTails: [...new Set([...vacancy.lostTails, event.brokerId])] });
+    for (const change of syncStateChanges(before, after, event, command.live)) this.changes.add(change);
+    // Only a serving master confirms its election or changes the SyncStateSet.
+    if (['masterElected', 'masterConfirmed', 'syncStateSetAltered'].includes(event.kind))
+      this.close(after, command.live);
+  }
 
-function candidatesIn(set: BrokerSet, live: LiveView): ElectionCandidate[] {
-  const inSyncIds = set.electorate ?? set.syncStateSet;
-  const ids = [...set.members.keys()].sort(
-    (a, b) => Number(inSyncIds.includes(b)) - Number(inSyncIds.includes(a)) || a - b,
-  );
-  return ids.slice(0, MAX_CANDIDATES).map((brokerId) => {
-    const found = live.alive.find((one) => one.brokerId === brokerId && one.clusterName === set.clusterName);
-    const inSync = inSyncIds.includes(brokerId);
-    if (found === undefined) return { brokerId, alive: false, inSync };
-    const { epoch, maxOffset, electionPriority } = found;
-    return { brokerId, alive: true, inSync, epoch, maxOffset, electionPriority };
-  });
+  /** Whether `observe` would change anything. */
+  isNews(set: BrokerSet, observation: Observation): boolean {
+    if (observation.kind === 'truncation') return this.electionBehind(set, observation) >= 0;
+    if (observation.masterEpoch !== set.masterEpoch || set.masterBrokerId === undefined) return false;
+    const isRecorded = this.vacancies.get(set.brokerName)?.isOutage === true;
+    return observation.kind === 'outage' ? !isRecorded : isRecorded;
+  }
+
+  observe(set: BrokerSet, observation: Observation, live: LiveView): void {
+    if (!this.isNews(set, observation)) return;
+    const vacancy = this.vacancies.get(set.brokerName);
+    switch (observation.kind) {
+      case 'outage':
+        return this.add(outageRecord(set, live, vacancy), true);
+      case 'masterReturned':
+        this.vacancies.set(set.brokerName, { ...(vacancy as Vacancy), isOutage: false });
+        return this.close(set, live);
+      case 'truncation': {
+        const records = this.elections.of(set.clusterName);
+        const at = this.electionBehind(set, observation);
+        const record = records[at] as ElectionRecord;
+        const { brokerId, bytes, confirmedBytes } = observation;
+        records[at] = { ...record, truncations: [...(record.truncations ?? []), { brokerId, bytes, confirmedBytes }] };
+      }
+    }
+  }
+
+  private add(record: ElectionRecord, isOutage: boolean): void {
+    const { brokerName, sinceMs } = record;
+    this.elections.add(record);
+    this.vacancies.set(brokerName, { sinceMs, isOutage, lostTails: this.vacancies.get(brokerName)?.lostTails ?? [] });
+  }
+
+  /** Ends the vacancy, if the set has a master whose election is final. */
+  private close({ clusterName, brokerName, masterBrokerId, electorate }: BrokerSet, { atMs = 0 }: LiveView): void {
+    const vacancy = this.vacancies.get(brokerName);
+    if (vacancy === undefined || masterBrokerId === undefined || electorate !== undefined) return;
+    this.vacancies.delete(brokerName);
+    this.elections.of(clusterName).forEach((record, at, records) => {
+      if (record.sinceMs === vacancy.sinceMs && record.brokerName === brokerName)
+        records[at] = { ...record, untilMs: record.untilMs ?? atMs };
+    });
+  }
+
+  /** The index of the election that caused a truncation; -1 if there is none, or nothing to add to it. */
+  private electionBehind(set: BrokerSet, report: Extract<Observation, { kind: 'truncation' }>): number {
+    const records = this.elections.of(set.clusterName);
+    const at = records.findIndex(
+      (one) => one.masterEpoch > report.epoch && one.brokerName === set.brokerName && one.masterBrokerId !== undefined,
+    );
+    const { truncations = [], lossRisk, lastMasterBrokerId } = records[at] ?? {};
+    // That the last master had nothing to truncate proves that all it acknowledged was replicated.
+    const matters = report.bytes > 0 || (lossRisk === 'unreplicated' && lastMasterBrokerId === report.brokerId);
+    const isNew = truncations.length < MAX_LISTED && !truncations.some(({ brokerId }) => brokerId === report.brokerId);
+    return matters && isNew && set.members.has(report.brokerId) ? at : -1;
+  }
 }

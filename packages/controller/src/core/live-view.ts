@@ -1,4 +1,5 @@
 import type { BrokerSet } from './broker-set';
+import type { Departure } from './departure';
 
 /** The fields of a live broker's latest heartbeat that elections use. */
 export interface LiveBroker {
@@ -26,6 +27,8 @@ export interface LiveView {
   readonly lost: readonly { readonly clusterName: string; readonly brokerId: number }[];
   /** Unix time by the proposer's clock; informational. */
   readonly atMs?: number | undefined;
+  /** Informational, and kept for longer than `lost`. */
+  readonly departures?: readonly Departure[] | undefined;
   /** A new leader's grace period is running: brokers in neither list may be alive (controller.md 15.11). */
   readonly listening: boolean;
 }

@@ -22,6 +22,11 @@ export interface Heartbeat extends BrokerKey {
   /** Time until it expires. */
   readonly timeoutMs: number;
   readonly electionPriority: number;
+  /** For the history; see `Requests.BrokerHeartbeat`. */
+  readonly leaving?: string | undefined;
+  readonly truncatedEpoch?: number | undefined;
+  readonly truncatedBytes?: number | undefined;
+  readonly truncatedConfirmedBytes?: number | undefined;
 }
 
 export const DEFAULT_HEARTBEAT_TIMEOUT_MS = 10_000;

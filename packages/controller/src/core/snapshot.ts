@@ -1,6 +1,6 @@
 import { ControllerError } from '../controller-error';
 import type { BrokerSet, BrokerSets, StoredSet } from './broker-set';
-import { ElectionHistory, type ElectionRecord } from './election-history';
+import { ElectionHistory, type StoredHistory } from './election-history';
 
 const VERSION = 1;
 
@@ -11,10 +11,9 @@ export interface SnapshotContent {
   readonly cleaned: ReadonlySet<string>;
 }
 
-interface StoredContent {
+interface StoredContent extends StoredHistory {
   readonly v: number;
   readonly sets: readonly StoredSet[];
-  readonly elections: readonly ElectionRecord[];
   readonly cleaned: readonly string[];
 }
 
@@ -41,7 +40,7 @@ export function encodeSnapshot({ sets, elections, cleaned }: SnapshotContent): B
     JSON.stringify({
       v: VERSION,
       sets: stored,
-      elections: elections.all,
+      ...elections.stored,
       cleaned: [...cleaned],
     } satisfies StoredContent),
     'utf8',
@@ -73,5 +72,5 @@ export function decodeSnapshot(bytes: Buffer): {
       members: new Map(members.map((member) => [member.brokerId, member])),
     });
   }
-  return { sets, elections: new ElectionHistory(content.elections), cleaned: new Set(content.cleaned) };
+  return { sets, elections: new ElectionHistory(content), cleaned: new Set(content.cleaned) };
 }

@@ -6,11 +6,11 @@ import { applyBrokerId } from './apply-broker-id';
 import { brokenInvariant, type BrokerSet, type BrokerSets } from './broker-set';
 import { cleanBrokerData } from './clean-broker-data';
 import { decodeCommand, type Command } from './command';
-import type { Decision, Outcome } from './decision';
+import { accept, type Decision, type Outcome } from './decision';
 import { decideElection } from './elect-master';
 import { applyEvent, type Event } from './event';
 import { registerBroker } from './register-broker';
-import { ElectionHistory, recordOf, type ElectionRecord } from './election-history';
+import { ElectionHistory } from './election-history';
 import { decodeSnapshot, encodeSnapshot } from './snapshot';
 
 /** Receives an event and the resulting set; undefined if the set was removed. */
@@ -40,7 +40,7 @@ export class ControllerStateMachine {
     return this.cleanedAlive.has(brokerName) || [...this.table.values()].every(({ adopted }) => adopted === true);
   }
 
-  /** Recent elections of each cluster. */
+  /** Recent elections, outages and SyncStateSet changes of each cluster. */
   get elections(): ElectionHistory {
     return this.history;
   }
@@ -66,6 +66,8 @@ export class ControllerStateMachine {
         return cleanBrokerData(set, command);
       case 'adoptBrokers':
         return adoptBrokers(set, command);
+      case 'observe':
+        return accept({});
       default:
         return failed(`unknown command ${(command satisfies never as Command).kind}`);
     }
@@ -100,7 +102,6 @@ export class ControllerStateMachine {
 
   private commit(command: Command, events: readonly Event[]): void {
     const { brokerName } = command;
-    const records: ElectionRecord[] = [];
     const before = this.table.get(brokerName);
     const steps: (BrokerSet | undefined)[] = [];
     let set = before;
@@ -108,14 +109,13 @@ export class ControllerStateMachine {
       const next = applyEvent(set, event);
       const broken = next && brokenInvariant(set, next);
       if (broken !== undefined) throw new Error(`${brokerName}: ${broken}`);
-      const record = set && recordOf(event, set, command);
-      if (record !== undefined) records.push(record);
       steps.push(next);
       set = next;
     }
     if (set === undefined) this.table.delete(brokerName);
     else this.table.set(brokerName, set);
-    for (const record of records) this.history.add(record);
+    events.forEach((event, at) => this.history.record(at === 0 ? before : steps[at - 1], steps[at], event, command));
+    if (command.kind === 'observe' && set !== undefined) this.history.observe(set, command.observation, command.live);
     this.noteCleaning(command, before, set);
     events.forEach((event, at) => this.listeners.forEach((listener) => listener(event, steps[at])));
   }

@@ -3,6 +3,7 @@ import type { Peer } from '@batonmq/remoting';
 import { DEFAULT_HEARTBEAT_TIMEOUT_MS, LivenessTable, type BrokerKey, type Heartbeat } from '../core/liveness-table';
 import type { LiveView } from '../core/live-view';
 import { ConflictingHeartbeats, nameOf } from './conflicting-heartbeats';
+import { Departures } from './departures';
 import type { BrokerSet } from '../core/broker-set';
 import { staleReplicas, markStale, type StaleReplica } from '../core/stale-replicas';
 
@@ -41,12 +42,15 @@ export class BrokerLiveness {
   /** Brokers reconnect to a controller that does not respond, so these closes count only after the stall. */
   private readonly closedDuringStall = new Set<number>();
   private stopped = false;
+  private readonly departures: Departures;
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'timers' | 'log'>,
     private readonly maxCheckIntervalMs: number,
     private readonly listener: LivenessListener,
-  ) {}
+  ) {
+    this.departures = new Departures(host.clock);
+  }
 
   heartbeat(heartbeat: Heartbeat, peer: Peer): void {
     if (peer.closed || this.stopped) return;
@@ -66,6 +70,7 @@ export class BrokerLiveness {
 
   private count(heartbeat: Heartbeat, peer: Peer): void {
     const appeared = this.table.heartbeat(heartbeat, peer.id, this.now());
+    this.departures.heard(heartbeat);
     if (this.frozenMs === undefined && this.table.nextDeadlineMs < this.checkDueMs) this.armCheck();
     if (appeared) this.listener.appeared(heartbeat);
     for (const check of this.waiters.get(heartbeat.brokerName) ?? []) check();
@@ -96,9 +101,17 @@ export class BrokerLiveness {
     return primary !== undefined && primary !== peer.id;
   }
 
+  /** @param silentMs how long ago its last heartbeat was; by default its timeout */
+  private noteSilence(key: BrokerKey, silentMs?: number): void {
+    const last = this.lastHeartbeatOf(key);
+    if (last !== undefined) this.departures.add(last, 'unresponsive', silentMs ?? last.timeoutMs);
+  }
+
   /** Reports brokers as lost; those with heartbeats on another connection are probed first. */
   private lost(brokers: readonly BrokerKey[]): void {
     const nowMs = this.now();
+    for (const last of brokers.flatMap((key) => this.lastHeartbeatOf(key) ?? []))
+      this.departures.add(last, 'disconnected');
     this.retainLastHeartbeats(brokers);
     const contested = this.conflicts.ended(nowMs).filter((key) => this.table.isAlive(key, nowMs));
     if (this.stopped) return;
@@ -132,7 +145,8 @@ export class BrokerLiveness {
   }
 
   /** Treats a hung broker as lost and closes its connection. */
-  markDead(key: BrokerKey): void {
+  markDead(key: BrokerKey, silentMs: number): void {
+    this.noteSilence(key, silentMs);
     const connection = this.table.connectionOf(key, this.effectiveNowMs());
     this.table.forget(key, this.now());
     if (connection !== undefined) this.dropConnection(key, connection);
@@ -149,7 +163,8 @@ export class BrokerLiveness {
   }
 
   view(brokerName: string): LiveView {
-    return { ...this.table.view(brokerName, this.effectiveNowMs()), atMs: this.host.clock.wallMs() };
+    const view = this.table.view(brokerName, this.effectiveNowMs());
+    return { ...view, atMs: this.host.clock.wallMs(), departures: this.departures.of(brokerName) };
   }
 
   /** The members that must not be elected because another one has more acknowledged messages. */
@@ -245,7 +260,10 @@ export class BrokerLiveness {
     this.closedDuringStall.clear();
     const expired = this.table.expire(this.now());
     this.armCheck();
-    for (const { key, connection } of expired) this.dropConnection(key, connection);
+    for (const { key, connection } of expired) {
+      this.noteSilence(key);
+      this.dropConnection(key, connection);
+    }
     this.lost([...closed, ...expired.map(({ key }) => key)]);
   }
 

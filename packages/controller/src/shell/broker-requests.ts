@@ -16,7 +16,7 @@ import type { BrokerLiveness } from './broker-liveness';
 import type { BrokerProbe } from './broker-probe';
 import type { ControllerCounters } from './counters';
 import type { CommandExecutor } from './command-executor';
-import { requestMasterTransfer } from './master-transfer';
+import { requestMasterTransfer, type TransferResult } from './master-transfer';
 import type { RequestTable } from './request-table';
 import { markStale } from '../core/stale-replicas';
 
@@ -130,8 +130,9 @@ export class BrokerRequests {
     }
     const isPlanned = designateElect && unclean !== true;
     const plannedEpoch = isPlanned ? this.machine.sets.get(brokerName)?.masterEpoch : undefined;
-    const rejection = isPlanned ? await this.transferMaster(brokerName, brokerId) : undefined;
-    if (rejection !== undefined) return { code: ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, remark: rejection };
+    const transfer = isPlanned ? await this.transferMaster(brokerName, brokerId) : undefined;
+    if (transfer?.kind === 'rejected')
+      return { code: ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, remark: transfer.because };
     const set = this.machine.sets.get(brokerName);
     const isForced = designateElect && unclean === true;
     const stale = set === undefined || isForced ? [] : this.liveness.staleReplicas(set);
@@ -148,6 +149,7 @@ export class BrokerRequests {
       // Replace only the master that prepared the transfer, or that was checked above.
       ifMasterEpoch: isForced ? set?.masterEpoch : plannedEpoch,
       declinedEpoch,
+      isTransferred: transfer?.kind === 'ready' || undefined,
       live,
     });
     this.deps.counters.elected(brokerName, outcome);
@@ -181,16 +183,12 @@ export class BrokerRequests {
     await this.liveness.until(brokerName, isDone, needsQuorum(elected) ? QUORUM_WAIT_MS : BRIEF_WAIT_MS, scope);
   }
 
-  /**
-   * Asks a live master to prepare the transfer.
-   * @returns the reason if the election must not proceed
-   */
-  private async transferMaster(brokerName: string, successorId: number): Promise<string | undefined> {
+  /** Asks a live master to prepare the transfer. */
+  private async transferMaster(brokerName: string, successorId: number): Promise<TransferResult | undefined> {
     const set = this.machine.sets.get(brokerName);
     if (!this.executor.isLeader || set?.masterBrokerId === undefined) return undefined;
     if (!mayBeAlive(this.liveness.view(brokerName), set, set.masterBrokerId)) return undefined;
-    const readiness = await requestMasterTransfer(this.deps.client, set, successorId);
-    return readiness.kind === 'rejected' ? readiness.because : undefined;
+    return requestMasterTransfer(this.deps.client, set, successorId);
   }
 
   /**

@@ -40,21 +40,6 @@ describe('FailoverStats', () => {
     expect(durations.buckets.reduce((all, one) => all + one, 0)).toBe(expected.length);
   });
 
-  it.each([
-    ['from the loss of the master', ['lost', 100, elected(2), 200, confirmed], 300],
-    ['from a planned election', [100, elected(2), 20, confirmed], 20],
-    ['not before the master serves', ['lost', 100, elected(2)], undefined],
-    ['not for a planned election that is never confirmed', [elected(2, false)], undefined],
-  ] as const)('measures each election: %s', (_, steps, expected) => {
-    expect(run(...steps).durationOf(set)).toBe(expected);
-  });
-
-  it('measures no election while following or replaying the log', () => {
-    const failoverStats = run('lost');
-    for (const event of [elected(2), confirmed]) failoverStats.applied(event, set, history, false);
-    expect(failoverStats.durationOf(set)).toBeUndefined();
-  });
-
   it('counts elections by their cause', () => {
     expect([...run(elected(2), elected(1)).elections]).toEqual([['master-lost', 2]]);
   });

@@ -112,8 +112,10 @@ export class HungMasterDetector {
       const isSame = this.deps.machine.sets.get(brokerName)?.masterEpoch === masterEpoch;
       if (!isSilent || !isSame || scope.hasEnded) return;
       this.host.log.warn({ ...key, masterEpoch }, 'watchdog heartbeats stopped; treating the master as hung');
-      this.lastBeats.get(brokerName)?.delete(key.brokerId);
-      liveness.markDead(key);
+      const lastBeats = this.lastBeats.get(brokerName);
+      const silentMs = (lastBeats && this.silenceOf(set, lastBeats, key.brokerId)) ?? 0;
+      lastBeats?.delete(key.brokerId);
+      liveness.markDead(key, silentMs);
     } finally {
       this.host.timers.after(PROBE_COOLDOWN_MS, () => this.probing.delete(brokerName));
     }

@@ -11,7 +11,6 @@ import type { ControllerStateMachine } from '../core/state-machine';
 import type { BrokerLiveness } from './broker-liveness';
 import type { BrokerProbe } from './broker-probe';
 import type { CommandExecutor } from './command-executor';
-import type { FailoverStats } from './failover-stats';
 import { validateNewPeer } from './validate-new-peer';
 import type { RequestTable } from './request-table';
 
@@ -24,7 +23,6 @@ export interface OperatorRequestDeps {
   readonly executor: CommandExecutor;
   readonly consensus: Consensus;
   readonly client: RemotingClient;
-  readonly failoverStats: FailoverStats;
 }
 
 /** The state must fit into one response frame. */
@@ -41,15 +39,8 @@ export class OperatorRequests {
     table.add(Requests.ControllerSaveState, () => this.save());
     table.add(Requests.ControllerRestoreState, ({ header, body }) => this.restore(header, body));
     table.add(Requests.ControllerGetElections, ({ header: { count, ...wanted } }) => {
-      const { executor, machine, failoverStats } = this.deps;
-      return executor.read(() => ({
-        code: ResponseCode.SUCCESS,
-        body: {
-          elections: machine.elections
-            .latest(count, wanted)
-            .map((one) => ({ ...one, durationMs: failoverStats.durationOf(one) })),
-        },
-      }));
+      const { executor, machine } = this.deps;
+      return executor.read(() => ({ code: ResponseCode.SUCCESS, body: machine.elections.latest(count, wanted) }));
     });
     table.add(Requests.ControllerPreviewElection, ({ header: { brokerName } }) => {
       return this.deps.executor.read(() => this.preview(brokerName));

@@ -84,6 +84,7 @@ export class PreferredMasters {
       unclean: false,
       ifMasterEpoch: masterEpoch,
       cause: 'preferred',
+      isTransferred: true,
       live: liveness.view(brokerName),
     });
     if (code === ResponseCode.SUCCESS) {

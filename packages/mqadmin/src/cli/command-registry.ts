@@ -149,7 +149,7 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
       switchMasters: 'move the masters off a machine or zone, or spread them evenly',
     }),
     ...from(() => require('../controllers/elections'), {
-      electionHistory: 'list past elections with their causes and candidates',
+      electionHistory: 'explain past failovers and outages: cause, duration, loss, SyncStateSet changes',
       previewElection: 'list election candidates and the data each would lose',
     }),
     ...from(() => require('../controllers/membership'), {

@@ -73,7 +73,7 @@ export type HaStatus = Decoded<typeof haStatus>;
 
 const candidate = { brokerId: integer, alive: boolean, inSync: boolean, epoch: number, maxOffset: number };
 
-export const election = object({
+const election = object({
   timeMs: or(number, 0),
   clusterName: string,
   brokerName: string,
@@ -81,20 +81,44 @@ export const election = object({
   /** Absent if the group was left without a master. */
   masterBrokerId: maybe(integer),
   formerMasterBrokerId: maybe(integer),
+  /** The last master that served. */
+  lastMasterBrokerId: maybe(integer),
   cause: string,
+  /** `no-election` for an outage in which none was possible. */
   because: maybe(string),
-  /** An unclean election or an operator's choice that may have lost acknowledged messages. */
-  mayLoseMessages: maybe(boolean),
-  /**
-   * From detecting the loss of the master, or else from the election, until the new master served. Only the leader that
-   * held the election knows it, until it restarts.
-   */
+  /** Why the new master may lack acknowledged messages: `forced`, `power-loss`, `unreplicated` or `unknown`. */
+  lossRisk: maybe(string),
+  /** For a forced election: how far the new master's log ended before the longest one, by the last heartbeats. */
+  missingBytes: maybe(number),
+  /** What replicas removed from their logs to follow the new master. */
+  truncations: list(object({ brokerId: integer, bytes: number, confirmedBytes: number })),
+  /** When the group lost its master. The entries of one incident share it. */
+  sinceMs: or(number, 0),
+  /** From `sinceMs` until a master served again; absent until then, or if it was not measurable. */
   durationMs: maybe(number),
+  /** No master has served since. */
+  isOngoing: or(boolean, false),
   /** The log position is known only for replicas that were alive. */
-  candidates: list(object({ ...candidate, epoch: maybe(number), maxOffset: maybe(number) })),
+  candidates: list(object({ ...candidate, address: or(string, ''), epoch: maybe(number), maxOffset: maybe(number) })),
 });
-/** One entry of the controller's election history. */
+/** An election or an outage in the controller's history. Its README explains the values. */
 export type Election = Decoded<typeof election>;
+
+const syncStateChange = object({
+  timeMs: number,
+  clusterName: string,
+  brokerName: string,
+  brokerId: integer,
+  address: string,
+  /** `caught-up` if the replica joined; otherwise why it left. */
+  cause: string,
+  /** After the change. */
+  syncStateSet: list(integer),
+});
+/** A replica has joined or left a SyncStateSet, other than by an election. */
+export type SyncStateChange = Decoded<typeof syncStateChange>;
+
+export const electionHistory = object({ elections: list(election), syncStateChanges: list(syncStateChange) });
 
 export const electionPreview = object({
   brokerName: string,

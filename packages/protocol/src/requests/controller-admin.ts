@@ -1,7 +1,6 @@
 import { RequestCode, flag, int32, int64, optional, orElse, text } from '@batonmq/remoting';
 import { jsonBody, largeJsonBody, textBody } from '../bodies/codecs';
-import { election, electionPreview } from '../bodies/replication';
-import { list, object } from '../bodies/schemas';
+import { electionHistory, electionPreview } from '../bodies/replication';
 import { defineRequest } from '../define-request';
 import { readCluster, updateCluster } from '../permissions';
 
@@ -84,7 +83,7 @@ export const ControllerRestoreState = defineRequest({
   permissions: [updateCluster],
 });
 
-/** BatonMQ extension: lists elections, newest first, optionally filtered by cluster and broker name. */
+/** BatonMQ extension: lists elections and SyncStateSet changes, newest first, optionally of one cluster or group. */
 export const ControllerGetElections = defineRequest({
   code: RequestCode.CONTROLLER_GET_ELECTIONS,
   header: {
@@ -92,7 +91,7 @@ export const ControllerGetElections = defineRequest({
     brokerName: optional(text()),
     count: orElse(int32(), 100),
   },
-  response: { body: jsonBody(object({ elections: list(election) })) },
+  response: { body: jsonBody(electionHistory) },
   servedBy: 'controller',
   retry: 'idempotent',
   permissions: [readCluster],

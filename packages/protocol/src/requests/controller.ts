@@ -20,6 +20,18 @@ export const BrokerHeartbeat = defineRequest({
     confirmOffset: orElse(int64(), -1),
     heartbeatTimeoutMills: optional(int64()),
     electionPriority: optional(int32()),
+    /**
+     * BatonMQ extension: why the broker is about to close its connection. `stop`; `transfer`, a stop after the whole
+     * SyncStateSet has caught up; or `disk`.
+     */
+    leaving: optional(text()),
+    /**
+     * BatonMQ extension: for a minute after following a new master, the broker's last epoch before that, the bytes that
+     * it truncated, and how many of those were confirmed under allAckInSyncStateSet.
+     */
+    truncatedEpoch: optional(int32()),
+    truncatedBytes: optional(int64()),
+    truncatedConfirmedBytes: optional(int64()),
     /** BatonMQ extension: end of the last message that the broker knows to be acknowledged. */
     acknowledgedOffset: optional(int64()),
     /** BatonMQ extension: time since the broker's start, as long as it has neither led nor followed a master. */

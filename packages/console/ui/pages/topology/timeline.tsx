@@ -8,6 +8,7 @@ import { t, type Text } from '../../i18n';
 
 const CAUSES: Partial<Record<string, readonly [Tone, Text]>> = {
   'master-lost': ['bad', 'Master lost'],
+  'master-disconnected': ['bad', 'Master lost'],
   'master-restarted': ['warning', 'Master restarted'],
   'master-unconfirmed': ['warning', 'Elected broker did not confirm'],
   'broker-request': ['neutral', 'Requested by a broker'],

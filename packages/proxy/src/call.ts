@@ -3,6 +3,8 @@ import type { CallContext } from './access/call-context';
 /** The caller and deadline of one RPC. */
 export interface Call extends CallContext {
   readonly clientId: string;
+  /** The authenticated user, if `credentials` are no longer its own but those for the brokers. */
+  readonly user?: string | undefined;
   /** As reported by the client: JAVA, GO, HTTP (Node.js) and others. */
   readonly language: string;
   readonly version: string;
@@ -12,4 +14,15 @@ export interface Call extends CallContext {
   readonly deadlineMs: number;
   /** The client cancelled the call or disconnected. */
   readonly cancelled: boolean;
+}
+
+type Client = Pick<Call, 'clientId' | 'user' | 'credentials'>;
+
+/** Undefined without access control. */
+export const userOf = ({ user, credentials }: Client): string | undefined => user ?? credentials?.accessKey;
+
+/** Identifies a client in this proxy. Client ids are not secret, so each user has its own ids. */
+export function clientKeyOf(client: Client): string {
+  const user = userOf(client);
+  return user === undefined ? client.clientId : `${user.length}:${user}${client.clientId}`;
 }

@@ -6,7 +6,7 @@ import type { ClientAuthenticator } from './access/client-authenticator';
 import { CallAuthorizer } from './access/call-authorizer';
 import { ownCredentials } from './access/own-credentials';
 import { ProxyAccess } from './access/proxy-access';
-import type { Call } from './call';
+import { clientKeyOf, type Call } from './call';
 import { heartbeat, notifyClientTermination } from './clients/heartbeat';
 import { Sessions } from './clients/sessions';
 import { Telemetry } from './clients/telemetry';
@@ -97,7 +97,7 @@ export class Messaging implements Lifecycle {
     const deliveries = new Deliveries(brokers);
     const receiptLookup = new ReceiptLookup(brokers);
     const renewals = (this.renewals = new Renewals(host, deliveries, receiptLookup, config));
-    sessions.onLeave(({ clientId }) => void renewals.release(clientId));
+    sessions.onLeave(({ key }) => void renewals.release(key));
     const here = (requested: Endpoints | null | undefined): object =>
       endpointsFor(requested, config, { host: host.machine.address, port: port() });
     const clientBodies = new ClientBodies(host);
@@ -127,8 +127,10 @@ export class Messaging implements Lifecycle {
     this.receiving = new ReceiveMessage({
       ...deps,
       // The client counts too: if its group is deleted, an ordinary pop would give it the messages of all lite topics.
-      popperFor: (clientId, group, { lite }) =>
-        lite || liteConsumers.of(clientId, group) || isLiteClient(sessions.of(clientId)?.settings.clientType)
+      popperFor: (call, group, { lite }) =>
+        lite ||
+        liteConsumers.of(call.clientId, group) ||
+        isLiteClient(sessions.of(clientKeyOf(call))?.settings.clientType)
           ? poppers.lite
           : poppers.topic,
     });
@@ -151,7 +153,7 @@ export class Messaging implements Lifecycle {
     };
     this.streamingHandlers = { ReceiveMessage: this.receiving.respond, PullMessage: new PullMessage(deps).respond };
     if (access === undefined) return;
-    const authorizer = new CallAuthorizer(access, sessions);
+    const authorizer = new CallAuthorizer(access);
     this.telemetry = authorizer.wrapTelemetry(this.telemetry);
     this.unaryHandlers = authorizer.wrap(this.unaryHandlers);
     this.streamingHandlers = authorizer.wrap(this.streamingHandlers);

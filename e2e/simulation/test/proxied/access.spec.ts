@@ -126,10 +126,19 @@ describe('a proxy with access control', () => {
 
   it("prevents a user from replacing or ending another user's session", async () => {
     const other = at.client('poor', 'worker');
-    expect(await other.tell({ publishing: { topics: [] } })).toBe('FORBIDDEN');
-    expect(await other.invoke('Heartbeat')).toBe('FORBIDDEN');
-    expect(await other.invoke('NotifyClientTermination')).toBe('FORBIDDEN');
+    expect(await other.invoke('Heartbeat')).toBe('UNRECOGNIZED_CLIENT_TYPE');
+    expect(await other.invoke('NotifyClientTermination')).toBe('UNRECOGNIZED_CLIENT_TYPE');
+    expect(await other.tell({ publishing: { topics: [] } })).toBe('OK');
+    expect(await other.invoke('NotifyClientTermination')).toBe('OK');
+    expect(await worker.invoke('Heartbeat')).toBe('OK');
     expect([await worker.tell(subscription), await worker.invoke('NotifyClientTermination')]).toEqual(['OK', 'OK']);
+  });
+
+  it('serves a client whose id another user has registered first', async () => {
+    const [other, late] = [at.client('poor', 'late'), at.client('shop', 'late')];
+    expect(await other.tell({ publishing: { topics: [] } })).toBe('OK');
+    expect([await late.tell(subscription), await late.send()]).toEqual(['OK', 'OK']);
+    expect([await other.invoke('NotifyClientTermination'), await late.invoke('Heartbeat')]).toEqual(['OK', 'OK']);
   });
 
   it('keeps its users across a failover', async () => {

@@ -1,6 +1,5 @@
 import type { Credentials } from '@batonmq/remoting';
-import type { Call } from '../call';
-import type { Sessions } from '../clients/sessions';
+import { userOf, type Call } from '../call';
 import type { Telemetry } from '../clients/telemetry';
 import { StatusError, statusOf } from '../errors';
 import { requestsByCall } from './call-permissions';
@@ -10,10 +9,7 @@ type Serve = (request: never, call: Call, write: never) => unknown;
 
 /** Wraps gRPC handlers with authorization. */
 export class CallAuthorizer {
-  constructor(
-    private readonly access: Pick<ProxyAccess, 'authorize'>,
-    private readonly sessions: Pick<Sessions, 'checkOwner'>,
-  ) {}
+  constructor(private readonly access: Pick<ProxyAccess, 'authorize'>) {}
 
   /** @param all handlers by RPC name */
   wrap<T extends Readonly<Record<string, Serve>>>(all: T): T {
@@ -44,7 +40,6 @@ export class CallAuthorizer {
   private authorize(name: string, request: object, call: Call): Promise<Credentials | undefined> {
     const requestsOf = requestsByCall[name];
     if (requestsOf === undefined) throw new StatusError('FORBIDDEN', `no permission is defined for ${name}`);
-    this.sessions.checkOwner(call);
     return this.access.authorize(call, requestsOf(request as never));
   }
 }
@@ -55,6 +50,7 @@ const signedBy = (call: Call, credentials: Credentials | undefined): Call =>
 /** A class, because object literals with getters are slow (decision 21). */
 class CallWithCredentials implements Call {
   readonly clientId: string;
+  readonly user: string | undefined;
   readonly language: string;
   readonly version: string;
   readonly remote: string;
@@ -65,6 +61,7 @@ class CallWithCredentials implements Call {
     readonly credentials: Credentials | undefined,
   ) {
     this.clientId = call.clientId;
+    this.user = userOf(call);
     this.language = call.language;
     this.version = call.version;
     this.remote = call.remote;

@@ -1,4 +1,4 @@
-import type { Call } from '../call';
+import { clientKeyOf, type Call } from '../call';
 import { OK, StatusError } from '../errors';
 import type { Sessions } from './sessions';
 
@@ -7,13 +7,13 @@ import type { Sessions } from './sessions';
  * @throws StatusError UNRECOGNIZED_CLIENT_TYPE if the client has no session on this proxy
  */
 export async function heartbeat(sessions: Sessions, call: Call): Promise<object> {
-  if (!sessions.touch(call.clientId)) throw unknown(call);
+  if (!sessions.touch(clientKeyOf(call))) throw unknown(call);
   return { status: OK };
 }
 
 /** Ends a client's session. */
 export async function notifyClientTermination(sessions: Sessions, call: Call): Promise<object> {
-  if (!sessions.unregister(call.clientId)) throw unknown(call);
+  if (!sessions.unregister(clientKeyOf(call))) throw unknown(call);
   return { status: OK };
 }
 

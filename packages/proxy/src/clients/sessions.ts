@@ -1,6 +1,6 @@
 import type { Cancel, Host } from '@batonmq/host';
 import { SharedCount, entryBytes, type Credentials, type MemoryBudget, type Reservation } from '@batonmq/remoting';
-import type { Call } from '../call';
+import { clientKeyOf, type Call } from '../call';
 import { StatusError } from '../errors';
 import type { Settings } from '../proto/messaging.gen';
 
@@ -14,6 +14,8 @@ export interface TelemetryChannel {
 
 /** A registered gRPC client. */
 export interface Session {
+  /** See `clientKeyOf`. */
+  readonly key: string;
   readonly clientId: string;
   readonly settings: Settings;
   /** `ip:port` of its telemetry stream. */
@@ -37,12 +39,18 @@ type LeaveListener = (session: Session, isSilent: boolean) => void;
 const MAX_SESSIONS = 100_000;
 const SWEEP_MS = 10_000;
 
+/** A group's name has no space. */
+const memberKeyOf = (group: string, clientId: string): string => `${group} ${clientId}`;
+
 /** The registered clients. Heartbeats keep a session alive, even while its telemetry stream reconnects. */
 export class Sessions {
+  /** By client key. */
   private readonly known = new Map<string, Session>();
   private readonly count = new SharedCount();
   /** Producers by topic. */
   private readonly producers = new Map<string, Map<string, Session>>();
+  /** By `memberKeyOf`, because brokers and operators name no user. */
+  private readonly consumers = new Map<string, Session>();
   private readonly leaveListeners: LeaveListener[] = [];
   private cancel: Cancel = () => {};
 
@@ -67,35 +75,24 @@ export class Sessions {
     this.leaveListeners.push(listener);
   }
 
-  /**
-   * Prevents session hijacking, since client ids are not secret.
-   * @throws StatusError FORBIDDEN if another user owns the id
-   */
-  checkOwner({ clientId, credentials }: Call): void {
-    const session = this.known.get(clientId);
-    if (session === undefined || session.credentials?.accessKey === credentials?.accessKey) return;
-    throw new StatusError('FORBIDDEN', `the client id ${clientId} is in use by another user`, {
-      hint: 'start a new client for a new user',
-    });
-  }
-
-  /** @throws StatusError FORBIDDEN; TOO_MANY_REQUESTS at the session limit or over the memory budget */
-  register(call: Call, session: Omit<Session, 'clientId' | 'remote' | 'credentials' | 'seenMs' | 'reservation'>): void {
-    this.checkOwner(call);
+  /** @throws StatusError TOO_MANY_REQUESTS at the session limit or over the memory budget */
+  register(call: Call, session: Pick<Session, 'settings' | 'group' | 'topics' | 'channel'>): void {
+    const key = clientKeyOf(call);
     const { clientId, remote, credentials } = call;
-    if (!this.known.has(clientId) && !this.count.allows(credentials?.accessKey, MAX_SESSIONS)) {
+    if (!this.known.has(key) && !this.count.allows(credentials?.accessKey, MAX_SESSIONS)) {
       throw new StatusError('TOO_MANY_REQUESTS', `a proxy allows ${MAX_SESSIONS} clients, and one user at most half`, {
         hint: 'add another proxy',
       });
     }
-    const before = this.known.get(clientId);
-    const described = { ...session, clientId, remote, credentials };
+    const before = this.known.get(key);
+    const described = { ...session, key, clientId, remote, credentials };
     const reservation = this.reserve(described, before?.reservation);
     if (before === undefined) this.count.add(credentials?.accessKey, 1);
-    else this.forgetProducer(before);
+    else this.removeFromIndexes(before);
     const entered = { ...described, reservation, seenMs: this.host.clock.monotonicMs() };
-    this.known.set(clientId, entered);
+    this.known.set(key, entered);
     if (session.group === undefined) for (const topic of session.topics) this.produces(entered, topic);
+    else this.consumers.set(memberKeyOf(session.group, clientId), entered);
   }
 
   /** Clients that may know the outcome of a transaction on this topic. */
@@ -104,8 +101,8 @@ export class Sessions {
   }
 
   /** Records a topic that the producer did not declare in its settings. @throws StatusError TOO_MANY_REQUESTS */
-  addProducerTopic(clientId: string, topic: string): void {
-    const session = this.known.get(clientId);
+  addProducerTopic(key: string, topic: string): void {
+    const session = this.known.get(key);
     if (session === undefined || session.topics.includes(topic)) return;
     session.reservation = this.reserve({ ...session, topics: [...session.topics, topic] }, session.reservation);
     session.topics.push(topic);
@@ -121,33 +118,37 @@ export class Sessions {
     return [...this.known.values()].filter((session) => session.group === group);
   }
 
-  of(clientId: string): Session | undefined {
-    return this.known.get(clientId);
+  consumer(group: string, clientId: string): Session | undefined {
+    return this.consumers.get(memberKeyOf(group, clientId));
+  }
+
+  of(key: string): Session | undefined {
+    return this.known.get(key);
   }
 
   /** @returns false when the client is unknown */
-  touch(clientId: string): boolean {
-    const session = this.known.get(clientId);
+  touch(key: string): boolean {
+    const session = this.known.get(key);
     if (session !== undefined) session.seenMs = this.host.clock.monotonicMs();
     return session !== undefined;
   }
 
-  unregister(clientId: string, isSilent = false): boolean {
-    const session = this.known.get(clientId);
+  unregister(key: string, isSilent = false): boolean {
+    const session = this.known.get(key);
     if (session === undefined) return false;
-    this.known.delete(clientId);
+    this.known.delete(key);
     this.count.add(session.credentials?.accessKey, -1);
     session.reservation.release();
-    this.forgetProducer(session);
+    this.removeFromIndexes(session);
     for (const listener of this.leaveListeners) listener(session, isSilent);
     return true;
   }
 
   private reserve(
-    { clientId, settings, topics, remote, credentials }: Omit<Session, 'seenMs' | 'reservation'>,
+    { key, clientId, settings, topics, remote, credentials }: Omit<Session, 'seenMs' | 'reservation'>,
     replaces: Reservation | undefined,
   ): Reservation {
-    const bytes = entryBytes([clientId, settings, topics]);
+    const bytes = entryBytes([key, clientId, settings, topics]);
     const reservation = this.memory.payer(credentials?.accessKey, remote).tryReserve(bytes, replaces);
     if (reservation !== undefined) return reservation;
     throw new StatusError('TOO_MANY_REQUESTS', `there is no room for ${bytes} B of settings`, {
@@ -157,23 +158,25 @@ export class Sessions {
 
   private produces(session: Session, topic: string): void {
     const ofTopic = this.producers.get(topic);
-    if (ofTopic === undefined) this.producers.set(topic, new Map([[session.clientId, session]]));
-    else ofTopic.set(session.clientId, session);
+    if (ofTopic === undefined) this.producers.set(topic, new Map([[session.key, session]]));
+    else ofTopic.set(session.key, session);
   }
 
-  private forgetProducer({ clientId, topics }: Session): void {
+  private removeFromIndexes(session: Session): void {
+    const { key, clientId, group = '', topics } = session;
+    if (this.consumer(group, clientId) === session) this.consumers.delete(memberKeyOf(group, clientId));
     for (const topic of topics) {
       const ofTopic = this.producers.get(topic);
-      if (ofTopic?.delete(clientId) === true && ofTopic.size === 0) this.producers.delete(topic);
+      if (ofTopic?.delete(key) === true && ofTopic.size === 0) this.producers.delete(topic);
     }
   }
 
   private sweep(): void {
     const oldestMs = this.host.clock.monotonicMs() - this.idleTimeoutMs;
     for (const session of [...this.known.values()]) {
-      if (session.seenMs < oldestMs) this.unregister(session.clientId, true);
+      if (session.seenMs < oldestMs) this.unregister(session.key, true);
       else if (!this.isAllowed(session)) {
-        this.unregister(session.clientId);
+        this.unregister(session.key);
         session.channel?.end();
       }
     }

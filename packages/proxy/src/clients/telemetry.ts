@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import type { Call } from '../call';
+import { clientKeyOf, type Call } from '../call';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import { OK, StatusError, statusOf } from '../errors';
 import { groupOfConsumer, isMismatch } from '../lite/lite-groups';
@@ -25,19 +25,19 @@ export class Telemetry {
 
   /** @throws StatusError, which ends the stream */
   async take(command: TelemetryCommand, call: Call, channel: TelemetryChannel): Promise<void> {
-    if (!command.settings) return this.clientCommands.take(command, call.clientId);
+    if (!command.settings) return this.clientCommands.take(command, clientKeyOf(call));
     const response = { status: OK, settings: await this.register(command.settings, call, channel) };
     channel.send(response);
-    const session = this.sessions.of(call.clientId);
+    const session = this.sessions.of(clientKeyOf(call));
     if (session === undefined || !isNodeClient(call)) return;
     session.response = response;
-    this.resendLater(call.clientId);
+    this.resendLater(clientKeyOf(call));
   }
 
-  /** The timers retain only the id: replaced settings are no longer charged to the memory budget. */
-  private resendLater(clientId: string): void {
+  /** The timers retain only the key: replaced settings are no longer charged to the memory budget. */
+  private resendLater(clientKey: string): void {
     const resend = (): void => {
-      const { channel, response } = this.sessions.of(clientId) ?? {};
+      const { channel, response } = this.sessions.of(clientKey) ?? {};
       if (response !== undefined) channel?.send(response);
     };
     for (const laterMs of RESEND_SETTINGS_MS) this.host.timers.after(laterMs, resend);

@@ -1,4 +1,4 @@
-import type { Call } from '../call';
+import { clientKeyOf, type Call } from '../call';
 import { OK, commonStatus, statusOf, type WrittenStatus } from '../errors';
 import { groupName, topicName } from '../names';
 import type { AckMessageRequest } from '../proto/messaging.gen';
@@ -28,9 +28,9 @@ export class AckMessage {
     const { config, renewals, deliveries, ackBatcher } = this.deps;
     const delivery = await resolveDelivery(this.deps, given, { group, topic }, call);
     // Another proxy that renews this message looks for its ack by key, and only single acks have one (ReceiptLookup).
-    const mayBeRenewedElsewhere = mayBeRenewed(delivery.handle, config) && !renewals.has(call.clientId, given);
+    const mayBeRenewedElsewhere = mayBeRenewed(delivery.handle, config) && !renewals.has(clientKeyOf(call), given);
     await (mayBeRenewedElsewhere ? deliveries : ackBatcher).ack(delivery, call);
-    renewals.forget(call.clientId, given);
+    renewals.forget(clientKeyOf(call), given);
     return OK;
   }
 }

@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import type { Call } from '../call';
+import { clientKeyOf, type Call } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import { backoffAfter } from '../cluster/group-settings';
@@ -49,9 +49,9 @@ export class ChangeInvisibleDuration {
     const suspend = request.suspend === true;
     const pauseMs = suspend
       ? invisibleMs
-      : await this.pauseFor(group, invisibleMs, call.clientId, renewals.attempt(call.clientId, given));
+      : await this.pauseFor(group, invisibleMs, clientKeyOf(call), renewals.attempt(clientKeyOf(call), given));
     const changed = await deliveries.changeInvisibleTime(delivery, pauseMs, call, suspend);
-    renewals.forget(call.clientId, given);
+    renewals.forget(clientKeyOf(call), given);
     return writeHandle(changed);
   }
 
@@ -59,10 +59,10 @@ export class ChangeInvisibleDuration {
   private async pauseFor(
     group: string,
     requestedMs: number,
-    clientId: string,
+    clientKey: string,
     attempt: number | undefined,
   ): Promise<number> {
-    const isPush = this.deps.sessions.of(clientId)?.settings.clientType === ClientType.PUSH_CONSUMER;
+    const isPush = this.deps.sessions.of(clientKey)?.settings.clientType === ClientType.PUSH_CONSUMER;
     if (!isPush || attempt === undefined || requestedMs >= NO_PAUSE_MS) return requestedMs;
     return backoffAfter((await this.deps.metadataCache.group(group)).retry, attempt);
   }

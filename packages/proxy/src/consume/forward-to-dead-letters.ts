@@ -1,4 +1,4 @@
-import type { Call } from '../call';
+import { clientKeyOf, type Call } from '../call';
 import { OK } from '../errors';
 import { groupName, topicName } from '../names';
 import type { ForwardMessageToDeadLetterQueueRequest } from '../proto/messaging.gen';
@@ -15,7 +15,7 @@ export class ForwardToDeadLetters {
     const topic = topicName(request.topic);
     const delivery = await resolveDelivery(this.deps, given, { group, topic }, call);
     await this.deps.deliveries.deadLetter(delivery, messageId, call);
-    this.deps.renewals.forget(call.clientId, given);
+    this.deps.renewals.forget(clientKeyOf(call), given);
     return { status: OK };
   };
 }

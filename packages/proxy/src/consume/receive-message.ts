@@ -2,7 +2,7 @@ import { canRead } from '@batonmq/cluster-client';
 import type { Host } from '@batonmq/host';
 import { ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import { withDeadline, type CallContext } from '../access/call-context';
-import type { Call } from '../call';
+import { clientKeyOf, userOf, type Call } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import type { GroupSettings } from '../cluster/group-settings';
@@ -34,7 +34,7 @@ export interface ReceiveDeps {
   readonly clientBodies: ClientBodies;
   readonly config: ProxySettings;
   readonly sessions: Pick<Sessions, 'of'>;
-  readonly popperFor: (clientId: string, group: string, settings: GroupSettings) => Popper;
+  readonly popperFor: (call: Call, group: string, settings: GroupSettings) => Popper;
   readonly routes: Pick<Routes, 'of'>;
   readonly metadataCache: Pick<MetadataCache, 'group'>;
   readonly deliveries: Deliveries;
@@ -83,7 +83,7 @@ export class ReceiveMessage {
     const params = await this.read(request);
     const brokerName = await this.brokerFor(params.topic, request.messageQueue?.broker?.name);
     if (this.isStopped) throw noMessageError(params);
-    const popper = this.deps.popperFor(call.clientId, params.group, params.settings);
+    const popper = this.deps.popperFor(call, params.group, params.settings);
     const popping = this.pop(popper, params, brokerName, request, call);
     const response = await this.unlessStopped(popping);
     const context = withDeadline(call, this.deps.host.clock.monotonicMs() + CALL_MS);
@@ -93,7 +93,6 @@ export class ReceiveMessage {
     }
     if (response.code !== ResponseCode.SUCCESS) throw popError(response, params);
     const popped = await this.forThisClient(popper.decode(response, brokerName), params, context);
-    const { clientId, credentials } = call;
     // Decompression can outlast the deadline of `context`.
     const release = (unsent: readonly Popped[], afterMs?: number): Promise<void> =>
       this.release(unsent, params, withDeadline(call, this.deps.host.clock.monotonicMs() + CALL_MS), afterMs);
@@ -110,7 +109,7 @@ export class ReceiveMessage {
       const given = writeHandle(one.handle);
       const attempt = one.reconsumeTimes + 1;
       if (params.isRenewed)
-        this.deps.renewals.add(clientId, given, deliveryOf(one, params), attempt, credentials?.accessKey);
+        this.deps.renewals.add(clientKeyOf(call), given, deliveryOf(one, params), attempt, userOf(call));
       const topic = request.messageQueue?.topic;
       write({
         message: receivedMessage(this.deps.host, one.message, topic, given, attempt, bodies[index] as ClientBody),
@@ -173,7 +172,7 @@ export class ReceiveMessage {
   private pollMs(request: ReceiveMessageRequest, call: Call, leftMs: number): number {
     const { grpcClientConsumerMinLongPollingTimeoutMillis: min, grpcClientConsumerMaxLongPollingTimeoutMillis: max } =
       this.deps.config;
-    const requestTimeoutMs = millisOf(this.deps.sessions.of(call.clientId)?.settings.requestTimeout) ?? 0;
+    const requestTimeoutMs = millisOf(this.deps.sessions.of(clientKeyOf(call))?.settings.requestTimeout) ?? 0;
     const wantedMs = millisOf(request.longPollingTimeout) ?? leftMs - requestTimeoutMs / 2;
     return Math.floor(Math.max(0, Math.min(Math.max(min, Math.min(max, wantedMs)), leftMs - RESERVE_MS)));
   }

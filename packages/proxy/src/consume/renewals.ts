@@ -22,7 +22,7 @@ export const maxRenewAheadMs = (config: ProxySettings): number =>
 
 /** Times are monotonic, because the wall clocks of the proxy and the broker may differ or jump. */
 interface Renewal {
-  readonly clientId: string;
+  readonly clientKey: string;
   readonly user: string | undefined;
   /** The handle that the client has. */
   readonly given: string;
@@ -51,7 +51,7 @@ interface Backlog {
  * the first, so calls resolve it here. Each extension is short, so that a proxy crash delays messages only briefly.
  */
 export class Renewals {
-  /** By client id, then by the client's handle. */
+  /** By `clientKeyOf`, then by the client's handle. */
   private readonly held = new Map<string, Map<string, Renewal>>();
   /** By broker name. */
   private readonly backlogs = new Map<string, Backlog>();
@@ -75,7 +75,7 @@ export class Renewals {
   /** Releases all held messages. */
   async stop(): Promise<void> {
     this.cancel();
-    await Promise.all([...this.held.keys()].map((clientId) => this.release(clientId)));
+    await Promise.all([...this.held.keys()].map((clientKey) => this.release(clientKey)));
   }
 
   get size(): number {
@@ -83,18 +83,18 @@ export class Renewals {
   }
 
   /** Call right after the pop. @param given the handle that the client receives */
-  add(clientId: string, given: string, delivery: Delivery, attempt: number, user?: string): void {
-    this.forget(clientId, given);
+  add(clientKey: string, given: string, delivery: Delivery, attempt: number, user?: string): void {
+    this.forget(clientKey, given);
     if (!this.count.allows(user, MAX_MESSAGES))
-      return this.drop({ clientId, given }, `a proxy renews ${MAX_MESSAGES} messages, and of one user at most half`);
-    let ofClient = this.held.get(clientId);
-    if (ofClient === undefined) this.held.set(clientId, (ofClient = new Map()));
+      return this.drop({ clientKey, given }, `a proxy renews ${MAX_MESSAGES} messages, and of one user at most half`);
+    let ofClient = this.held.get(clientKey);
+    if (ofClient === undefined) this.held.set(clientKey, (ofClient = new Map()));
     this.count.add(user, 1);
     const nowMs = this.host.clock.monotonicMs();
     const lastMs = nowMs + this.config.renewMaxTimeMillis;
     const expiresMs = nowMs + delivery.handle.invisibleTime;
     ofClient.set(given, {
-      clientId,
+      clientKey,
       user,
       given,
       delivery,
@@ -109,8 +109,8 @@ export class Renewals {
   }
 
   /** The valid handle for a client's handle; undefined if it has expired or is not renewed here. */
-  async current(clientId: string, given: string): Promise<ReceiptHandle | undefined> {
-    const held = this.held.get(clientId)?.get(given);
+  async current(clientKey: string, given: string): Promise<ReceiptHandle | undefined> {
+    const held = this.held.get(clientKey)?.get(given);
     if (held === undefined) return undefined;
     held.claimedUntilMs = this.host.clock.monotonicMs() + CALL_MS;
     await held.renewing;
@@ -118,30 +118,30 @@ export class Renewals {
   }
 
   /** Whether this proxy renews the message. */
-  has(clientId: string, given: string): boolean {
-    return this.held.get(clientId)?.has(given) === true;
+  has(clientKey: string, given: string): boolean {
+    return this.held.get(clientKey)?.has(given) === true;
   }
 
   /** The delivery attempt, from 1; undefined if the message is not renewed here. */
-  attempt(clientId: string, given: string): number | undefined {
-    return this.held.get(clientId)?.get(given)?.attempt;
+  attempt(clientKey: string, given: string): number | undefined {
+    return this.held.get(clientKey)?.get(given)?.attempt;
   }
 
   /** Stops renewing a message. */
-  forget(clientId: string, given: string): void {
-    const ofClient = this.held.get(clientId);
+  forget(clientKey: string, given: string): void {
+    const ofClient = this.held.get(clientKey);
     const held = ofClient?.get(given);
     if (ofClient === undefined || held === undefined) return;
     ofClient.delete(given);
     this.count.add(held.user, -1);
-    if (ofClient.size === 0) this.held.delete(clientId);
+    if (ofClient.size === 0) this.held.delete(clientKey);
   }
 
   /** Makes the unacked messages of a disconnected client visible soon. */
-  async release(clientId: string): Promise<void> {
-    const ofClient = this.held.get(clientId);
+  async release(clientKey: string): Promise<void> {
+    const ofClient = this.held.get(clientKey);
     if (ofClient === undefined) return;
-    this.held.delete(clientId);
+    this.held.delete(clientKey);
     for (const { user } of ofClient.values()) this.count.add(user, -1);
     const deadlineMs = this.host.clock.monotonicMs() + CALL_MS;
     const remaining = ofClient.values();
@@ -189,7 +189,7 @@ export class Renewals {
   private async drain(backlog: Backlog): Promise<void> {
     backlog.workers += 1;
     for (let held = backlog.due.pop(); held !== undefined; held = backlog.due.pop()) {
-      const isHeld = this.held.get(held.clientId)?.get(held.given) === held;
+      const isHeld = this.held.get(held.clientKey)?.get(held.given) === held;
       const nowMs = this.host.clock.monotonicMs();
       if (!isHeld || nowMs < held.claimedUntilMs || nowMs > held.expiresMs) continue;
       await (held.renewing = this.renew(held, nowMs));
@@ -202,7 +202,7 @@ export class Renewals {
     const { defaultInvisibleTimeMills, maxRenewRetryTimes } = this.config;
     try {
       const handle = await this.changeInvisibleTime(held, defaultInvisibleTimeMills, nowMs + CALL_MS);
-      if (handle === undefined) return this.forget(held.clientId, held.given);
+      if (handle === undefined) return this.forget(held.clientKey, held.given);
       held.delivery = { ...held.delivery, handle };
       held.expiresMs = nowMs + defaultInvisibleTimeMills;
       held.failures = 0;
@@ -226,8 +226,8 @@ export class Renewals {
     return this.deliveries.changeInvisibleTime(delivery, invisibleMs, { deadlineMs });
   }
 
-  private drop({ clientId, given }: Pick<Renewal, 'clientId' | 'given'>, reason: string): void {
-    this.forget(clientId, given);
+  private drop({ clientKey, given }: Pick<Renewal, 'clientKey' | 'given'>, reason: string): void {
+    this.forget(clientKey, given);
     this.dropped += 1;
     this.dropReason = reason;
   }

@@ -1,6 +1,6 @@
 import type { Host } from '@batonmq/host';
 import { ORDERED } from '@batonmq/protocol';
-import type { Call } from '../call';
+import { clientKeyOf, type Call } from '../call';
 import { StatusError } from '../errors';
 import type { ProxySettings } from '../settings';
 import type { Delivery } from './deliveries';
@@ -29,7 +29,7 @@ export async function resolveDelivery(
   { group, topic }: Pick<Delivery, 'group' | 'topic'>,
   call: Call,
 ): Promise<Delivery> {
-  const held = await renewals.current(call.clientId, given);
+  const held = await renewals.current(clientKeyOf(call), given);
   const delivery = { group, topic, handle: held ?? readHandle(given) };
   // The broker tracks the invisible time of ordered batches itself.
   if (delivery.handle.reviveQueueId === ORDERED) return delivery;

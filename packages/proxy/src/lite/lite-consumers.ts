@@ -31,7 +31,7 @@ interface Deps {
   readonly host: Pick<Host, 'clock' | 'timers'>;
   readonly brokers: Pick<Brokers, 'invoke'>;
   readonly routes: Pick<Routes, 'of'>;
-  readonly sessions: Pick<Sessions, 'of'>;
+  readonly sessions: Pick<Sessions, 'consumer'>;
 }
 
 const keyOf = (clientId: string, group: string): string => `${group} ${clientId}`;
@@ -115,8 +115,8 @@ export class LiteConsumers {
     liteTopic: string;
   }): void {
     this.of(clientId, consumerGroup)?.subscriptions.names.delete(liteTopic);
-    const session = this.deps.sessions.of(clientId);
-    if (session?.group === consumerGroup) session.channel?.send({ notifyUnsubscribeLiteCommand: { liteTopic } });
+    const session = this.deps.sessions.consumer(consumerGroup, clientId);
+    session?.channel?.send({ notifyUnsubscribeLiteCommand: { liteTopic } });
   }
 
   invoker(context: CallContext): InvokeBroker {

@@ -8,7 +8,7 @@ const TIMEOUT_MS = 5000;
 const MAX_OPEN = 1000;
 
 interface Open {
-  readonly clientId: string;
+  readonly clientKey: string;
   readonly resolve: (response: TelemetryCommand) => void;
   readonly cancel: Cancel;
 }
@@ -21,7 +21,10 @@ export class ClientCommands {
   constructor(private readonly host: Pick<Host, 'timers'>) {}
 
   /** @throws StatusError NOT_FOUND, TOO_MANY_REQUESTS, REQUEST_TIMEOUT */
-  invoke({ clientId, channel }: Session, request: (nonce: string) => object): Promise<TelemetryCommand> {
+  invoke(
+    { key: clientKey, clientId, channel }: Session,
+    request: (nonce: string) => object,
+  ): Promise<TelemetryCommand> {
     return new Promise((resolve, reject) => {
       if (this.open.size >= MAX_OPEN)
         throw new StatusError('TOO_MANY_REQUESTS', `${MAX_OPEN} client commands are already pending`, {
@@ -34,7 +37,7 @@ export class ClientCommands {
           new StatusError('REQUEST_TIMEOUT', `the client ${clientId} did not respond; it may not support this command`),
         );
       });
-      this.open.set(nonce, { clientId, resolve, cancel });
+      this.open.set(nonce, { clientKey, resolve, cancel });
       if (channel?.send(request(nonce)) === true) return;
       cancel();
       this.open.delete(nonce);
@@ -43,10 +46,10 @@ export class ClientCommands {
   }
 
   /** Completes the pending command that this response matches, if any. */
-  take(command: TelemetryCommand, clientId: string): void {
+  take(command: TelemetryCommand, clientKey: string): void {
     const nonce = command.threadStackTrace?.nonce ?? command.verifyMessageResult?.nonce ?? '';
     const request = this.open.get(nonce);
-    if (request?.clientId !== clientId) return;
+    if (request?.clientKey !== clientKey) return;
     this.open.delete(nonce);
     request.cancel();
     request.resolve(command);

@@ -18,7 +18,7 @@ interface OperatorDeps {
   readonly host: Pick<Host, 'clock' | 'checksums'>;
   readonly clientBodies: ClientBodies;
   readonly brokers: Pick<Brokers, 'invoke' | 'names'>;
-  readonly sessions: Pick<Sessions, 'of' | 'consumersOf'>;
+  readonly sessions: Pick<Sessions, 'consumer' | 'consumersOf'>;
   readonly clientCommands: Pick<ClientCommands, 'invoke'>;
   readonly access: Pick<ProxyAccess, 'signerFor'> | undefined;
 }
@@ -33,8 +33,8 @@ export class OperatorRequests {
     const consumerGroup = fields.field(request, 'consumerGroup') ?? '';
     const clientId = fields.field(request, 'clientId') ?? '';
     if (request.code === RequestCode.GET_CONSUMER_CONNECTION_LIST) return this.connections(consumerGroup);
-    const session = this.deps.sessions.of(clientId);
-    if (session === undefined || session.group !== consumerGroup) return undefined;
+    const session = this.deps.sessions.consumer(consumerGroup, clientId);
+    if (session === undefined) return undefined;
     if (request.code === RequestCode.GET_CONSUMER_RUNNING_INFO)
       return this.runningInfo(session, fields.of(request).jstackEnable);
     return request.code === RequestCode.CONSUME_MESSAGE_DIRECTLY ? this.consume(session, request) : undefined;

@@ -10,7 +10,7 @@ import { Requests } from '@batonmq/protocol';
 import { RequestCode, ResponseCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
 import { DEFAULT_TOPIC, encodeProperties } from '@batonmq/message';
 import { withDeadline, type CallContext } from '../access/call-context';
-import type { Call } from '../call';
+import { clientKeyOf, type Call } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import type { MetadataCache } from '../cluster/metadata-cache';
@@ -76,7 +76,7 @@ export class SendMessage {
     const outgoing = messages.map((one) => outgoingMessage(one, topic, call, config, host.clock.wallMs()));
     await this.checkTypes(topic, outgoing);
     if (outgoing.some(({ type }) => type === MessageType.TRANSACTION)) {
-      this.deps.sessions.addProducerTopic(call.clientId, topic);
+      this.deps.sessions.addProducerTopic(clientKeyOf(call), topic);
       this.deps.transactions.add(topic);
     }
     const route = await routes.of(topic);

@@ -1,6 +1,7 @@
 import { HostError } from '../errors';
 import type { Checksums, Compression, Machine } from '../host';
 import { cryptoModule, zlibModule } from './lazy-modules';
+import { signature } from './signature';
 
 const { readFileSync } = process.getBuiltinModule('node:fs');
 const os = process.getBuiltinModule('node:os');
@@ -10,10 +11,7 @@ export const nodeChecksums: Checksums = {
   crc32: (bytes, previous) => zlibModule().crc32(bytes, previous),
   md5: (bytes) => cryptoModule().createHash('md5').update(bytes).digest(),
   hmacSha1: (key, bytes) => cryptoModule().createHmac('sha1', key).update(bytes).digest(),
-  signature(key, text, bytes) {
-    const mac = cryptoModule().createHmac('sha1', key).update(text, 'utf8');
-    return (bytes === undefined ? mac : mac.update(bytes)).digest('base64');
-  },
+  signature,
 };
 
 /** Compression backed by `node:zlib`. */

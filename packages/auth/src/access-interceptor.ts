@@ -16,7 +16,12 @@ import { addressOf } from './addresses';
 import { Audit } from './audit';
 import type { Account, Accounts } from './directory';
 import { lmqNamesOf } from './lmq-names';
-import { findDeniedPermission, findDeniedPublish, type DeniedPermission } from './denied-permission';
+import {
+  findDeniedPermission,
+  findDeniedPublish,
+  type DeniedPermission,
+  type MayHavePopped,
+} from './denied-permission';
 import { readUserInfo } from './user';
 
 /** Settings of an `AccessInterceptor`; usually derived from `readAuthSettings`. */
@@ -30,6 +35,10 @@ export interface AccessInterceptorOptions {
   readonly clusterName?: string | undefined;
   /** Also require Pub permission on every LMQ that a message is dispatched to. */
   readonly enableLmq?: boolean | undefined;
+  /** On a broker, tells which groups share a retry topic. Default: none. */
+  readonly mayHavePopped?: MayHavePopped | undefined;
+  /** Told the user of each connection (`ip:port`) with an authenticated request; empty for a trusted address. */
+  readonly onUser?: ((remote: string, user: string) => void) | undefined;
   /** Log every granted request. */
   readonly auditGrants?: boolean;
   /** Default: the standard requests. */
@@ -96,7 +105,7 @@ export class AccessInterceptor implements Publishers {
     const { code } = request;
     const requiresAuthorization = this.requiresAuthorization(code);
     if (!requiresAuthorization && options.authenticationWhitelist.has(code)) return undefined;
-    if (this.trusted?.trusts(accessKeyOf(request), peer.remote)) return undefined;
+    if (this.trusted?.trusts(accessKeyOf(request), peer.remote)) return void options.onUser?.(peer.remote, '');
     const account = this.signerOf(request);
     if (typeof account !== 'string') return this.authorize(request, peer, account, requiresAuthorization);
     const refreshed = accessKeyOf(request) ? this.accounts.refresh?.() : undefined;
@@ -111,7 +120,7 @@ export class AccessInterceptor implements Publishers {
 
   /** Like `check`, for a user that was authenticated by other means. */
   checkAs(account: Account, request: RemotingCommand, peer: Sender): Response | undefined {
-    if (this.trusted?.trusts(account.user.username, peer.remote)) return undefined;
+    if (this.trusted?.trusts(account.user.username, peer.remote)) return void this.options.onUser?.(peer.remote, '');
     return this.authorize(request, peer, account, this.requiresAuthorization(request.code));
   }
 
@@ -209,6 +218,7 @@ export class AccessInterceptor implements Publishers {
     requiresAuthorization: boolean,
   ): Response | undefined {
     const { username, userType } = account.user;
+    this.options.onUser?.(peer.remote, username);
     const denied = this.isExempt(account, request.code)
       ? undefined
       : this.missing(request, account, peer, requiresAuthorization);
@@ -242,8 +252,8 @@ export class AccessInterceptor implements Publishers {
       const permissions = (this.options.catalog ?? standardRequests).get(request.code)?.permissions;
       if (permissions === undefined || permissions === 'super') return 'this request requires a Super user';
       const source = (): ReturnType<typeof addressOf> => addressOf(peer.remote);
-      const { clusterName, enableLmq } = this.options;
-      const context = { request, acl: account.acl, source, clusterName };
+      const { clusterName, enableLmq, mayHavePopped } = this.options;
+      const context = { request, acl: account.acl, source, clusterName, mayHavePopped };
       const denied = permissions === 'authenticated' ? undefined : findDeniedPermission(context, permissions);
       if (denied !== undefined || !enableLmq) return denied;
       const lmqNames = lmqNamesOf(request);

@@ -1,5 +1,5 @@
 import { Action, resourceNames, type RequiredPermission } from '@batonmq/protocol';
-import type { RemotingCommand } from '@batonmq/remoting';
+import { RequestCode, type RemotingCommand } from '@batonmq/remoting';
 import { RETRY_PREFIX } from '@batonmq/message';
 import type { AddressSegments } from './addresses';
 import type { ResourceType } from './resource';
@@ -21,7 +21,11 @@ export interface AuthorizationContext {
   readonly source: () => AddressSegments | undefined;
   /** The name for `Cluster` permissions. Undefined requires permission on all clusters. */
   readonly clusterName: string | undefined;
+  readonly mayHavePopped?: MayHavePopped | undefined;
 }
+
+/** Whether a broker has, or has had, both this group and this topic. */
+export type MayHavePopped = (group: string, topic: string) => boolean;
 
 /**
  * Returns the first required permission that the ACL does not grant.
@@ -90,7 +94,9 @@ function checkNamedResource(
   const group = permission.retryOf === undefined ? undefined : resourceNames(context.request, permission.retryOf)[0];
   if (!group || !rest.startsWith(`${group}_`)) {
     const reader = isRead ? (group ?? resourceNames(context.request, 'consumerGroup')[0]) : undefined;
-    for (const owner of reader !== undefined && reader !== rest ? [rest, ...popGroupsIn(rest)] : [rest]) {
+    const others =
+      reader !== undefined && reader !== rest ? popGroupsIn(rest) : affectedGroups(context, permission, rest);
+    for (const owner of [rest, ...others]) {
       const denied = checkResource(context, permission, 'Group', owner);
       if (denied !== undefined) return denied;
     }
@@ -109,6 +115,16 @@ function checkNamedResource(
  */
 const popGroupsIn = (name: string): string[] =>
   [...name.slice(0, MAX_TOPIC_LENGTH).matchAll(/(?<=.)_/g)].map(({ index }) => name.slice(0, index));
+
+/** The groups that share `%RETRY%<name>`, if the request reads or changes that topic as a whole. */
+function affectedGroups(
+  { request, mayHavePopped }: AuthorizationContext,
+  { oneOf }: RequiredPermission,
+  name: string,
+): string[] {
+  const isWhole = request.code === RequestCode.QUERY_MESSAGE || (oneOf & (Action.Create | Action.Delete)) !== 0;
+  return isWhole ? popGroupsIn(name).filter((group) => mayHavePopped?.(group, name.slice(group.length + 1))) : [];
+}
 
 function checkResource(
   context: AuthorizationContext,

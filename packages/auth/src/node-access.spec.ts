@@ -25,7 +25,7 @@ function machine(): { files: Map<string, string>; second: () => void; warnings: 
   const log = { ...silentLog, error: (_: unknown, text: string) => warnings.push(text) };
   return {
     ...{ files, warnings, second: () => tasks.forEach((task) => task()) },
-    host: { ...host, files: disk, timers, log } as unknown as Host,
+    host: { ...host, files: disk, network: {}, timers, log } as unknown as Host,
   };
 }
 

@@ -9,7 +9,7 @@ import { AccessInterceptor, type AccessInterceptorOptions, type Publishers } fro
 import { readAuthSettings, type AuthKeys, type AuthSettings } from './settings';
 
 /** The node-specific inputs of `NodeAccess`. */
-export interface NodeAccessOptions extends Pick<AccessInterceptorOptions, 'isOwnAddress'> {
+export interface NodeAccessOptions extends Pick<AccessInterceptorOptions, 'isOwnAddress' | 'mayHavePopped'> {
   /** The broker's cluster. Undefined on name servers and controllers, which serve all clusters. */
   readonly clusterName?: string | undefined;
   /** The directory that contains `conf/plain_acl.yml`. */
@@ -69,11 +69,12 @@ export class NodeAccess {
     const last: Accounts = { account: (name) => (name === firstUser?.username ? first : undefined) };
     const sources = [configured, this.files, options.users ?? last].filter((source) => source !== undefined);
     this.accounts = accountsOf(...sources);
-    const { clusterName, enableLmq, catalog, isOwnAddress } = options;
+    const { clusterName, enableLmq, catalog, isOwnAddress, mayHavePopped } = options;
+    const onUser = settings.isOn ? host.network.shareConnections?.() : undefined;
     const interceptor = new AccessInterceptor(
       host,
       this.accounts,
-      { ...settings, clusterName, enableLmq, catalog, isOwnAddress },
+      { ...settings, clusterName, enableLmq, catalog, isOwnAddress, mayHavePopped, onUser },
       this.files,
     );
     this.authorizer = interceptor;

@@ -128,6 +128,17 @@ export function flag(fallback: Fallback<boolean>, options: KeyOptions): KeySpec<
   };
 }
 
+/** A flag whose default follows from other keys. */
+export function optionalFlag(defaultText: string, options: KeyOptions): KeySpec<boolean | undefined> {
+  const spec = flag(false, options);
+  return {
+    ...spec,
+    defaultText,
+    fallback: undefined,
+    read: (value) => (value === '' ? { ok: true, value: undefined } : spec.read(value)),
+  };
+}
+
 /** Options of an enum key. */
 export interface ChoiceOptions<T extends string> extends KeyOptions {
   /** Alternative spellings that RocketMQ accepts, in lower case. */

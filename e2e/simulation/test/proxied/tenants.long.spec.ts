@@ -10,7 +10,7 @@ import {
 import { settle } from '../raw-client';
 import { SecuredProxy } from './secured-proxy';
 
-const { SUCCESS, SYSTEM_ERROR, POLLING_FULL, LITE_SUBSCRIPTION_QUOTA_EXCEEDED } = ResponseCode;
+const { SUCCESS, NO_PERMISSION, SYSTEM_ERROR, POLLING_FULL, LITE_SUBSCRIPTION_QUOTA_EXCEEDED } = ResponseCode;
 const USERS = ['honest', 'hostile'];
 
 /** Each user has a topic and a group of its own name. */
@@ -36,7 +36,7 @@ async function startTenants(keys: Record<string, string>, attributes = { topic: 
       invoke({ code: RequestCode.HEART_BEAT, body: writeJson({ clientID, producerDataSet: [{ groupName }] }) });
     return { pushed, start, invoke, join };
   };
-  return { world: at.cluster.world, connect, honest: connect('honest'), hostile: connect('hostile') };
+  return { at, world: at.cluster.world, connect, honest: connect('honest'), hostile: connect('hostile') };
 }
 
 const send = (topic: string, properties: string, bytes = 1): OutgoingRequest => ({
@@ -51,8 +51,8 @@ const reply = (address: string): OutgoingRequest => ({
 const queueOf = (user: string) => ({ topic: user, consumerGroup: user, queueId: 0, maxMsgNums: 1 });
 
 describe("a tenant who reports another's client id", () => {
-  it('cannot take the replies from a registered producer', async () => {
-    const { honest, hostile } = await startTenants({});
+  it('cannot take the replies from a registered producer, even next to Java brokers', async () => {
+    const { honest, hostile } = await startTenants({ haTrustedAddresses: '192.0.2.9' });
     await hostile.join('other', 'older');
     await honest.join('shop', 'newer');
     await hostile.join('shop', 'older');
@@ -60,8 +60,8 @@ describe("a tenant who reports another's client id", () => {
     expect([honest.pushed, hostile.pushed]).toEqual([['replies'], []]);
   });
 
-  it('receives no reply with bindRepliesToUser, even if it was first', async () => {
-    const { honest, hostile, connect } = await startTenants({ bindRepliesToUser: 'true' });
+  it('receives no reply, even if it was first', async () => {
+    const { honest, hostile, connect } = await startTenants({});
     await hostile.join('shop', 'p');
     await hostile.invoke(send('hostile', pair('REPLY_TO_CLIENT', 'shop#user=honest')));
     expect((await honest.invoke(reply('shop#user=honest'))).code).toBe(SYSTEM_ERROR);
@@ -77,6 +77,60 @@ describe("a tenant who reports another's client id", () => {
     await reconnected.join('shop', 'p');
     await honest.invoke(reply(address));
     expect([honest.pushed, reconnected.pushed, hostile.pushed]).toEqual([['replies'], ['replies'], []]);
+  });
+});
+
+describe("a tenant whose group is named like another's pop retry topic", () => {
+  const SHARED = '%RETRY%honest_honest';
+  const pop: OutgoingRequest = {
+    code: RequestCode.POP_MESSAGE,
+    header: { ...queueOf('honest'), queueId: -1, invisibleTime: 1000, pollTime: 0, bornTime: 0, initMode: 0 },
+  };
+
+  async function share(group: string) {
+    const tenants = await startTenants({});
+    await tenants.at.operate(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, {}, { groupName: group });
+    await tenants.at.user('hostile', { resource: `Group:${group}`, actions: ['All'], decision: 'Allow' });
+    return tenants;
+  }
+
+  const wholeTopicRequests = (topic: string): OutgoingRequest[] => [
+    {
+      code: RequestCode.QUERY_MESSAGE,
+      header: { topic, key: 'order', maxNum: 8, beginTimestamp: 0, endTimestamp: Number.MAX_SAFE_INTEGER },
+    },
+    {
+      code: RequestCode.UPDATE_AND_CREATE_TOPIC,
+      header: { topic, defaultTopic: 'TBW102', readQueueNums: 1, writeQueueNums: 1, perm: 2 },
+    },
+    { code: RequestCode.DELETE_TOPIC_IN_BROKER, header: { topic } },
+  ];
+
+  it('cannot query, change or delete that topic', async () => {
+    const { honest, hostile, world } = await share('honest_honest');
+    await honest.invoke(send('honest', pair('KEYS', 'order')));
+    expect((await honest.invoke(pop)).code).toBe(SUCCESS);
+    await world.run(10_000);
+    for (const request of wholeTopicRequests(SHARED))
+      expect(await hostile.invoke(request)).toMatchObject({
+        code: NO_PERMISSION,
+        remark: expect.stringContaining('Group:honest ('),
+      });
+    expect((await honest.invoke(pop)).code).toBe(SUCCESS);
+  });
+
+  it('manages a retry topic that is not shared', async () => {
+    const { hostile } = await share('honest_nothing');
+    for (const request of wholeTopicRequests('%RETRY%honest_nothing'))
+      expect((await hostile.invoke(request)).code).not.toBe(NO_PERMISSION);
+  });
+
+  it('cannot send messages to the other group', async () => {
+    const { honest, hostile, world } = await share('honest_honest');
+    for (const properties of ['', pair('1ST_POP_TIME', '1'), pair('DELAY', '1')])
+      expect((await hostile.invoke(send(SHARED, properties))).code).toBe(SUCCESS);
+    await world.run(3000);
+    expect((await honest.invoke(pop)).body).toBeUndefined();
   });
 });
 

@@ -1,5 +1,12 @@
 import type { MessageFilter } from '@batonmq/broker-store';
-import { RETRY_PREFIX, decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
+import {
+  RETRY_PREFIX,
+  decodeMessage,
+  propertyOf,
+  withProperty,
+  withoutProperty,
+  type StoredMessage,
+} from '@batonmq/message';
 import { retryOwnerMark, retryOwnerOf } from './record-marks';
 
 /** Identifies a message that a Java broker has revived, so the retries of pull consumers must not have it. */
@@ -22,6 +29,12 @@ export function isForeignRetry(message: StoredMessage, group: string): boolean {
     propertyOf(properties, 'RETRY_TOPIC') !== undefined &&
     propertyOf(properties, FIRST_POP_TIME) === undefined
   );
+}
+
+/** The properties of a message that is sent to a retry topic, such that no popping group takes it for its own retry. */
+export function asPullRetry(topic: string, properties: string): string {
+  const own = withoutProperty(properties, FIRST_POP_TIME);
+  return topic.includes('_') ? withProperty(own, 'RETRY_TOPIC', propertyOf(own, 'RETRY_TOPIC') ?? topic) : own;
 }
 
 /** Extends `filter` to skip the retries of other groups. */

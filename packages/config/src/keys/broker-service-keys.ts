@@ -1,4 +1,4 @@
-import { flag, int, long } from '../key-spec';
+import { flag, int, long, optionalFlag } from '../key-spec';
 import { metricsKeys } from './metrics-keys';
 import { noOpBatches } from './no-effect';
 
@@ -22,7 +22,7 @@ export const brokerTransactionKeys = {
     doc: 'batching interval for transaction op messages',
   }),
   storeReplyMessageEnable: flag(true, { doc: 'stores replies too' }),
-  bindRepliesToUser: flag(false, {
+  bindRepliesToUser: optionalFlag('true without haTrustedAddresses', {
     doc: 'with access control, delivers a reply only to the user that sent the request; needs BatonMQ on all masters',
   }),
   recallMessageEnable: flag(false, { doc: 'allows delayed messages to be recalled' }),

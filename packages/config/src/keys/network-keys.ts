@@ -1,4 +1,4 @@
-import { choice, flag, int, optionalText, text, type KeyOptions, type KeySpec } from '../key-spec';
+import { choice, flag, int, optionalFlag, optionalText, text } from '../key-spec';
 
 /**
  * TLS, PROXY protocol and connection limits. The `tls.*` keys are system properties in RocketMQ; BatonMQ also reads them
@@ -77,14 +77,3 @@ export const networkKeys = {
     doc: 'maximum inbound connections per client address (from the PROXY header behind a trusted proxy); 0: no limit',
   }),
 };
-
-/** A flag whose default follows from other keys. */
-function optionalFlag(defaultText: string, options: KeyOptions): KeySpec<boolean | undefined> {
-  const spec = flag(false, options);
-  return {
-    ...spec,
-    defaultText,
-    fallback: undefined,
-    read: (value) => (value === '' ? { ok: true, value: undefined } : spec.read(value)),
-  };
-}

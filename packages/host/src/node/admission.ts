@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Logger } from '../host';
+import { InboundConnections } from './inbound-connections';
 
 const { readFileSync } = process.getBuiltinModule('node:fs');
 
@@ -13,12 +14,15 @@ export interface AdmissionLimits {
 /** A quarter of the file descriptors, up to this many, is reserved for files and outbound connections. */
 const MAX_RESERVED_DESCRIPTORS = 1024;
 
+const TOO_FEW_DESCRIPTORS = 'too few file descriptors are left (see ulimit -n)';
+
 const REPORT_EVERY_MS = 10_000;
 
 /** Enforces connection limits. Rejected connections are closed immediately. */
 export class Admission {
   private readonly byAddress = new Map<string, number>();
-  private total = 0;
+  private readonly open = new InboundConnections<Socket>();
+  private isShared = false;
   private rejected = 0;
   private reportedMs = -Infinity;
 
@@ -34,11 +38,22 @@ export class Admission {
    */
   admit(socket: Socket, isProxy = false): boolean {
     const reason = this.rejectionReason(socket);
-    if (reason !== undefined) return this.reject(socket, socket.remoteAddress ?? '?', reason);
     if (!isProxy && !this.admitFrom(socket, undefined)) return false;
-    this.total += 1;
-    socket.once('close', () => (this.total -= 1));
+    if (reason !== undefined && !this.makeRoom(reason)) return this.reject(socket, socket.remoteAddress ?? '?', reason);
+    this.open.add(socket, `${socket.remoteAddress}:${socket.remotePort}`);
+    socket.once('close', () => this.open.delete(socket));
     return true;
+  }
+
+  /** See `Network.shareConnections`. */
+  share(): (remote: string, user: string) => void {
+    this.isShared = true;
+    return (remote, user) => this.open.identify(remote, user);
+  }
+
+  /** Checks the descriptors after an outbound connection: a proxy opens some for each remoting client. */
+  connected(socket: Socket): void {
+    if (this.isShared && this.lacksDescriptors(socket)) this.makeRoom(TOO_FEW_DESCRIPTORS);
   }
 
   /** Applies the per-address limit. @param announced the `ip:port` from a trusted PROXY header */
@@ -50,6 +65,7 @@ export class Admission {
     if (fromThere >= (this.limits.maxConnectionsPerAddress ?? Infinity))
       return this.reject(socket, address, `${fromThere} connections from this address are open`);
     this.byAddress.set(address, fromThere + 1);
+    if (announced !== undefined) this.open.add(socket, announced);
     socket.once('close', () => {
       const left = (this.byAddress.get(address) ?? 1) - 1;
       if (left === 0) this.byAddress.delete(address);
@@ -58,29 +74,42 @@ export class Admission {
     return true;
   }
 
+  /** A new connection's user is known only after its first request, so others have to make room for it. */
+  private makeRoom(reason: string): boolean {
+    const { holder, connections } = this.isShared ? this.open.takeExcess() : { holder: '', connections: [] };
+    for (const socket of connections) {
+      socket.destroy();
+      this.report({ holder, reason }, 'closing connections of the user or address that has most');
+    }
+    return connections.length > 0;
+  }
+
   private reject(socket: Socket, address: string, reason: string): false {
     socket.destroy();
-    this.report(address, reason);
+    this.report({ address, reason }, 'rejecting connections');
     return false;
   }
 
   private rejectionReason(socket: Socket): string | undefined {
-    if (this.total >= (this.limits.maxConnections ?? Infinity)) return `${this.total} connections are open`;
+    const { size } = this.open;
+    if (size >= (this.limits.maxConnections ?? Infinity)) return `${size} connections are open`;
+    return this.lacksDescriptors(socket) ? TOO_FEW_DESCRIPTORS : undefined;
+  }
+
+  private lacksDescriptors(socket: Socket): boolean {
     // The kernel allocates the lowest free descriptor, so a high number means that many are in use.
     const descriptor = (socket as { _handle?: { fd?: number } })._handle?.fd ?? -1;
     const limit = (this.maxDescriptors ??= descriptorLimit());
-    return descriptor >= limit - Math.min(MAX_RESERVED_DESCRIPTORS, limit >> 2)
-      ? 'too few file descriptors are left (see ulimit -n)'
-      : undefined;
+    return descriptor >= limit - Math.min(MAX_RESERVED_DESCRIPTORS, limit >> 2);
   }
 
   /** Logs rejections at a limited rate. */
-  private report(address: string, reason: string): void {
+  private report(fields: Record<string, string>, message: string): void {
     this.rejected += 1;
     const now = performance.now();
     if (now - this.reportedMs < REPORT_EVERY_MS) return;
     this.reportedMs = now;
-    this.log.warn({ address, reason, rejected: this.rejected }, 'rejecting connections');
+    this.log.warn({ ...fields, rejected: this.rejected }, message);
     this.rejected = 0;
   }
 }

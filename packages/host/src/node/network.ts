@@ -151,6 +151,10 @@ export class NodeNetwork implements Network {
     return this.options.tls?.client() !== undefined;
   }
 
+  shareConnections(): (remote: string, user: string) => void {
+    return this.admission.share();
+  }
+
   connect(address: ConnectAddress): Promise<Connection> {
     const { host, port, timeoutMs, readBufferBytes } = address;
     return new Promise((resolve, reject) => {
@@ -175,6 +179,7 @@ export class NodeNetwork implements Network {
       socket.on('error', onError);
       socket.once(secure === undefined ? 'connect' : 'secureConnect', () => {
         clearTimeout(timer);
+        this.admission.connected(socket);
         connection = new NodeConnection(socket, this.log);
         socket.removeListener('error', onError);
         resolve(connection);

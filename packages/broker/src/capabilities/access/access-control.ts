@@ -25,6 +25,9 @@ const keys = part(brokerConfig, 'access control', [
 
 const declaration = { keys, requests: [...userQueries, ...userChanges, Requests.AuthGetTable] };
 
+const hasHad = (table: { get(name: string): unknown; deletedAt(name: string): unknown }, name: string): boolean =>
+  (table.get(name) ?? table.deletedAt(name)) !== undefined;
+
 /**
  * Adds users, ACLs and the interceptor that checks every request (broker.md 17). The user table is replicated through
  * the commit log: a change takes effect once the in-sync replicas have it.
@@ -44,6 +47,7 @@ export const accessControl = capability(declaration, (core, settings) => {
     catalog: core.catalog,
     users,
     isOwnAddress: (address) => address === advertised,
+    mayHavePopped: (name, topic) => hasHad(core.groups, name) && hasHad(core.topics, topic),
   });
   const isNamed = trustedAddresses(settings.haTrustedAddresses);
   group.allowPlainText(isNamed);

@@ -17,7 +17,12 @@ import { ReplyDelivery } from './reply-delivery';
 import { Requesters } from './requesters';
 
 const Push = Requests.PushReplyMessageToClient;
-const keys = part(brokerConfig, 'replies', ['brokerClusterName', 'storeReplyMessageEnable', 'bindRepliesToUser']);
+const keys = part(brokerConfig, 'replies', [
+  'brokerClusterName',
+  'storeReplyMessageEnable',
+  'bindRepliesToUser',
+  'haTrustedAddresses',
+]);
 
 const declaration = { keys, requests: [...replyRequests, Requests.PushReplyMessageToClient] };
 
@@ -27,27 +32,29 @@ const declaration = { keys, requests: [...replyRequests, Requests.PushReplyMessa
  */
 export const replies = capability(declaration, (core, settings) => {
   const { host, clients, topics, requests, role, acks, internalProducer } = core;
+  const hasTenants = core.config.authorizationEnabled || core.config.aclEnable;
   const replyTopic = `${settings.brokerClusterName}_REPLY_TOPIC`;
   topics.reserve({ topicName: replyTopic, queues: 1 });
 
   /** Replies require no permission, so they are stored only in topics that any user may write to. */
   const isKept = ({ topic, queueId }: Reply): boolean => {
-    const { authorizationEnabled, aclEnable } = core.config;
-    if (topic !== replyTopic && (authorizationEnabled || aclEnable || topics.isClosed(topic))) return false;
+    if (topic !== replyTopic && (hasTenants || topics.isClosed(topic))) return false;
     return queueId >= 0 && queueId < (topics.get(topic)?.writeQueueNums ?? 0);
   };
 
+  // Trusted addresses indicate Java brokers, which cannot deliver to an address with a user.
+  const isBound = settings.bindRepliesToUser ?? (hasTenants && !settings.haTrustedAddresses);
   const requesters = new Requesters(clients);
   const delivery = new ReplyDelivery(core, requesters);
 
   /** Where the replies to a message go; empty if it expects none. */
   const addressOf = (properties: string | undefined, request: RemotingCommand): string => {
     const address = requesterOf(properties);
-    if (address === '' || !settings.bindRepliesToUser) return address;
+    if (address === '' || !isBound) return address;
     return withUser(address, core.tenants.access?.originOf(request));
   };
 
-  if (settings.bindRepliesToUser)
+  if (isBound)
     core.putHooks.addStamp((properties, request) => {
       const address = addressOf(properties, request);
       return address === '' ? properties : withProperty(properties, 'REPLY_TO_CLIENT', address);

@@ -3,22 +3,37 @@ import type { Peer } from '@batonmq/remoting';
 import type { ClientConnection, ClientRegistry } from '../../core/clients/client-registry';
 import { clientIdOf, isOpenTo } from './reply-address';
 
+/** Beyond this, the user who has most loses its oldest. */
 const MAX_REMEMBERED = 10_000;
 const MAX_ADDRESS_LENGTH = 512;
 
 /** Finds the local connection of a client that waits for a reply. */
 export class Requesters {
-  /** By reply address, oldest first. */
+  /** By reply address. */
   private readonly senders = new Map<string, { readonly peer: Peer; readonly principal: Principal }>();
+  /** The addresses in `senders`, oldest first. */
+  private readonly byUser = new Map<string | undefined, Set<string>>();
 
   constructor(private readonly clients: Pick<ClientRegistry, 'producerGroups'>) {}
 
   /** Remembers where a request came from: a client sends to a new master up to 30 s before its first heartbeat. */
   sent(address: string, peer: Peer, identify: () => Principal): void {
-    const { senders } = this;
+    const { senders, byUser } = this;
     if (address.length > MAX_ADDRESS_LENGTH || this.sender(address) !== undefined) return;
-    senders.set(address, { peer, principal: identify() });
-    if (senders.size > MAX_REMEMBERED) senders.delete(senders.keys().next().value as string);
+    this.forget(address);
+    const principal = identify();
+    senders.set(address, { peer, principal });
+    byUser.set(principal.username, (byUser.get(principal.username) ?? new Set<string>()).add(address));
+    if (senders.size <= MAX_REMEMBERED) return;
+    const [oldest = ''] = [...byUser.values()].reduce((most, one) => (one.size > most.size ? one : most));
+    this.forget(oldest);
+  }
+
+  private forget(address: string): void {
+    const user = this.senders.get(address)?.principal.username;
+    if (!this.senders.delete(address)) return;
+    this.byUser.get(user)?.delete(address);
+    if (this.byUser.get(user)?.size === 0) this.byUser.delete(user);
   }
 
   /** The connection of the client's heartbeats: the first to report its id, so that no later one can take it over. */

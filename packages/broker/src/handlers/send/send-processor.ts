@@ -16,7 +16,6 @@ import {
   propertyOf,
   RETRY_PREFIX,
   topicNameProblem,
-  withoutProperty,
   withProperty,
   type StoredMessage,
 } from '@batonmq/message';
@@ -26,7 +25,7 @@ import { offsetIdOf } from '../../core/offset-id';
 import { findEarlierAttempt, withSendId } from '../../core/send-id';
 import { isUndecided } from '../../core/put-hooks';
 import { rejectionOf } from '../../core/put-rejection';
-import { FIRST_POP_TIME } from '../../core/retry-owner';
+import { asPullRetry } from '../../core/retry-owner';
 import { ensureTopic, topicForSend } from '../../core/topics/create-topic';
 import { PERM_WRITE, hasBatchQueues } from '../../core/topics/topic-config';
 import { withoutPopHandles } from './batch-properties';
@@ -138,7 +137,7 @@ export class SendProcessor {
       return reject(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `subscription group not exist, ${name}`);
     const max = send.maxReconsumeTimes ?? group.retryMaxTimes;
     if (send.reconsumeTimes <= max && !this.deps.locks.anyHeld(name)) {
-      return { topic: send.topic, queueId, multiTag, properties: withoutProperty(send.properties, FIRST_POP_TIME) };
+      return { topic: send.topic, queueId, multiTag, properties: asPullRetry(send.topic, send.properties) };
     }
     const dead = ensureTopic(this.deps.topics, DLQ_PREFIX + name, 1);
     return {

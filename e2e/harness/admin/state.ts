@@ -1,11 +1,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { Admin } from '@batonmq/admin';
 import { Producer } from '@batonmq/client';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { pair, parseOffsetMessageId } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
-import { RemotingClient } from '@batonmq/remoting';
+import { RemotingClient, ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import { javaProgram } from '../client-programs';
 import { brokersOf, masterOf, type Cluster } from '../cluster';
 import { eventually } from '../deadline';
@@ -16,6 +17,8 @@ import type { Names } from './normalize-output';
 const MESSAGES = 200;
 const QUEUES = 2;
 const LIMIT_MS = 60_000;
+const MAX_ATTEMPTS = 120;
+const RETRY_DELAY_MS = 500;
 
 /** Placeholder values for one cluster. */
 export type Values = Record<string, string>;
@@ -27,6 +30,18 @@ function uniqueKey(counter: number): string {
   id.writeUInt32BE(now.getTime() - new Date(now.getFullYear(), now.getMonth()).getTime(), 10);
   id.writeUInt16BE(counter, 14);
   return id.toString('hex').toUpperCase();
+}
+
+/**
+ * On a slow machine, RocketMQ's flow control rejects a send without storing it. Other failures are not repeated, since
+ * the message may have been stored.
+ */
+async function repeatedWhileBusy(send: () => Promise<RemotingCommand>): Promise<RemotingCommand> {
+  for (let attempt = 1; ; attempt++) {
+    const response = await send();
+    if (response.code !== ResponseCode.SYSTEM_BUSY || attempt === MAX_ATTEMPTS) return response;
+    await setTimeout(RETRY_DELAY_MS);
+  }
 }
 
 /**
@@ -49,10 +64,8 @@ async function sendOrders(cluster: Cluster, count: number): Promise<{ message: s
           .map(([name, value]) => pair(name, value))
           .join(''),
       });
-      const { code, remark, extFields } = await client.invoke(
-        address,
-        { ...request, body: Buffer.from(`order ${n}`) },
-        LIMIT_MS,
+      const { code, remark, extFields } = await repeatedWhileBusy(() =>
+        client.invoke(address, { ...request, body: Buffer.from(`order ${n}`) }, LIMIT_MS),
       );
       if (code !== 0) throw new Error(`order ${n} was rejected with code ${code}: ${remark}`);
       if (n === 0) found.logStart = String(parseOffsetMessageId(String(extFields['msgId'])).physicalOffset);

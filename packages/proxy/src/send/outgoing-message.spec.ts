@@ -40,7 +40,6 @@ describe('a message of a 5.x client', () => {
     expect(Object.fromEntries(properties)).toEqual({
       color: 'red',
       UNIQ_KEY: 'id-1',
-      WAIT: 'true',
       TAGS: 't',
       KEYS: 'a b',
       __SHARDINGKEY: 'g',

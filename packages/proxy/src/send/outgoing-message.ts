@@ -66,7 +66,6 @@ export function outgoingMessage(
   for (const key of system.keys) textIn(key, 'key', 'ILLEGAL_MESSAGE_KEY', true);
   const bornMs = millisOf(system.bornTimestamp) ?? nowMs;
   set('UNIQ_KEY', system.messageId);
-  set('WAIT', 'true');
   set('TAGS', tag);
   set('KEYS', system.keys.join(' '));
   set('__SHARDINGKEY', group);

@@ -79,11 +79,13 @@ export class BrokerAdmin {
   }
 
   /** Lag of all groups of a broker. */
-  consumeStats(address: string, isOrder: boolean): Promise<Reply<typeof Requests.GetBrokerConsumeStats>['body']> {
+  consumeStats(
+    address: string,
+    isOrder: boolean,
+    timeoutMs = 30_000,
+  ): Promise<Reply<typeof Requests.GetBrokerConsumeStats>['body']> {
     const header = { isOrder };
-    return this.rpc.json(address, 'the lag of all groups', Requests.GetBrokerConsumeStats, header, {
-      timeoutMs: 30_000,
-    });
+    return this.rpc.json(address, 'the lag of all groups', Requests.GetBrokerConsumeStats, header, { timeoutMs });
   }
 
   /** Lists the producers connected to a broker, by group. */

@@ -1,22 +1,16 @@
 import {
   BrokerOffsetStore,
-  Sender,
-  copyOf,
   count,
   groupName,
-  nextQueue,
-  onBroker,
   optionsOf,
-  queueOfKey,
-  sendRequest,
   topicName,
   validate,
   type Delivery,
   type Session,
 } from '@batonmq/client/internal';
-import { ClientError, queueOfHash, succeeded, type TopicRoute } from '@batonmq/cluster-client';
+import { ClientError, succeeded } from '@batonmq/cluster-client';
 import { codeOf } from '@batonmq/host';
-import { DLQ_PREFIX, PROPERTY, RETRY_PREFIX } from '@batonmq/message';
+import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import type { KeySearch, MessageAdmin } from './messages';
 
@@ -68,7 +62,7 @@ export class DeadLetterAdmin {
     const release = this.session.host.keepAlive?.();
     try {
       for await (const message of this.read(group)) {
-        await (topic === undefined ? this.sendBack(group, message) : this.publish(topic, message));
+        await (topic === undefined ? this.sendBack(group, message) : this.messages.resend(message, topic));
         await this.cursor.save({ ...message, topic: DLQ_PREFIX + group }, message.queueOffset + 1);
         if (++redriven === max) break;
       }
@@ -101,17 +95,6 @@ export class DeadLetterAdmin {
     succeeded(await session.invokeMaster({ topic, brokerName }, request), `redriving message ${messageId}`);
   }
 
-  private async publish(topic: string, message: Delivery): Promise<void> {
-    // Fails for an unknown topic, which a send would create.
-    await this.session.routes.of(topic);
-    const copy = copyOf(message, topic, {}, this.session.host.compression);
-    await new Sender(this.session, {}).untilAcknowledged(
-      topic,
-      (route) => queueFor(message, route),
-      (queue) => sendRequest(CURSOR_GROUP, copy, queue),
-    );
-  }
-
   private async ranges(group: string, except?: readonly string[]) {
     validate('group', groupName, group);
     const ranges = await this.messages
@@ -127,12 +110,4 @@ export class DeadLetterAdmin {
       }),
     );
   }
-}
-
-/** The queue that a producer would select. */
-function queueFor({ properties, queueOffset }: Delivery, route: TopicRoute) {
-  const [liteTopic, key] = [properties.get(PROPERTY.liteTopic), properties.get('__SHARDINGKEY')];
-  if (liteTopic === undefined) return key === undefined ? nextQueue(route, queueOffset, {}) : queueOfKey(route, key);
-  const queue = queueOfHash(route, liteTopic);
-  return queue && onBroker(queue.brokerName, queue.queueId)(route);
 }

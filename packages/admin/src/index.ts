@@ -13,7 +13,7 @@ export type { BrokerLocation, ClusterInfo, BrokerSelector } from './cluster';
 export type { Candidate, ControllerMetadata, Inventory, Replica, ReplicaGroup } from './controller-admin';
 export type { ConsumeProgress, ConsumerState, QueueProgress } from './groups';
 export type { RedriveOptions } from './dead-letters';
-export type { KeySearch, QueueRange } from './messages';
+export type { KeySearch, QueueRange, RoutedQueue } from './messages';
 export type { StaticTopicPlan } from './static-topics/static-topics';
 export type { StopRisk } from './stop-risks';
 export type { QueueStatus, TopicStatus } from './topics';

@@ -75,8 +75,9 @@ export class LagAdmin {
   async atBroker(
     address: string,
     isOrder = false,
+    timeoutMs?: number,
   ): Promise<{ totalDiff?: number | undefined; consumeStatsList: (QueueProgress & { group: string; lag: number })[] }> {
-    const stats = await this.admin.brokers.consumeStats(address, isOrder);
+    const stats = await this.admin.brokers.consumeStats(address, isOrder, timeoutMs);
     const rows = stats.consumeStatsList.flatMap((one) =>
       Object.entries(one).flatMap(([group, list]) =>
         list.flatMap(({ offsetTable }) =>

@@ -1,6 +1,23 @@
-import { readDeliveriesInSteps, type Delivery, type MessageQueue } from '@batonmq/client/internal';
-import { ClientError, readableQueues, responseCodeOf } from '@batonmq/cluster-client';
-import { DecompressionQueue, TRACE_TOPIC, decodeMessages } from '@batonmq/message';
+import {
+  Sender,
+  copyOf,
+  nextQueue,
+  onBroker,
+  queueOfKey,
+  readDeliveriesInSteps,
+  sendRequest,
+  type Delivery,
+  type MessageQueue,
+} from '@batonmq/client/internal';
+import { ClientError, queueOfHash, readableQueues, responseCodeOf, type TopicRoute } from '@batonmq/cluster-client';
+import {
+  DecompressionQueue,
+  PROPERTY,
+  TRACE_TOPIC,
+  decodeMessages,
+  encodeProperties,
+  lmqOffsetOf,
+} from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
 import { textOf } from '@batonmq/host';
@@ -24,6 +41,11 @@ export interface QueueRange {
   readonly maxOffset: number;
 }
 
+/** A queue to read. An LMQ has no route, so its brokers are found through `routeTopic`, usually its parent topic. */
+export interface RoutedQueue extends MessageQueue {
+  readonly routeTopic?: string | undefined;
+}
+
 /** A built-in group on every broker. Reading with it does not affect application offsets. */
 const TOOLS_GROUP = 'TOOLS_CONSUMER';
 const SUBSCRIPTION = 4;
@@ -32,7 +54,7 @@ const MAX_PER_PULL = 32;
 const LIST_BUDGET_BYTES = 64 * 1024 * 1024;
 const OFFSET_ID = /^(?:[0-9a-f]{32}|[0-9a-f]{56})$/i;
 
-/** Queries messages by id, key and offset. */
+/** Queries messages by id, key and offset, and sends them again. */
 export class MessageAdmin {
   private readonly decompression: DecompressionQueue;
 
@@ -127,7 +149,7 @@ export class MessageAdmin {
   }
 
   /** Returns one queue's offset range. */
-  async range(queue: MessageQueue): Promise<QueueRange> {
+  async range(queue: RoutedQueue): Promise<QueueRange> {
     const [min, max] = await Promise.all([
       this.offset(queue, Requests.GetMinOffset.request(queue)),
       this.offset(queue, Requests.GetMaxOffset.request(queue)),
@@ -136,7 +158,7 @@ export class MessageAdmin {
   }
 
   /** Offset of the first message stored at or after a time; the end of the queue when there is none. */
-  offsetAt(queue: MessageQueue, timestamp: number): Promise<number> {
+  offsetAt(queue: RoutedQueue, timestamp: number): Promise<number> {
     return this.offset(queue, Requests.SearchOffsetByTimestamp.request({ ...queue, timestamp }));
   }
 
@@ -145,7 +167,7 @@ export class MessageAdmin {
    * @param to exclusive; default: the current end
    */
   async *read(
-    queue: MessageQueue,
+    queue: RoutedQueue,
     from: number,
     to?: number,
     subscription = '*',
@@ -173,8 +195,11 @@ export class MessageAdmin {
         const text = `reading ${queue.topic} failed with code ${response.code}: ${response.remark ?? ''}`;
         throw new ClientError('REQUEST_FAILED', text, { responseCode: response.code });
       }
-      for (const message of await this.decode(response.body, queue.topic, queue.brokerName))
-        if (message.queueOffset < end) yield message;
+      for (const message of await this.decode(response.body, queue.topic, queue.brokerName)) {
+        // In an LMQ, the record's own offset is that of the parent topic.
+        const queueOffset = lmqOffsetOf(encodeProperties(message.properties), queue.topic) ?? message.queueOffset;
+        if (queueOffset < end) yield { ...message, queueOffset };
+      }
       const { nextBeginOffset } = Requests.PullMessage.response.header.of(response);
       if (nextBeginOffset <= next) return;
       next = nextBeginOffset;
@@ -187,6 +212,25 @@ export class MessageAdmin {
     for (const range of await this.ranges(topic))
       for await (const message of this.read(range, range.minOffset, range.maxOffset)) messages.push(message);
     return messages;
+  }
+
+  /**
+   * Sends a copy of a message with the same id, keys, tags and user properties, without its delay. Every group of the
+   * topic receives it.
+   * @returns the queue that stores the copy
+   * @throws ClientError NO_ROUTE, SEND_FAILED
+   */
+  async resend(message: Delivery, topic: string): Promise<MessageQueue> {
+    const { session } = this.rpc;
+    // Fails for an unknown topic, which a send would create.
+    await session.routes.of(topic);
+    const copy = copyOf(message, topic, {}, session.host.compression);
+    const { target } = await new Sender(session, {}).untilAcknowledged(
+      topic,
+      (route) => queueFor(message, route),
+      (queue) => sendRequest(TOOLS_GROUP, copy, queue),
+    );
+    return { topic, brokerName: target.brokerName, queueId: target.queueId };
   }
 
   /** Raw entries of a queue. */
@@ -250,7 +294,7 @@ export class MessageAdmin {
       .slice(0, max);
   }
 
-  private async offset(queue: MessageQueue, request: OutgoingRequest): Promise<number> {
+  private async offset(queue: RoutedQueue, request: OutgoingRequest): Promise<number> {
     const { topic } = queue;
     const response = await this.rpc.invoke(await this.addressOf(queue), `the offset in ${topic}`, request);
     return Requests.SearchOffsetByTimestamp.response.header.of(response).offset;
@@ -272,12 +316,21 @@ export class MessageAdmin {
     });
   }
 
-  private async addressOf({ topic, brokerName }: MessageQueue): Promise<string> {
+  private async addressOf({ brokerName, ...queue }: RoutedQueue): Promise<string> {
+    const topic = queue.routeTopic ?? queue.topic;
     const addresses = (await this.rpc.session.routes.of(topic)).brokers.get(brokerName)?.addresses;
     const address = addresses?.get(0) ?? [...(addresses?.values() ?? [])][0];
     if (address !== undefined) return address;
     throw new ClientError('NOT_FOUND', `the topic ${topic} has no broker ${brokerName}`);
   }
+}
+
+/** The queue that a producer would select. */
+function queueFor({ properties, queueOffset }: Delivery, route: TopicRoute) {
+  const [liteTopic, key] = [properties.get(PROPERTY.liteTopic), properties.get('__SHARDINGKEY')];
+  if (liteTopic === undefined) return key === undefined ? nextQueue(route, queueOffset, {}) : queueOfKey(route, key);
+  const queue = queueOfHash(route, liteTopic);
+  return queue && onBroker(queue.brokerName, queue.queueId)(route);
 }
 
 /** The broker and commit log offset that an offset id names; undefined if `id` has another form. */

@@ -17,7 +17,7 @@ describe('mqadmin against a cluster', () => {
   };
 
   beforeAll(async () => {
-    mq = await startCluster();
+    mq = await startCluster({ brokerProperties: { enableLmq: 'true', enableMultiDispatch: 'true' } });
     await mq.createTopic(TOPIC, 2);
     producer = new Producer({ nameServers: mq.nameServers, group: 'shop' });
     for (const number of ['1', '2', '3'])
@@ -70,6 +70,45 @@ describe('mqadmin against a cluster', () => {
       const { messageId, offsetMessageId } = await producer.send({ topic: TOPIC, body: 'wanted' });
       for (const id of [messageId, offsetMessageId])
         expect(await json('queryMsgById', '-t', TOPIC, '-i', id)).toMatchObject([{ body: 'wanted', messageId }]);
+    },
+    LIMIT_MS,
+  );
+
+  it(
+    'finds a message by its unique id only within the given times',
+    async () => {
+      const { messageId } = await producer.send({ topic: TOPIC, body: 'wanted' });
+      const query = (...times: string[]) => run('queryMsgByUniqueKey', '-t', TOPIC, '-i', messageId, ...times);
+      expect((await query('-s', '2020-01-01', '-e', '2200-01-01')).out).toContain('wanted');
+      expect([(await query('-e', '2020-01-01')).code, (await query('-s', '2200-01-01')).code]).toEqual([3, 3]);
+    },
+    LIMIT_MS,
+  );
+
+  it(
+    'sends a message again, but not to another topic',
+    async () => {
+      await mq.createTopic('resent', 1);
+      const { messageId, offsetMessageId } = await producer.send({ topic: 'resent', body: 'again', tags: 'paid' });
+      expect((await run('queryMsgById', '-t', TOPIC, '-i', offsetMessageId, '-s', 'true')).error).toMatch(
+        /sent to resent/,
+      );
+      await json('queryMsgById', '-t', 'resent', '-i', messageId, '-s', 'false');
+      expect((await run('queryMsgById', '-t', 'resent', '-i', messageId, '-s', 'true')).out).toContain('SEND_OK');
+      const copy = { messageId, tags: 'paid', body: Buffer.from('again') };
+      expect(await mq.messages('resent')).toMatchObject([copy, copy]);
+    },
+    LIMIT_MS,
+  );
+
+  it(
+    'reads an LMQ through the route of its parent topic',
+    async () => {
+      await producer.send({ topic: TOPIC, body: 'light', queueId: 0, properties: { INNER_MULTI_DISPATCH: '%LMQ%a' } });
+      const expected = [{ body: 'light', queueOffset: 0 }];
+      expect(await json('printMsg', '-t', '%LMQ%a', '-l', TOPIC)).toMatchObject(expected);
+      const queue = ['-t', '%LMQ%a', '-b', 'broker-a', '-i', '0'];
+      expect(await json('queryMsgByOffset', ...queue, '-o', '0', '-r', TOPIC)).toMatchObject(expected);
     },
     LIMIT_MS,
   );

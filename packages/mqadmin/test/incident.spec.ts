@@ -45,14 +45,14 @@ describe('mqadmin in an incident', () => {
     );
   });
 
-  test('redelivers a message to a consumer', async () => {
-    const [message] = await mq.messages(TOPIC);
+  test('redelivers messages to a consumer', async () => {
+    const ids = (await mq.messages(TOPIC)).slice(0, 2).map(({ messageId }) => messageId);
     const { connectionSet } = (await mq.admin.groups.connection(GROUP)) ?? { connectionSet: [] };
     const before = got.length;
-    const id = ['-t', TOPIC, '-i', message?.messageId ?? ''];
+    const id = ['-t', TOPIC, '-i', ids.join(',')];
     const response = await run('queryMsgById', ...id, '-g', GROUP, '-d', connectionSet[0]?.clientId ?? '');
     expect(response).toMatch(/"consumeResult": "CR_SUCCESS"[^]*exit 0$/);
-    expect(got.slice(before)).toEqual(['1']);
+    expect(got.slice(before)).toEqual(['1', '2']);
   });
 
   test('resets an online group to the start, which redelivers all messages', async () => {
@@ -69,7 +69,9 @@ describe('mqadmin in an incident', () => {
     await run('updateSubGroup', '-g', 'audit', '-c', 'DefaultCluster');
     expect(await run('resetOffsetByTime', '-g', 'audit', '-t', TOPIC, '-s', '0')).toMatch(/exit 0$/);
     const { address } = await mq.master();
-    expect(await run('brokerConsumeStats', '-b', address)).toMatch(/^orders +audit +broker-a +0 +4 +0 +4$/m);
+    expect(await run('brokerConsumeStats', '-b', address, '-t', '60000')).toMatch(
+      /^orders +audit +broker-a +0 +4 +0 +4$/m,
+    );
     expect(await run('skipAccumulatedMessage', '-g', 'audit', '-t', TOPIC)).toMatch(/^broker-a +0 +4\nexit 0$/m);
     expect(await run('queryCq', '-t', TOPIC, '-q', '0', '-i', '1')).toMatch(/^max: 4, min: 0\n[^]*exit 0$/);
     expect(await run('producer', '-b', address)).toMatch(/^shop +\S+@\d+#\w+ +127\.0\.0\.1/m);

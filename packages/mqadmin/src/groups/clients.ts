@@ -1,5 +1,5 @@
 import { ClientError, type ClientConnection, type ConsumerConnection, type ConsumerRunningInfo } from '@batonmq/admin';
-import { flag, requiredText, text, trueOrFalse } from '../cli/flags';
+import { flag, integerOr, requiredText, text, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import { versionText } from '../output/version';
 import { alignedLines, table, type View } from '../output/view';
@@ -138,9 +138,10 @@ export const brokerConsumeStats = subcommand({
     broker: requiredText('-b, --brokerAddr <address>', 'broker'),
     isOrder: trueOrFalse('-o, --order <true|false>', 'only groups that consume in order'),
     least: text('-l, --level <count>', 'only queues with at least this lag'),
+    timeoutMs: integerOr(50_000, '-t, --timeoutMillis <ms>', 'how long to wait for the broker'),
   },
-  async run({ admin }, { broker, isOrder, least }) {
-    const stats = await admin.lag.atBroker(broker, isOrder);
+  async run({ admin }, { broker, isOrder, least, timeoutMs }) {
+    const stats = await admin.lag.atBroker(broker, isOrder, timeoutMs);
     const shown = stats.consumeStatsList.filter(({ lag }) => lag >= Number(least ?? 0));
     const { lines } = table(shown, {
       '#Topic': ({ topic }) => topic,

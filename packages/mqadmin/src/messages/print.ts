@@ -1,4 +1,4 @@
-import { ClientError, type Delivery, type MessageQueue } from '@batonmq/admin';
+import { ClientError, type Delivery, type RoutedQueue } from '@batonmq/admin';
 import { requiredText, requiredInteger, text, time, integer, integerOr, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import { bodyText, messageJson, messagesView } from '../output/message';
@@ -16,7 +16,7 @@ const MAX_MESSAGES = 10_000;
 
 async function collect(
   { admin }: Context,
-  queue: MessageQueue,
+  queue: RoutedQueue,
   { begin, end, tags }: { begin: number | undefined; end: number | undefined; tags?: string | undefined },
   into: Delivery[],
 ): Promise<void> {
@@ -51,7 +51,9 @@ export const printMsg = subcommand({
   async run(context, { topic, charset, withBody = true, parent, ...range }) {
     const messages: Delivery[] = [];
     const queues = await context.admin.messages.queues(parent ?? topic);
-    for (const queue of queues) await collect(context, { ...queue, topic }, range, messages);
+    // An LMQ has one queue on each broker.
+    for (const queue of queues.filter(({ queueId }) => parent === undefined || queueId === 0))
+      await collect(context, { ...queue, topic, routeTopic: parent }, range, messages);
     return print(messages, charset, withBody);
   },
 });

@@ -1,5 +1,5 @@
-import { ClientError, type Delivery } from '@batonmq/admin';
-import { flag, requiredText, requiredInteger, text, time, integerOr } from '../cli/flags';
+import { ClientError, type Delivery, type KeySearch } from '@batonmq/admin';
+import { flag, requiredText, requiredInteger, text, time, integerOr, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import { messageJson, messagesView } from '../output/message';
 import { table, timeText, type View } from '../output/view';
@@ -12,34 +12,59 @@ const again = {
   clientId: text('-d, --clientId <id>', 'with -g: to this member'),
 };
 
-/** With -g and -d, delivers the message to that consumer and shows the result. */
-async function show(
-  context: Context,
+/** Delivers each message to one consumer, and shows the results. */
+async function redeliver(
+  { admin }: Context,
   messages: readonly Delivery[],
-  {
-    group,
-    clientId,
-    format: charset,
-  }: { group: string | undefined; clientId: string | undefined; format?: string | undefined },
+  group: string,
+  clientId: string,
 ): Promise<View> {
-  const [message] = messages;
-  if (message === undefined || group === undefined || clientId === undefined) return messagesView(messages, charset);
-  const result = await context.admin.redeliver(message, group, clientId);
-  return { json: result, lines: [JSON.stringify(result, undefined, 2)] };
+  const results: unknown[] = [];
+  for (const message of messages) results.push(await admin.redeliver(message, group, clientId));
+  return {
+    json: results.length === 1 ? results[0] : results,
+    lines: results.map((one) => JSON.stringify(one, undefined, 2)),
+  };
 }
+
+async function resend({ admin }: Context, messages: readonly Delivery[], name: string): Promise<View> {
+  // An offset id can name any message, and a retry or dead letter names its original topic.
+  const foreign = messages.find((message) => message.topic !== name);
+  if (foreign !== undefined)
+    throw new ClientError('BAD_OPTION', `${foreign.messageId} was sent to ${foreign.topic}, not to ${name}`, {
+      hint: 'name that topic; for dead letters, use redriveDeadLetters',
+    });
+  const copies = [];
+  for (const message of messages)
+    copies.push({ ...(await admin.messages.resend(message, name)), messageId: message.messageId });
+  return table(copies, {
+    '#Broker Name': ({ brokerName }) => brokerName,
+    '#QID': ({ queueId }) => queueId,
+    '#Send Result': () => 'SEND_OK',
+    '#MsgId': ({ messageId }) => messageId,
+  });
+}
+
+const between = (begin: number | undefined, end: number | undefined): KeySearch => ({
+  ...(begin === undefined ? {} : { beginMs: begin }),
+  ...(end === undefined ? {} : { endMs: end }),
+});
 
 export const queryMsgById = subcommand({
   flags: {
     topic,
     id: requiredText('-i, --msgId <id>', 'unique id or offset id; comma-separated'),
     ...again,
+    sends: trueOrFalse('-s, --sendMessage <true|false>', 'send a copy to its topic, for all consumer groups'),
     format,
     cluster,
   },
-  async run(context, { topic: name, id, ...rest }) {
-    const found: Delivery[] = [];
-    for (const one of id.split(',')) found.push(...(await context.admin.messages.byId(name, one.trim())));
-    return show(context, found, rest);
+  async run(context, { topic: name, id, group, clientId, sends, format: charset }) {
+    const found: Delivery[][] = [];
+    for (const one of id.split(',')) found.push(await context.admin.messages.byId(name, one.trim()));
+    const newest = found.flatMap((copies) => copies.slice(0, 1));
+    if (group !== undefined && clientId !== undefined) return redeliver(context, newest, group, clientId);
+    return sends === true ? resend(context, newest, name) : messagesView(found.flat(), charset);
   },
 });
 
@@ -49,12 +74,16 @@ export const queryMsgByUniqueKey = subcommand({
     id: requiredText('-i, --msgId <id>', 'unique id'),
     ...again,
     all: flag('-a, --showAll', 'every copy, not only the newest'),
+    begin: time('-s, --startTime <time>', 'stored since'),
+    end: time('-e, --endTime <time>', 'stored until'),
     cluster,
   },
-  async run(context, { topic: name, id, all, ...rest }) {
-    const found = await context.admin.messages.byMessageId(name, id);
+  async run(context, { topic: name, id, all, begin, end, group, clientId }) {
+    const found = await context.admin.messages.byMessageId(name, id, between(begin, end));
     if (found.length === 0) throw new ClientError('NOT_FOUND', `there is no message ${id} in ${name}`);
-    return show(context, all ? found : found.slice(0, 1), rest);
+    const newest = found.slice(0, 1);
+    if (group !== undefined && clientId !== undefined) return redeliver(context, newest, group, clientId);
+    return messagesView(all ? found : newest, undefined);
   },
 });
 
@@ -70,11 +99,7 @@ export const queryMsgByKey = subcommand({
   },
   async run({ admin }, { topic: name, key, begin, end, max, kind }) {
     const find = kind === 'T' ? 'byTags' : 'byKey';
-    const found = await admin.messages[find](name, key, {
-      max,
-      ...(begin === undefined ? {} : { beginMs: begin }),
-      ...(end === undefined ? {} : { endMs: end }),
-    });
+    const found = await admin.messages[find](name, key, { max, ...between(begin, end) });
     if (found.length === 0) throw new ClientError('NOT_FOUND', `${name} has no message with ${key}`);
     const { lines } = table(found, {
       '#Message ID': ({ messageId }) => messageId,
@@ -93,10 +118,11 @@ export const queryMsgByOffset = subcommand({
     brokerName: requiredText('-b, --brokerName <name>', 'broker name'),
     queueId: requiredInteger('-i, --queueId <id>', 'queue'),
     offset: requiredInteger('-o, --offset <offset>', 'offset in the queue'),
+    routeTopic: text('-r, --routeTopic <name>', 'for an LMQ: the parent topic that provides its route'),
     format,
   },
-  async run({ admin }, { topic: name, brokerName, queueId, offset, format: charset }) {
-    const queue = { topic: name, brokerName, queueId };
+  async run({ admin }, { topic: name, brokerName, queueId, offset, routeTopic, format: charset }) {
+    const queue = { topic: name, brokerName, queueId, routeTopic };
     for await (const message of admin.messages.read(queue, offset, offset + 1)) return messagesView([message], charset);
     const { minOffset, maxOffset } = await admin.messages.range(queue);
     throw new ClientError(
@@ -115,12 +141,7 @@ export const queryMsgTraceById = subcommand({
     max: integerOr(64, '-c, --maxNum <count>', 'maximum number of traces'),
   },
   async run({ admin }, { id, traceTopic, begin, end, max }) {
-    const traces = await admin.messages.traces(id, {
-      traceTopic,
-      max,
-      ...(begin === undefined ? {} : { beginMs: begin }),
-      ...(end === undefined ? {} : { endMs: end }),
-    });
+    const traces = await admin.messages.traces(id, { traceTopic, max, ...between(begin, end) });
     if (traces.length === 0)
       throw new ClientError('NOT_FOUND', `there is no trace of ${id}`, {
         hint: 'tracing must be enabled in the clients',

@@ -15,8 +15,16 @@ export class JavaProxy {
     readonly endpoint: string,
   ) {}
 
-  /** @param broker properties of the embedded broker (local mode); omit for cluster mode */
-  static async start(directory: string, namesrvAddr: string, broker?: Record<string, string>): Promise<JavaProxy> {
+  /**
+   * @param broker properties of the embedded broker (local mode); omit for cluster mode
+   * @param more further keys of the proxy, and flags of its JVM
+   */
+  static async start(
+    directory: string,
+    namesrvAddr: string,
+    broker?: Record<string, string>,
+    more: { readonly keys?: Record<string, string>; readonly jvmFlags?: readonly string[] } = {},
+  ): Promise<JavaProxy> {
     mkdirSync(directory, { recursive: true });
     const grpcServerPort = await freePorts();
     const remotingListenPort = await freePorts();
@@ -33,9 +41,11 @@ export class JavaProxy {
         rocketMQClusterName: 'DefaultCluster',
         grpcServerPort: String(grpcServerPort),
         remotingListenPort: String(remotingListenPort),
+        ...more.keys,
       },
       args: broker === undefined ? ['-pm', 'cluster'] : ['-pm', 'local', '-bc', brokerFile],
       heap: '1g',
+      jvmFlags: more.jvmFlags ?? [],
     });
     server.start();
     try {

@@ -21,6 +21,7 @@ export interface JavaServerOptions {
   /** Arguments appended after the configuration file option. */
   readonly args?: readonly string[];
   readonly heap?: string;
+  readonly jvmFlags?: readonly string[];
   /** System properties, where RocketMQ has its settings for TLS. */
   readonly system?: Readonly<Record<string, string>>;
   /** Default: on loopback. */
@@ -54,6 +55,7 @@ export class JavaServer {
     writeFileSync(file, isJson ? JSON.stringify(properties) : lines.join(''));
     const out = openSync(this.outputFile, 'a');
     const flags = [...javaFlags(directory, heap ?? '512m'), '-Drocketmq.broker.diskSpaceWarningLevelRatio=0.99'];
+    flags.push(...(this.options.jvmFlags ?? []));
     for (const [key, value] of Object.entries(system)) flags.push(`-D${key}=${value}`);
     const child = place.spawn('java', [...flags, '-cp', classPath, MAIN[kind], isJson ? '-pc' : '-c', file, ...args], {
       cwd: directory,

@@ -62,9 +62,9 @@ export async function typedTopics(
 }
 
 /** Starts an in-process proxy on a free port. The module is loaded lazily, as in production. */
-export async function startProxy(namesrvAddr: string): Promise<NodeProxy> {
+export async function startProxy(namesrvAddr: string, more: Record<string, string> = {}): Promise<NodeProxy> {
   const { NodeProxy } = await import('@batonmq/mqproxy');
-  const keys = new Map(Object.entries({ namesrvAddr, grpcServerPort: '0', grpcShutdownTimeSeconds: '1' }));
+  const keys = new Map(Object.entries({ namesrvAddr, grpcServerPort: '0', grpcShutdownTimeSeconds: '1', ...more }));
   const proxy = new NodeProxy(nodeHost(silentLog), readConfig(proxyConfig, keys, 'test').values);
   await proxy.start();
   return proxy;

@@ -6,6 +6,8 @@ export interface KnownDifference {
   readonly tables?: Readonly<Record<string, readonly string[]>>;
   /** Entries of `responseDifferences`, by step. */
   readonly responses?: Readonly<Record<string, string>>;
+  /** Lines of `Comparison.differences`, which runs the random sequences. */
+  readonly sequences?: readonly RegExp[];
   /** The permissions that BatonMQ and RocketMQ require, by step. */
   readonly permissions?: Readonly<Record<string, readonly [ours: string, java: string]>>;
 }
@@ -163,13 +165,8 @@ const TABLES: readonly KnownDifference[] = [
   },
   {
     what: 'Options that BatonMQ’s mqadmin rejects',
-    reason: 'Not implemented; RocketMQ’s mqadmin can use them with BatonMQ’s brokers.',
-    tables: {
-      option: [
-        ...['brokerConsumeStats --timeoutMillis', 'queryMsgById --sendMessage', 'queryMsgById --unitName'],
-        ...['queryMsgByKey --lastKey', 'queryMsgByOffset --routeTopic', 'queryMsgByUniqueKey --*Time'],
-      ],
-    },
+    reason: 'It has no unit mode, and only RocksDB indexes are read in pages.',
+    tables: { option: ['queryMsgById --unitName', 'queryMsgByKey --lastKey'] },
   },
   {
     what: 'Long options with a space',
@@ -225,6 +222,7 @@ const REQUESTS: readonly KnownDifference[] = [
   {
     what: 'A rejected pop has no header fields',
     reason: 'RocketMQ sends zeros, which clients do not read.',
+    sequences: [/ pop header\.(invisibleTime|popTime|restNum): none, Java 0$/, / pop header\.reviveQid: none, /],
     responses: { 'POP_MESSAGE, unknown names': 'lacks invisibleTime, popTime, restNum, reviveQid' },
   },
   {
@@ -235,6 +233,7 @@ const REQUESTS: readonly KnownDifference[] = [
   {
     what: 'Response fields that are left out',
     reason: 'They are computed getters and in-memory tables, which fastjson also writes.',
+    sequences: [/ timeSpan \S+TimeStampStr: none, /],
     responses: {
       QUERY_CONSUME_TIME_SPAN: `lacks ${['consume', 'max', 'min'].map((one) => `body.consumeTimeSpanSet[].${one}TimeStampStr (string)`).join(', ')}`,
       GET_ALL_CONSUMER_OFFSET: 'lacks body.groupTopicMap, body.pullOffsetTable',
@@ -271,6 +270,7 @@ const BEHAVIOR: readonly KnownDifference[] = [
   {
     what: 'A new group gets offset 0 in an empty queue, not QUERY_NOT_FOUND',
     reason: 'Otherwise it asks for the end of the queue next, and skips a message that arrives in between.',
+    sequences: [/^(topic|lmq|static) queryOffset code: 0, Java 22$/],
   },
   {
     what: 'A pull does not commit its offset while a reset is pending',
@@ -281,20 +281,52 @@ const BEHAVIOR: readonly KnownDifference[] = [
     reason: 'It is there to count the messages in flight.',
   },
   {
-    what: 'A message that is popped or peeked from an LMQ names the LMQ as its topic',
+    what: 'A message that is popped or peeked from an LMQ has the LMQ’s name and offset',
     reason: 'Its receipt handle refers to that queue.',
+    sequences: [/^lmq (pop|peek) messages\[]\.(topic: %LMQ%T, Java T|queueOffset: \d+, Java \d+)$/],
   },
   {
-    what: 'Remoting consumers see `__SEND_ID` and `WAIT` on messages of 5.x producers',
-    reason: 'The proxy sets them, so that a send waits for the replicas and can be retried safely.',
+    what: 'Remoting consumers see `__SEND_ID` on messages of 5.x producers',
+    reason: 'The proxy sets it, so that a send can be retried after a failover without a duplicate.',
+    sequences: [/ messages\[]\.properties\.__SEND_ID: \S+, Java none$/],
+  },
+  {
+    what: 'The messages of a batch get `MSG_REGION`, `TRACE_ON` and `CLUSTER` like any other',
+    reason: 'Java consumers do not trace a message without a region.',
+    sequences: [
+      / messages\[]\.properties\.(MSG_REGION: DefaultRegion|TRACE_ON: true|CLUSTER: DefaultCluster), Java none$/,
+    ],
+  },
+  {
+    what: 'Dead letters do not get `WAIT=false` and `DELAY=0`',
+    reason: 'A message that is sent back waits for the replicas, and so should a copy that an application sends again.',
+    sequences: [/ (sendBack|grpcDeadLetter) messages\[]\.properties\.(WAIT: none, Java false|DELAY: none, Java 0)$/],
+  },
+  {
+    what: 'A dead letter is not added to the LMQs of the original message',
+    reason: 'In RocketMQ it can take the place of the LMQ’s next message.',
+  },
+  {
+    what: 'An offset reset to one past the end of a queue is rejected',
+    reason: 'The group could skip the next message.',
+  },
+  {
+    what: 'Changing the invisible time of an acknowledged FIFO message returns the usual fields',
+    reason: 'RocketMQ sends zeros, from which clients build an invalid receipt handle. Neither changes anything.',
+    sequences: [/ prolong header\.(invisibleTime: 1 h, Java 0 h|popTime: time, Java 0)$/],
   },
   {
     what: 'A pull past the end of a static topic that has not moved gets PULL_OFFSET_MOVED, not PULL_NOT_FOUND',
     reason: 'It is the response of any other queue, and has the same next offset.',
+    sequences: [/^static pull code: 21, Java 19$/],
   },
   {
     what: 'A pull from an earlier broker of a static topic reports that broker’s first offset and the present end of the queue',
     reason: 'RocketMQ reports where the queue moved, which understates the lag.',
+    sequences: [
+      /^moved pull header\.maxOffset: 10\d\d, Java 1000$/,
+      /^moved pull header\.(minOffset|offsetDelta): 0, Java 1000$/,
+    ],
   },
   {
     what: 'The offset that a pull of a static topic commits is translated',
@@ -303,6 +335,7 @@ const BEHAVIOR: readonly KnownDifference[] = [
   {
     what: 'A search by time in a static topic skips earlier brokers that have no such message',
     reason: 'Both offsets lead to the same message.',
+    sequences: [/^moved searchOffset header\.offset: 10\d\d, Java \d+$/],
   },
   {
     what: 'BatonMQ’s mqadmin shows offset 0 for a moved queue of a static topic until the group commits at its new broker',
@@ -353,6 +386,8 @@ export const responseDifferenceList = Object.fromEntries(
 export const permissionDifferenceList = Object.fromEntries(
   KNOWN_DIFFERENCES.flatMap(({ permissions = {} }) => Object.entries(permissions)),
 );
+
+export const sequencePatterns = KNOWN_DIFFERENCES.flatMap(({ sequences = [] }) => sequences);
 
 /** The entries about tables, as `<table> <subject>` and a pattern for it. */
 export const tablePatterns = KNOWN_DIFFERENCES.flatMap(({ tables = {} }) =>

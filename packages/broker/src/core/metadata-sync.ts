@@ -67,7 +67,7 @@ export class MetadataSync {
         if (this.hasProgress) resolve();
         // Starts only after the peer has responded as master: its sync tokens change when it assumes that role.
         session.repeat('progress', () =>
-          this.copyProgress(session, tables).finally(() => session.isClosed || resolve()),
+          this.copyProgress(session, tables, resolve).finally(() => session.isClosed || resolve()),
         );
         return delayMs;
       });
@@ -88,9 +88,12 @@ export class MetadataSync {
     this.deps.metadataApplier.resume();
   }
 
-  /** @returns the milliseconds until the next copy */
-  private async copyProgress(session: SyncSession, tables: TableSync): Promise<number> {
-    const isComplete = await this.copyOffsets(session);
+  /**
+   * @param needsLog called before waiting for the log, whose transfer may itself be waiting for the first copy
+   * @returns the milliseconds until the next copy
+   */
+  private async copyProgress(session: SyncSession, tables: TableSync, needsLog: () => void): Promise<number> {
+    const isComplete = await this.copyOffsets(session, needsLog);
     if (tables.isJavaMaster) await this.copyJavaProgress(session);
     if (isComplete && !this.hasProgress) {
       // Once in the SyncStateSet, this replica can be elected after a restart, with only what it has saved.
@@ -112,9 +115,14 @@ export class MetadataSync {
     for (const [index, { take }] of this.javaPolls.entries()) take(bodies[index], logEnd);
   }
 
-  private async copyOffsets(session: SyncSession): Promise<boolean> {
-    const { offsets, offsetChanges } = this.deps;
-    const isComplete = await copyOffsets(session, offsets, () => offsetChanges.generation);
+  private async copyOffsets(session: SyncSession, needsLog: () => void): Promise<boolean> {
+    const { offsets, offsetChanges, store } = this.deps;
+    const whenLogReaches = async (logEnd: number): Promise<void> => {
+      if (store.log.maxOffset() >= logEnd) return;
+      needsLog();
+      await session.until((done) => store.log.onAppended((end) => end >= logEnd && done()));
+    };
+    const isComplete = await copyOffsets(session, offsets, () => offsetChanges.generation, whenLogReaches);
     if (isComplete) for (const listener of this.offsetListeners) listener();
     return isComplete;
   }

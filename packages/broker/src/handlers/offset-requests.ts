@@ -97,6 +97,6 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
   router.handle(Requests.GetAllConsumerOffset, ({ request }) => {
     const { since } = PageRequest.of(request);
     if (since === undefined) return fullTableResponse(host.timers, offsets.content());
-    return offsetsSince(offsets, since, deps.offsetChanges.generation);
+    return offsetsSince(offsets, since, deps.offsetChanges.generation, store.dispatchedOffset());
   });
 }

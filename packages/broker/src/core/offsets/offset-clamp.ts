@@ -12,6 +12,8 @@ export class OffsetClamp {
   private saving: Promise<void> = Promise.resolve();
   /** The master and epoch that the offsets are known to refer to. */
   private source: string | undefined;
+  /** A truncation may have removed the pop checkpoints or retries of messages that an offset has passed. */
+  private isInDoubt = false;
 
   constructor(private readonly deps: OffsetClampDeps) {
     deps.state.addLongLived({
@@ -19,6 +21,7 @@ export class OffsetClamp {
       rewind: (offset) => {
         deps.offsets.invalidateChecks();
         if (offset < deps.store.dispatchedOffset()) this.source = undefined;
+        this.isInDoubt ||= offset < Math.max(deps.store.dispatchedOffset(), deps.offsets.share.reliesOnLogTo);
       },
     });
   }
@@ -32,21 +35,22 @@ export class OffsetClamp {
 
   /**
    * Call when the log is a prefix of this master's, before copying its log or its offsets.
-   * @param onLowered called if an offset was lowered. It may have been right, so all must be copied again.
+   * @param copyAll called if all offsets must be copied again: a lowered one may have been right, and one that relies
+   *   on truncated records is too high
    * @throws HostError
    */
-  async beforeFollowing(master: string, epoch: number, onLowered: () => void): Promise<void> {
+  async beforeFollowing(master: string, epoch: number, copyAll: () => void): Promise<void> {
     const { store, offsets } = this.deps;
     const source = `${master} ${epoch}`;
     if (source !== this.source) {
       // Messages that are not dispatched yet count too.
       store.log.rebuildQueueOffsets();
       this.source = source;
-      if (offsets.clampTo((topic, queueId) => store.recoveredEndOfQueue(topic, queueId))) {
-        this.isUnsaved = true;
-        onLowered();
-      }
+      if (offsets.clampTo((topic, queueId) => store.recoveredEndOfQueue(topic, queueId)))
+        this.isUnsaved = this.isInDoubt = true;
     }
+    if (this.isInDoubt) copyAll();
+    this.isInDoubt = false;
     await this.save();
   }
 

@@ -26,6 +26,8 @@ const MAX_TERMS = 100;
  */
 export class OffsetSyncState {
   readonly order = new ChangeLog();
+  /** The copied offsets are true only of a commit log that reaches this offset. */
+  reliesOnLogTo = 0;
   /** A random id per period as master. A deposed master may lose changes, so its old positions must not be reused. */
   private term: string;
   /** Previous terms and their end positions. */
@@ -61,6 +63,7 @@ export class OffsetSyncState {
   /** Makes the next sync copy all offsets. */
   restart(): void {
     this.copied = 'none';
+    this.reliesOnLogTo = 0;
   }
 
   /** Records that the table is synced up to the master's `token`. */

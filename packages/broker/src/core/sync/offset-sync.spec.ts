@@ -14,12 +14,13 @@ function replica(): ConsumerOffsets {
 async function copy(master: ConsumerOffsets, slave: ConsumerOffsets, slaveGeneration = '1') {
   let rows = 0;
   const fetch = async (_code: number, fields: ExtFields = {}): Promise<RemotingCommand> => {
-    const { header, body } = offsetsSince(master, PageRequest.decode(fields).since ?? '', '1');
+    const { header, body } = offsetsSince(master, PageRequest.decode(fields).since ?? '', '1', 0);
     const response = { extFields: header, body } as RemotingCommand;
     rows += rowsOf(bodyOf(response), 'offsetTable').length;
     return response;
   };
-  return (await copyOffsets({ fetch }, slave, () => slaveGeneration)) ? rows : undefined;
+  const [session, whenLogReaches] = [{ fetch, checkOpen() {} }, () => Promise.resolve()];
+  return (await copyOffsets(session, slave, () => slaveGeneration, whenLogReaches)) ? rows : undefined;
 }
 
 it('copies all offsets once, then only changes, also after a failover', async () => {

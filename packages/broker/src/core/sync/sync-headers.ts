@@ -1,4 +1,4 @@
-import { flag, header, optional, sentAs, text } from '@batonmq/remoting';
+import { flag, header, int64, optional, sentAs, text } from '@batonmq/remoting';
 
 /** Requests the consumer offsets in pages, starting after a token. Java masters ignore it and return the full table. */
 export const PageRequest = header('PageRequest', { since: sentAs('batonSince', optional(text())) });
@@ -9,4 +9,6 @@ export const PageResponse = header('PageResponse', {
   more: sentAs('batonMore', optional(flag(false))),
   /** Identifies the deletions and resets that the offsets reflect. */
   generation: sentAs('batonGeneration', optional(text())),
+  /** The offsets are true only of a commit log that reaches this offset. */
+  logEnd: sentAs('batonLogEnd', optional(int64())),
 });

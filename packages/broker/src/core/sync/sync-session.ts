@@ -1,4 +1,4 @@
-import { Scope, textOf, TaskScheduler, type Host, type Steps } from '@batonmq/host';
+import { Scope, textOf, TaskScheduler, type Cancel, type Host, type Steps } from '@batonmq/host';
 import {
   RequestRejected,
   ResponseCode,
@@ -57,6 +57,16 @@ export class SyncSession {
     } catch (error) {
       if (error instanceof RequestRejected && !TEMPORARY_CODES.includes(error.responseCode)) return undefined;
       throw error;
+    }
+  }
+
+  /** Waits for an event. @param subscribe gets the function to call then, and returns one that unsubscribes */
+  async until(subscribe: (done: () => void) => Cancel): Promise<void> {
+    const waiting = this.scope.child('waiting');
+    try {
+      await waiting.wait(new Promise<void>((resolve) => void waiting.onEnd(subscribe(resolve))));
+    } finally {
+      waiting.end();
     }
   }
 

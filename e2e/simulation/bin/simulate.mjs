@@ -2,8 +2,9 @@
 import { parseArgs } from 'node:util';
 import simulation from '../dist/index.js';
 
-const { Coverage, planReplication, planScenario, runScenario, workloads } = simulation;
+const { Coverage, deploymentMutants, detect, planReplication, planScenario, runScenario, workloads } = simulation;
 const LONG_RUN = 1000;
+const MUTANT_SEEDS = 200;
 const NAMES = workloads.map(({ name }) => name);
 const HELP = `Simulates a whole cluster with features, operator actions and faults drawn from a seed.
 
@@ -16,6 +17,8 @@ Usage: npm run simulate -- [options]
   --trace            print all log lines, faults and client operations
   --workloads A,B    run these workloads instead of the drawn ones
   --replication      stress only the replicated log
+  --mutants          inject bugs that BatonMQ once had, one at a time, and print the first
+                     seed that detects each (default: among ${MUTANT_SEEDS} seeds)
   -h, --help         print this text
 
 Workloads: ${NAMES.join(', ')}
@@ -32,6 +35,7 @@ function parseOptions() {
       workloads: text,
       trace: flag,
       replication: flag,
+      mutants: flag,
       help: { ...flag, short: 'h' },
     },
   });
@@ -42,10 +46,15 @@ function parseOptions() {
   };
   if (values.seed !== undefined && (values.seeds ?? values.from) !== undefined)
     throw new Error('--seed cannot be combined with --seeds or --from');
+  if (values.mutants && (values.workloads ?? values.replication ?? values.trace) !== undefined)
+    throw new Error('--mutants cannot be combined with --workloads, --replication or --trace');
   const from = integer('from', values.from ?? 1 + Math.floor(Math.random() * 9e8));
   const seeds =
     values.seed?.split(',').map((seed) => integer('seed', seed)) ??
-    Array.from({ length: integer('seeds', values.seeds ?? 10) }, (_, index) => from + index);
+    Array.from(
+      { length: integer('seeds', values.seeds ?? (values.mutants ? MUTANT_SEEDS : 10)) },
+      (_, index) => from + index,
+    );
   const only = values.workloads?.split(',');
   for (const name of only ?? []) if (!NAMES.includes(name)) throw new Error(`--workloads: unknown workload "${name}"`);
   return { ...values, seeds, only };
@@ -108,6 +117,20 @@ async function simulate(options) {
   return failedSeeds.length === 0 && neverMet.length === 0;
 }
 
+/** @returns whether every mutant was detected */
+async function detectMutants({ seeds }) {
+  const detectedAt = [];
+  for (const mutant of deploymentMutants) {
+    const found = await detect(mutant, seeds);
+    detectedAt.push(found?.seed ?? null);
+    const result =
+      found && `seed ${found.seed} (${seeds.indexOf(found.seed) + 1} of ${seeds.length}): ${found.violation}`;
+    console.log(`${mutant.name}\n  ${result?.split('\n')[0] ?? 'NOT DETECTED'}`);
+  }
+  console.log(JSON.stringify({ from: seeds[0], seeds: seeds.length, detectedAt }));
+  return !detectedAt.includes(null);
+}
+
 let options;
 try {
   options = parseOptions();
@@ -116,4 +139,4 @@ try {
   process.exit(2);
 }
 if (options.help) console.log(HELP);
-else process.exitCode = (await simulate(options)) ? 0 : 1;
+else process.exitCode = (await (options.mutants ? detectMutants : simulate)(options)) ? 0 : 1;

@@ -1,6 +1,8 @@
 export { runScenario, type ScenarioReport } from './scenario/scenario';
 export { planScenario } from './scenario/deployment-plan';
 export { planFeatures, planReplication, withFaults, type ScenarioPlan } from './scenario/scenario-plan';
+export { deploymentMutants } from './mutants/deployment-mutants';
+export { detect } from './mutants/detect';
 export { Coverage } from './scenario/coverage';
 export { workloads } from './workloads';
 export type { ReplicaState } from './checks/final-state';

@@ -1,6 +1,7 @@
 /**
  * Internals, exported for tests that inject bugs, so that those tests do not depend on file paths. Not a stable API.
  */
+export { QueueCopier } from './capabilities/compaction/queue-copier';
 export { Forwarder } from './capabilities/forwarding/forwarder';
 export { hopRule, type IncomingRequest, type RoleState } from './capabilities/forwarding/hop-rule';
 export { TimerStore } from './capabilities/timer/files/timer-store';

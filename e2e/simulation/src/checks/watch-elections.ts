@@ -1,3 +1,4 @@
+import type { Election } from '../model/hazards';
 import type { Environment } from '../scenario/environment';
 
 interface ElectionRecord {
@@ -19,19 +20,29 @@ interface Recorder {
 }
 
 /**
- * Fails the run on an election that no fault calls for, or that makes a learner master. Reports to the model the
- * elections that may lose messages by the operator's choice.
+ * Fails the run on an election that no fault calls for, or that makes a learner master. Reports each election to the
+ * model of losses.
  */
 export function watchElections(environment: Environment): void {
-  const { cluster, disruptions } = environment;
+  const { cluster, disruptions, losses } = environment;
   const seen = new Set<string>();
+  const lastElected = new Map<string, string>();
+  const kindOf = ({ brokerName, cause, lossRisk }: ElectionRecord): Election['kind'] => {
+    if (lossRisk === 'forced' && (environment.has('unclean-elections') || cause === 'operator')) return 'forced';
+    const isStopping = disruptions.isInEffect('stop', lastElected.get(brokerName) ?? '');
+    return cause === 'operator' || cause === 'preferred' || isStopping ? 'planned' : 'failover';
+  };
   const judge = (record: ElectionRecord, nameOf: (brokerId?: number) => string | undefined): void => {
     const { brokerName, masterEpoch, cause } = record;
     const mayLoseMessages = record.lossRisk === 'forced';
     const [former, elected] = [nameOf(record.formerMasterBrokerId), nameOf(record.masterBrokerId)];
     const what = `epoch ${masterEpoch} of ${brokerName}, from ${former} to ${elected} (${cause})`;
     cluster.world.note(`election: ${what}${mayLoseMessages ? ', may lose messages' : ''}`);
-    if (mayLoseMessages && (environment.has('unclean-elections') || cause === 'operator')) disruptions.forcedElection();
+    if (elected !== undefined) {
+      const election = { group: brokerName, epoch: masterEpoch, atMs: cluster.world.now(), kind: kindOf(record) };
+      losses.elected({ ...election, former: lastElected.get(brokerName), elected });
+      lastElected.set(brokerName, elected);
+    }
     if (cause !== 'operator' && cluster.learners.some(({ name }) => name === elected))
       environment.fail(`a learner was elected: ${what}`);
     // These continue an election that was judged before.

@@ -59,7 +59,7 @@ export async function consumeByPop(
       return;
     }
     consumption.processed = true;
-    if ((await client.call(RequestCode.ACK_MESSAGE, receipt)).ok) model.commit(consumption);
+    model.acknowledge(consumption, (await client.call(RequestCode.ACK_MESSAGE, receipt)).ok);
   };
   for (let member = 0; member < members; member++) {
     context.consume(async () => {

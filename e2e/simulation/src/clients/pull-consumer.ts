@@ -21,9 +21,11 @@ export async function consumeByPull(
   const consumerGroup = `${topic.name}-${name}`;
   const client = await topic.createGroup(consumerGroup);
   const model = topic.model.subscribeByPull(consumerGroup, matches);
+  // RocketMQ's consumers stay with the master unless they fall far behind. Reads can hide that a slave lags.
+  const reader = topic.context.has('high-rate') ? client.to(() => topic.context.masterAddress()) : client;
   const expression = filter && { expressionType: filter.type, subscription: filter.expression };
   for (let queueId = 0; queueId < topic.queues; queueId++)
-    pullQueue(topic, client, model, { topic: topic.name, consumerGroup, queueId, ...expression });
+    pullQueue(topic, reader, model, { topic: topic.name, consumerGroup, queueId, ...expression });
 }
 
 export function pullQueue(

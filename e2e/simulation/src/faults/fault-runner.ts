@@ -1,3 +1,4 @@
+import type { Broker } from '@batonmq/broker';
 import { RemotingClient, RequestCode } from '@batonmq/remoting';
 import { BROKER_NAME, CLUSTER_NAME, type SimulatedCluster, type SimulatedNode } from '@batonmq/testing';
 import { WireClient } from '../clients/wire-client';
@@ -11,10 +12,16 @@ import {
   type PlannedFault,
   type Target,
 } from './fault';
-import { chooseNode, controllerLeader } from './targets';
+import { chooseNode, chooseNodes, controllerLeader } from './targets';
 import { UntrustedPeer } from './untrusted-peer';
 
 const STRANGER = 'stranger';
+/** What the model is told about each node of a lasting fault. */
+const LASTING = {
+  dead: { kind: 'kill', target: 'replica', downMs: Infinity },
+  partitioned: { kind: 'isolate', target: 'replica', from: 'all', direction: 'both' },
+  slow: { kind: 'slow-link', target: 'replica', ms: SLOW_ROUND_TRIP_MS / 2 },
+} as const;
 
 /** Injects planned faults during a simulation, within the fault model documented at `Fault`. */
 export class FaultRunner {
@@ -55,18 +62,47 @@ export class FaultRunner {
   }
 
   /** Injects a fault that lasts until `end`. */
-  startLasting({ target, how }: LastingFault, random: number): void {
-    const node = chooseNode(this.cluster, target, random);
-    const fault = (
-      {
-        dead: { kind: 'kill', target, downMs: Infinity },
-        partitioned: { kind: 'isolate', target, from: 'all', direction: 'both' },
-        slow: { kind: 'slow-link', target, ms: SLOW_ROUND_TRIP_MS / 2 },
-      } as const
-    )[how];
-    this.cluster.world.note(`lasting fault: ${node.name} is ${how}`);
-    this.onFault(fault, node);
-    this.inject(fault, node);
+  startLasting(lasting: LastingFault, random: number): void {
+    const { cluster } = this;
+    const { how } = lasting;
+    const nodes = chooseNodes(cluster, lasting, random);
+    const names = nodes.map(({ name }) => name);
+    const fault = LASTING[how];
+    cluster.world.note(`lasting fault: ${names.join(', ')} ${how}`);
+    for (const node of nodes) {
+      this.onFault(fault, node);
+      const others = this.peers('all', node).filter((name) => !names.includes(name));
+      if (fault.kind === 'isolate') this.partition([node.name], others, 'both');
+      else if (fault.kind === 'kill' || node.kind === 'broker') this.inject(fault, node);
+      else for (const name of others) cluster.world.slowLink(node.name, name, fault.ms);
+    }
+  }
+
+  /**
+   * Kills the next broker that truncates its log, `afterMs` later, and restarts it at once. Most truncations happen during
+   * the recovery, so this outlasts `end`.
+   * @returns stops waiting for a truncation
+   */
+  restartAfterTruncation(afterMs: number): () => void {
+    let isArmed = true;
+    const restart = (node: SimulatedNode): void => {
+      if (!node.machine.running) return;
+      this.cluster.world.note(`fault: restart after a truncation ${node.name}`);
+      this.onFault({ kind: 'kill', target: 'replica', downMs: 0 }, node);
+      this.isDisturbed = true;
+      node.start();
+    };
+    for (const node of this.cluster.brokers) {
+      const watch = ({ store }: Broker): void =>
+        // eslint-disable-next-line no-restricted-syntax -- times a fault, and keeps no state
+        void store.onTruncate(() => {
+          if (isArmed) this.later(afterMs, () => restart(node));
+          isArmed = false;
+        });
+      if (node.service !== undefined) watch(node.service);
+      node.onCreated(watch);
+    }
+    return () => (isArmed = false);
   }
 
   /** Stops injecting faults, heals the network and disks, and restarts stopped nodes. */

@@ -37,13 +37,16 @@ export type Fault =
   | { readonly kind: 'impersonate'; readonly ms: number }
   | { readonly kind: 'heal' };
 
-/** What a lasting `slow` fault adds to each round trip to the other brokers. */
+/** What a lasting `slow` fault adds to each round trip. */
 export const SLOW_ROUND_TRIP_MS = 300;
 
-/** A fault of one node that does not heal by itself. */
+/** A fault that does not heal by itself. A slow broker is slow towards the other brokers; other nodes, towards all nodes. */
 export interface LastingFault {
-  readonly target: 'master' | 'replica' | 'controller-leader' | 'namesrv';
+  /** `controllers`: all of them. */
+  readonly target: 'master' | 'replica' | 'controller-leader' | 'controllers' | 'namesrv';
   readonly how: 'dead' | 'partitioned' | 'slow';
+  /** As in the failure of a zone, it also hits the largest minority of the controllers, and all name servers but one. */
+  readonly withMinority?: boolean;
 }
 
 /** The columns of the coverage table. */
@@ -127,16 +130,11 @@ export function generateOperatorActions(prng: Prng, forMs: number, hasOtherGroup
 
 export function generateLastingFault(prng: Prng): LastingFault {
   const target = prng.pick([
-    'master',
-    'master',
-    'master',
-    'replica',
-    'replica',
-    'controller-leader',
-    'controller-leader',
-    'namesrv',
-  ] as const);
-  return { target, how: target === 'replica' && prng.chance(0.3) ? 'slow' : prng.pick(['dead', 'partitioned']) };
+    ...(['master', 'master', 'master', 'master', 'replica', 'replica'] as const),
+    ...(['controller-leader', 'controllers', 'controllers', 'namesrv'] as const),
+  ]);
+  const how = target !== 'controllers' && prng.chance(0.25) ? 'slow' : prng.pick(['dead', 'partitioned'] as const);
+  return { target, how, withMinority: prng.chance(0.5) };
 }
 
 function randomClockFault(prng: Prng): Fault {

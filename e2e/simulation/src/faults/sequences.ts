@@ -3,6 +3,9 @@ import type { Fault, PlannedFault } from './fault';
 
 // Faults that must follow each other within narrow windows, which independent draws rarely produce.
 
+/** How often a broker saves derived state and consumer offsets. */
+const SAVE_INTERVAL_MS = 5000;
+
 /** A fault, and how long after the previous one it comes. */
 type Step = readonly [afterMs: number, fault: Fault];
 
@@ -10,6 +13,7 @@ export interface Sequence {
   readonly faults: readonly PlannedFault[];
   /** When the producers stop, if they do before the last fault. */
   readonly loadMs?: number;
+  readonly restartAfterTruncationMs?: number;
 }
 
 /** The master dies while one slave lags behind the others. */
@@ -25,26 +29,29 @@ export function failoverWithLag(prng: Prng): Sequence {
   ]);
 }
 
-/** A master is replaced while it still writes. It truncates its log, is restarted soon after, and has to take over again. */
+/**
+ * A master is replaced while it still writes, and stays cut off until it has saved its state. It truncates its log, is
+ * restarted soon after, and has to take over again.
+ */
 export function failoverAndBack(prng: Prng): Sequence {
-  return schedule(prng, [
-    ...replaceWritingMaster(prng),
-    [prng.between(100, 1200), { kind: 'kill', target: 'replica', downMs: prng.between(1, 50) }],
-    [prng.between(200, 600), { kind: 'kill', target: 'master', downMs: prng.between(200, 1000) }],
+  const { faults } = schedule(prng, [
+    ...replaceWritingMaster(prng, SAVE_INTERVAL_MS + prng.between(500, 1500)),
+    [prng.between(1500, 3000), { kind: 'kill', target: 'master', downMs: prng.between(200, 1000) }],
   ]);
+  return { faults, restartAfterTruncationMs: prng.between(0, 1000) };
 }
 
 /** The same without the restart. Traffic ends early, so the log stays shorter than it was before the truncation. */
 export function quietFailoverAndBack(prng: Prng): Sequence {
-  const killMaster: Step = [prng.between(1500, 2500), { kind: 'kill', target: 'master', downMs: 200 }];
-  const { faults } = schedule(prng, [...replaceWritingMaster(prng), killMaster]);
-  return { faults, loadMs: (faults[0] as PlannedFault).atMs + prng.between(1100, 1300) };
+  const killMaster: Step = [prng.between(2000, 2500), { kind: 'kill', target: 'master', downMs: 200 }];
+  const { faults } = schedule(prng, [...replaceWritingMaster(prng, prng.between(1800, 2600)), killMaster]);
+  return { faults, loadMs: (faults[0] as PlannedFault).atMs + prng.between(650, 1000) };
 }
 
-const replaceWritingMaster = (prng: Prng): Step[] => [
+const replaceWritingMaster = (prng: Prng, cutOffMs: number): Step[] => [
   [prng.between(100, 400), { kind: 'isolate', target: 'master', from: 'brokers', direction: 'both' }],
   [0, { kind: 'isolate', target: 'master', from: 'controllers', direction: 'both' }],
-  [prng.between(2000, 3000), { kind: 'heal' }],
+  [cutOffMs, { kind: 'heal' }],
 ];
 
 function schedule(prng: Prng, steps: readonly Step[]): Sequence {

@@ -1,5 +1,5 @@
 import type { SimulatedCluster, SimulatedNode } from '@batonmq/testing';
-import type { Target } from './fault';
+import type { LastingFault, Target } from './fault';
 
 /** The node that has a role right now. @param random in [0, 1); selects among several */
 export function chooseNode(cluster: SimulatedCluster, target: Target, random: number): SimulatedNode {
@@ -21,6 +21,17 @@ export function chooseNode(cluster: SimulatedCluster, target: Target, random: nu
     default:
       return target satisfies never;
   }
+}
+
+/** The nodes that a lasting fault hits. A minority of the controllers includes their leader. */
+export function chooseNodes(cluster: SimulatedCluster, fault: LastingFault, random: number): SimulatedNode[] {
+  const { controllers, nameServers } = cluster;
+  const nodes = fault.target === 'controllers' ? [...controllers] : [chooseNode(cluster, fault.target, random)];
+  if (!fault.withMinority) return nodes;
+  const first = (count: number, all: readonly SimulatedNode[], target: Target): SimulatedNode[] =>
+    count > 0 ? [...new Set([chooseNode(cluster, target, random), ...all])].slice(0, count) : [];
+  const ofControllers = first((controllers.length - 1) >> 1, controllers, 'controller-leader');
+  return [...new Set([...nodes, ...ofControllers, ...first(nameServers.length - 1, nameServers, 'namesrv')])];
 }
 
 export function controllerLeader({ controllers }: SimulatedCluster): SimulatedNode | undefined {

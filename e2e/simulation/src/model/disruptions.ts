@@ -1,5 +1,4 @@
 import type { Fault } from '../faults/fault';
-import type { Hazard } from './guarantees';
 
 /** Consumer progress is copied to slaves every second. */
 const REPLICATION_LAG_MS = 2000;
@@ -42,7 +41,6 @@ export class Disruptions {
   /** Polls that bring `masterChanged` up to date. */
   readonly beforeEachCheck: (() => void)[] = [];
   private masterChangedMs = -1;
-  private forcedElectionMs = -1;
   private calmSinceMs = 0;
 
   constructor(private readonly now: () => number) {}
@@ -79,27 +77,31 @@ export class Disruptions {
     });
   }
 
-  /** Call on an election that the operator has allowed to lose messages. */
-  forcedElection(): void {
-    this.forcedElectionMs = this.now();
+  /** Whether a fault of one of these kinds hit the node in this period. */
+  began(kinds: readonly Fault['kind'][], nodeName: string, fromMs: number, toMs: number): boolean {
+    return this.on(kinds, nodeName).some((period) => period.fromMs >= fromMs && period.fromMs <= toMs);
   }
 
-  /** Whether this column of the table of guarantees applies to a record that was written at `fromMs`. */
-  hazardSince(fromMs: number, hazard: Hazard): boolean {
-    const periods = this.periods.filter(({ toMs, node }) => toMs >= fromMs && node?.kind !== 'namesrv');
-    switch (hazard) {
-      case 'planned-switch':
-        return periods.some(({ kind }) => PLANNED.includes(kind));
-      case 'failover':
-        return periods.some(({ kind }) => !PLANNED.includes(kind) && !KEEPS_MASTER.includes(kind));
-      case 'power-loss':
-        return periods.some((period) => period.kind === 'crash-all' && period.fromMs >= fromMs);
-      case 'forced-election':
-        // A deposed master goes on writing until it learns of the election.
-        return periods.some((period) => period.fromMs <= this.forcedElectionMs);
-      default:
-        return hazard satisfies never;
-    }
+  /** Whether a fault of one of these kinds was in effect on the node at this time. */
+  wasInEffect(kinds: readonly Fault['kind'][], nodeName: string, atMs: number): boolean {
+    return this.on(kinds, nodeName).some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs);
+  }
+
+  /**
+   * Whether a fault can have kept a master from handing over in a planned election at `atMs`: one of these brokers
+   * failed, or a controller could not ask the master in time.
+   */
+  mayPreventHandover(brokers: readonly (string | undefined)[], atMs: number): boolean {
+    return this.periods.some((period) => {
+      const { kind, node, toMs } = period;
+      if (toMs < atMs || PLANNED.includes(kind) || KEEPS_MASTER.includes(kind)) return false;
+      if (node?.kind === 'controller' && (kind === 'isolate' || kind === 'freeze')) return true;
+      return brokers.some((name) => name !== undefined && affects(period, name));
+    });
+  }
+
+  private on(kinds: readonly Fault['kind'][], nodeName: string): Period[] {
+    return this.periods.filter((period) => kinds.includes(period.kind) && affects(period, nodeName));
   }
 
   /** Call while a replica group has no master or several, and when its master changes or restarts. */

@@ -2,7 +2,8 @@ import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
 import { BROKER_NAME } from '@batonmq/testing';
 import { bodyOf, type History } from '../history';
 import type { Disruptions } from './disruptions';
-import { HAZARDS, type Guarantee, type Hazard } from './guarantees';
+import type { Guarantee, Hazard } from './guarantees';
+import { hazardsOf, type Election } from './hazards';
 import type { WrittenRecord, WrittenRecords } from './written-records';
 
 /**
@@ -11,6 +12,7 @@ import type { WrittenRecord, WrittenRecords } from './written-records';
  */
 export class Losses {
   private readonly lost: (WrittenRecord & { readonly hazards: readonly Hazard[] })[] = [];
+  private readonly elections: Election[] = [];
   private readonly lostPlaces = new Set<string>();
   private guarantee: Guarantee | undefined;
   private logs: readonly WrittenRecords[] = [];
@@ -21,6 +23,11 @@ export class Losses {
   allow(guarantee: Guarantee, logs: readonly WrittenRecords[]): void {
     this.guarantee = guarantee;
     this.logs = logs;
+  }
+
+  /** Call for each election that names a master, in order. */
+  elected(election: Election): void {
+    this.elections.push(election);
   }
 
   get count(): number {
@@ -79,8 +86,8 @@ export class Losses {
   /** Compares the log of each new master with what was written before. */
   update(): Losses['lost'] {
     for (const record of this.logs.flatMap((log) => log.takeDiscarded())) {
-      const hazards = (Object.keys(HAZARDS) as Hazard[]).filter(
-        (hazard) => this.guarantee?.loses[hazard] !== 'nothing' && this.disruptions.hazardSince(record.atMs, hazard),
+      const hazards = hazardsOf(record, this.elections, this.disruptions).filter(
+        (hazard) => this.guarantee?.loses[hazard] !== 'nothing',
       );
       if (hazards.length === 0) continue;
       this.lost.push({ ...record, hazards });

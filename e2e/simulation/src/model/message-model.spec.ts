@@ -14,6 +14,7 @@ function setUp() {
     disruptions,
     losses: new Losses(disruptions),
     fail,
+    expiredUntilMs: () => -1,
     note() {},
     eventually() {},
   });
@@ -58,6 +59,17 @@ it.each([
   disruptions.recovered();
   clock.ms += afterMs;
   for (let count = 0; count <= allowed; count++) deliver();
+  expect(fail).toHaveBeenCalledTimes(1);
+});
+
+it('each acknowledgement that a fault made fail explains one more duplicate', () => {
+  const { disruptions, fail, model, group, deliver } = setUp();
+  model.add();
+  disruptions.begin('kill');
+  for (let count = 0; count < 5; count++) group.acknowledge(deliver(), false);
+  for (let count = 0; count <= 3; count++) deliver();
+  expect(fail).not.toHaveBeenCalled();
+  deliver();
   expect(fail).toHaveBeenCalledTimes(1);
 });
 

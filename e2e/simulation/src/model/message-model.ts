@@ -20,7 +20,7 @@ export interface ModelMessage {
 export interface Consumption {
   readonly message: ModelMessage;
   deliveries: number;
-  /** Deliveries that the consumer failed on purpose. Each calls for one more delivery. */
+  /** Deliveries that the consumer failed on purpose, or could not acknowledge. Each calls for one more delivery. */
   failures: number;
   processed: boolean;
   /** When a commit or acknowledgement was first confirmed. */
@@ -33,7 +33,10 @@ const CLOCK_CATCH_UP_MS = 2000;
 /** Shorter than every request timeout and invisible time. */
 const PROMPT_MS = 1400;
 
-type Context = Pick<WorkloadContext, 'now' | 'fail' | 'note' | 'eventually' | 'disruptions' | 'losses' | 'name'>;
+type Context = Pick<
+  WorkloadContext,
+  'now' | 'fail' | 'note' | 'eventually' | 'disruptions' | 'losses' | 'name' | 'expiredUntilMs'
+>;
 
 /** The reference model of a topic: which messages each consumer group must, may and must not receive. */
 export class MessageModel {
@@ -115,8 +118,11 @@ export class GroupModel {
     if (known === undefined) fail('which was never sent');
     const message = known ?? { body, number: -1, sentMs: 0, state: 'unknown', notBeforeMs: 0 };
     if (!this.matches(message)) fail('which does not match its subscription');
-    if (context.now() < message.notBeforeMs && !context.disruptions.since(message.sentMs - CLOCK_CATCH_UP_MS, 'clock'))
-      fail('too early');
+    // The log is made to expire by moving the wall clocks, too.
+    const hasClockMoved = (): boolean =>
+      message.sentMs <= context.expiredUntilMs() ||
+      context.disruptions.since(message.sentMs - CLOCK_CATCH_UP_MS, 'clock');
+    if (context.now() < message.notBeforeMs && !hasClockMoved()) fail('too early');
 
     const consumption = this.consumptions.get(message) ?? newConsumption(message);
     this.consumptions.set(message, consumption);
@@ -135,6 +141,12 @@ export class GroupModel {
   commit(consumption: Consumption, withinMs = 0): void {
     consumption.processed = true;
     consumption.committedMs = Math.min(consumption.committedMs, this.context.now() + withinMs);
+  }
+
+  /** Records the outcome of a pop acknowledgement. One that a fault made fail calls for one more delivery. */
+  acknowledge(consumption: Consumption, isConfirmed: boolean): void {
+    if (isConfirmed) this.commit(consumption);
+    else if (this.context.disruptions.since(this.context.now())) consumption.failures++;
   }
 
   problems(): string[] {

@@ -21,6 +21,7 @@ const NEED_CONTROLLERS: readonly Setting[] = ['learner', 'unclean-elections', 'p
 const SLOW_SLAVE = { target: 'replica', how: 'slow' } as const;
 /** The workloads whose state a replica must have although it has not copied the older files of the log. */
 const WITHOUT_OLD_FILES = ['compaction', 'groups', 'users'];
+const WITH_DERIVED_STATE = ['timers', 'delay-levels', 'transactions', 'pop'];
 /** The workloads that check concurrent producers. */
 const AT_HIGH_RATE = ['replication', 'sends', 'timers', 'compaction', 'compaction'];
 
@@ -30,7 +31,7 @@ const AT_HIGH_RATE = ['replication', 'sends', 'timers', 'compaction', 'compactio
  */
 export function planScenario(seed: number): ScenarioPlan {
   const prng = new Prng(seed).split('deployment');
-  const steps = [drawReplication, drawFaultMix, drawSettings, drawSequence, drawLastingFault];
+  const steps = [drawReplication, drawFaultMix, drawSettings, drawSequence, drawLastingFault, drawRestarts];
   return steps.reduce((plan, step, index) => step(plan, prng.split(`step ${index}`)), planFeatures(seed));
 }
 
@@ -94,7 +95,10 @@ const APPLY: Record<keyof typeof DEPLOYMENT_SETTINGS, (plan: ScenarioPlan, prng:
     const rounds = plan.rounds.slice(0, 1).map((round) => {
       // Faults stall the producers, so the first half has none.
       const faults = round.faults.map((planned) => ({ ...planned, atMs: 750 * (1 + planned.atMs / round.durationMs) }));
-      return { ...round, durationMs: 1500, faults };
+      // What slaves derive from the log too slowly shows only when one of them takes over.
+      const fault = prng.pick<Fault>([{ kind: 'switch' }, { kind: 'kill', target: 'master', downMs: 200 }]);
+      const takeover = faults.length > 0 ? [{ atMs: prng.between(750, 1400), fault, random: prng.next() }] : [];
+      return { ...round, durationMs: 1500, faults: [...takeover, ...faults] };
     });
     const settings = plan.settings.filter((name) => name !== 'retention' && name !== 'idle');
     const fast = {
@@ -158,14 +162,19 @@ function drawSequence(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
   const sequence = draw(prng);
   const durationMs = (sequence.faults.at(-1) as PlannedFault).atMs + 200;
   const round = { ...sequence, durationMs, quiet: [] };
-  if (draw !== quietFailoverAndBack || plan.settings.includes('sync-from-last-file'))
-    return { ...plan, rounds: [...plan.rounds, round] };
+  if (plan.settings.includes('sync-from-last-file')) return { ...plan, rounds: [...plan.rounds, round] };
+  if (draw !== quietFailoverAndBack) {
+    // Replicas differ only in what is written during the sequence.
+    const added = draw === failoverWithLag ? 'replication' : prng.pick(WITH_DERIVED_STATE);
+    return { ...plan, workloads: [...new Set([...plan.workloads, added])], rounds: [...plan.rounds, round] };
+  }
+  const quiet = { ...round, quiet: plan.workloads.filter((name) => name !== 'replication') };
   // Only with the default timeouts and clients that keep their route does a replaced master go on writing.
   return {
     ...plan,
     settings: [...new Set<Setting>([...plan.settings, 'default-timeouts'])],
     workloads: [...new Set([...plan.workloads, 'replication'])],
-    rounds: [...plan.rounds, { ...round, quiet: plan.workloads.filter((name) => name !== 'replication') }],
+    rounds: prng.chance(0.7) ? [quiet, ...plan.rounds] : [...plan.rounds, quiet],
   };
 }
 
@@ -174,12 +183,21 @@ function drawLastingFault(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
   const { brokerProperties, brokers = 0, learners = 0 } = plan.cluster;
   // Only such a group both waits for a slow slave and can do without it.
   const waitsForAll = brokerProperties?.['allAckInSyncStateSet'] !== 'false' && brokers - learners > 2;
-  const isSlow = waitsForAll && prng.chance(0.5);
-  if (!isSlow && prng.chance(0.75)) return plan;
+  const isSlow = waitsForAll && prng.chance(0.6);
+  if (!isSlow && prng.chance(0.7)) return plan;
   const lasting = isSlow ? SLOW_SLAVE : generateLastingFault(prng);
   if (plan.settings.includes('classic') && lasting.target !== 'replica' && lasting.target !== 'namesrv') return plan;
   const round = { durationMs: 300, faults: [], quiet: [], lasting };
   return { ...plan, rounds: [...plan.rounds, round] };
+}
+
+function drawRestarts(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
+  const rounds = plan.rounds.map((round) =>
+    round.faults.length > 0 && prng.chance(0.25)
+      ? { restartAfterTruncationMs: prng.between(0, 1000), ...round }
+      : round,
+  );
+  return { ...plan, rounds };
 }
 
 const hasFaults = ({ rounds }: ScenarioPlan): boolean => rounds.some(({ faults }) => faults.length > 0);

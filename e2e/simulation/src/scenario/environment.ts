@@ -7,7 +7,7 @@ import { guaranteeOf } from '../model/guarantees';
 import { Losses } from '../model/losses';
 import { WrittenRecords } from '../model/written-records';
 import type { Workload } from '../workloads/workload';
-import { awaitsFailedMember, isExpectedErrorLog } from './error-logs';
+import { ErrorLogs, awaitsFailedMember } from './error-logs';
 import type { ScenarioPlan } from './scenario-plan';
 import { CLUSTER_USER, RETENTION_HOURS, SECOND_GROUP, type Setting } from './settings';
 import { LATE_SLAVE_RETURNS_MS, recoveryLimitMs, type Timeouts } from './time-limits';
@@ -42,7 +42,7 @@ export class Environment {
   /** One for each of `groups`. */
   readonly logs: WrittenRecords[];
   readonly violations = new Set<string>();
-  readonly allowedErrorLogs: RegExp[] = [];
+  readonly errorLogs = new ErrorLogs(this.disruptions, () => this.cluster.world.now());
   /** Messages sent before this virtual time may have expired. */
   expiredUntilMs = -1;
   private brokerConfig: Broker['core']['config'] | undefined;
@@ -65,14 +65,14 @@ export class Environment {
       brokerProperties: {
         ...BROKER_PROPERTIES,
         ...(this.has('acl') && ACL_PROPERTIES),
+        ...(this.has('no-key-index') && { messageIndexEnable: 'false' }),
         ...(this.has('retention') && { fileReservedTime: String(RETENTION_HOURS), deleteFileBatchMax: '1000' }),
         ...Object.fromEntries(workloads.flatMap(({ brokerProperties = {} }) => Object.entries(brokerProperties))),
         ...plan.cluster.brokerProperties,
       },
       onErrorLog: (line) => {
-        const isAllowed = this.allowedErrorLogs.some((pattern) => pattern.test(line));
         if (Number(this.brokerConfig?.inSyncReplicas) > 1 && awaitsFailedMember(line, this.disruptions)) return;
-        if (!isAllowed && !isExpectedErrorLog(line, this.disruptions)) this.fail(`error log: ${line}`);
+        if (!this.errorLogs.isExpected(line)) this.fail(`error log: ${line}`);
       },
     });
     this.groups.set(BROKER_NAME, this.cluster.brokers);
@@ -118,6 +118,7 @@ export class Environment {
         for (;;) {
           await this.sleep(this.isPaused ? 1000 : POLL_MS).then(poll);
           this.losses.update();
+          for (const log of this.logs) log.pollSyncs();
         }
       })();
     }

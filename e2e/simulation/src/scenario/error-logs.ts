@@ -16,6 +16,8 @@ const DELAYS: readonly Fault['kind'][] = ['isolate', 'split', 'freeze'];
 const CLOCK_WENT_BACK = /the clock went back|clock stepped back/;
 
 const EXPECTED: readonly Expected[] = [
+  // Injected errors carry this mark.
+  { line: /\(simulated\)/, own: DISK },
   // A role assignment that a partition delayed is rejected.
   { line: /the controller reports epoch \d+, this log has seen/, any: DELAYS },
   // The controllers failed right after an election.
@@ -45,16 +47,41 @@ export function awaitsFailedMember(line: string, disruptions: Disruptions): bool
   return line.includes('could not be confirmed') && failures.some((kind) => disruptions.isInEffect(kind));
 }
 
-/** @param line starts with the name of the machine and a colon */
-export function isExpectedErrorLog(line: string, disruptions: Disruptions): boolean {
-  // Injected errors carry this mark, and only the faulty node gets them.
-  if (line.includes('(simulated)')) return true;
-  // The timestamps of a clock that was ahead stay in the log of every replica.
-  if (CLOCK_WENT_BACK.test(line)) return disruptions.since(0, 'clock');
-  const node = line.slice(0, line.indexOf(':'));
-  return EXPECTED.some(
-    ({ line: pattern, own = [], any = [] }) =>
-      pattern.test(line) &&
-      (own.some((kind) => disruptions.isInEffect(kind, node)) || any.some((kind) => disruptions.isInEffect(kind))),
-  );
+/** Decides which error-level lines a fault explains, on which node and until when. */
+export class ErrorLogs {
+  private readonly excuses: { readonly line: RegExp; readonly isExplained: (node: string) => boolean }[] = [];
+  /** By broker: until when its clock may be behind its log. */
+  private readonly behindUntilMs = new Map<string, number>();
+
+  constructor(
+    private readonly disruptions: Disruptions,
+    private readonly now: () => number,
+  ) {
+    this.expect(CLOCK_WENT_BACK, (node) => now() <= (this.behindUntilMs.get(node) ?? -1));
+  }
+
+  /** For faults that a workload injects. @param isExplained asked when a matching line is logged */
+  expect(line: RegExp, isExplained: (node: string) => boolean): void {
+    this.excuses.push({ line, isExplained });
+  }
+
+  /** The timestamps of a clock that was ahead reach the log of every replica, where they are in the future for that long. */
+  clockJumped({ aheadMs, ms }: Extract<Fault, { kind: 'clock' }>, broker: string, replicas: readonly string[]): void {
+    for (const name of aheadMs > 0 ? replicas : [broker]) {
+      const fromMs = Math.max(this.now(), this.behindUntilMs.get(name) ?? 0);
+      this.behindUntilMs.set(name, fromMs + ms + Math.max(0, aheadMs));
+    }
+  }
+
+  /** @param line starts with the name of the machine and a colon */
+  isExpected(line: string): boolean {
+    const { disruptions } = this;
+    const node = line.slice(0, line.indexOf(':'));
+    if (this.excuses.some(({ line: pattern, isExplained }) => pattern.test(line) && isExplained(node))) return true;
+    return EXPECTED.some(
+      ({ line: pattern, own = [], any = [] }) =>
+        pattern.test(line) &&
+        (own.some((kind) => disruptions.isInEffect(kind, node)) || any.some((kind) => disruptions.isInEffect(kind))),
+    );
+  }
 }

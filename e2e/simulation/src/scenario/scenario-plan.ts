@@ -12,6 +12,8 @@ export interface Round {
   readonly quiet: readonly string[];
   /** When the producers stop; by default, during the recovery. */
   readonly loadMs?: number;
+  /** The first broker that truncates its log in this round or its recovery is restarted this much later. */
+  readonly restartAfterTruncationMs?: number;
   /** How long clients are silent before this round. */
   readonly pauseMs?: number;
   /** Follows `durationMs`, and heals only after the group has shown that it serves despite it. */

@@ -1,5 +1,5 @@
 import { textOf } from '@batonmq/host';
-import type { SimulatedCluster } from '@batonmq/testing';
+import type { SimulatedCluster, SimulatedNode } from '@batonmq/testing';
 import { allChecks, masterChecks } from '../checks/all-checks';
 import { firstFew, type Check } from '../checks/check';
 import { controllersConverged, watchControllers } from '../checks/controllers-agree';
@@ -7,6 +7,7 @@ import { watchDerivedState } from '../checks/derived-state-agrees';
 import { readReplica } from '../checks/final-state';
 import { observeBrokerAcks } from '../checks/observe-broker-acks';
 import { watchElections } from '../checks/watch-elections';
+import type { Fault } from '../faults/fault';
 import { FaultRunner } from '../faults/fault-runner';
 import { workloads } from '../workloads';
 import { replication } from '../workloads/replication';
@@ -122,17 +123,16 @@ class Scenario {
     }
   }
 
-  private async runRound({ durationMs, faults, quiet, loadMs, lasting }: Round): Promise<void> {
+  private async runRound(round: Round): Promise<void> {
+    const { durationMs, faults, quiet, loadMs, lasting, restartAfterTruncationMs } = round;
     const { environment } = this;
     const { cluster, disruptions } = environment;
-    const runner = new FaultRunner(cluster, environment.clientMachines, ({ kind }, node) => {
-      this.faults++;
-      disruptions.begin(kind, node);
-      for (const feature of this.features) this.encounters.push([feature, kind]);
-    });
+    const runner = new FaultRunner(cluster, environment.clientMachines, (fault, node) => this.noteFault(fault, node));
     cluster.world.note('phase: load');
     for (const { name, traffic } of this.contexts.keys()) traffic.enter(quiet.includes(name) ? 'drain' : 'load');
     runner.start(faults);
+    const disarm =
+      restartAfterTruncationMs === undefined ? undefined : runner.restartAfterTruncation(restartAfterTruncationMs);
     if (loadMs !== undefined) cluster.world.after(loadMs, () => this.enter('drain'));
     await environment.sleep(durationMs);
     if (lasting !== undefined) {
@@ -152,6 +152,7 @@ class Scenario {
       return runner.isIdle();
     });
     stopLoad();
+    disarm?.();
     this.enter('probe');
     // A restarted name server has no routes until the brokers register again.
     const { registerNameServerPeriod } = environment.timeouts;
@@ -161,6 +162,17 @@ class Scenario {
     await environment.untilHealthy('the group is complete again');
     disruptions.recovered();
     this.enter('drain');
+  }
+
+  private noteFault(fault: Fault, node: SimulatedNode): void {
+    const { disruptions, errorLogs, groups } = this.environment;
+    this.faults++;
+    disruptions.begin(fault.kind, node);
+    for (const feature of this.features) this.encounters.push([feature, fault.kind]);
+    const replicas = [...groups.values()]
+      .map((nodes) => nodes.map(({ name }) => name))
+      .find((names) => names.includes(node.name));
+    if (fault.kind === 'clock' && replicas !== undefined) errorLogs.clockJumped(fault, node.name, replicas);
   }
 
   private async betweenRounds(): Promise<void> {

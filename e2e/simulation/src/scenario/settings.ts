@@ -7,6 +7,8 @@ export const SETTINGS = {
   'two-groups': 0.12,
   /** Consecutive messages share their UNIQ_KEY. */
   'reused-keys': 0.4,
+  /** `messageIndexEnable=false`: no guarantee may rest on the key index. */
+  'no-key-index': 0.15,
   /** The log expires between two rounds. */
   retention: 0.15,
   /** Clients fall silent between two rounds. */
@@ -26,7 +28,7 @@ export const DEPLOYMENT_SETTINGS = {
   'tiny-limits': 0.15,
   'sync-from-last-file': 0.04,
   /** One workload sends 1,000 to 2,000 messages a second. */
-  'high-rate': 0.03,
+  'high-rate': 0.08,
   /** Roles are configured, and there are no controllers. */
   classic: 0.06,
   /** An hour passes between two rounds, twice. It costs as much as 40 other seeds. */

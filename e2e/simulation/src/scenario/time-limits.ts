@@ -24,11 +24,12 @@ const LATE_SLAVE_LEAVES_MS = 5000;
 export const LATE_SLAVE_RETURNS_MS = 30_000;
 
 /** The time to detect a lasting fault, and to act on it. */
-export function serviceLimitMs({ target, how }: LastingFault, timeouts: Timeouts): number {
-  if (how === 'slow') return LATE_SLAVE_LEAVES_MS;
-  if (target === 'master') return masterSilenceMs(timeouts) + ROUND_TRIPS_MS;
-  if (target === 'replica') return timeouts.haMaxTimeSlaveNotCatchup + ROUND_TRIPS_MS;
-  return raftElectionMs(timeouts) + ROUND_TRIPS_MS;
+export function serviceLimitMs({ target, how, withMinority }: LastingFault, timeouts: Timeouts): number {
+  if (how === 'slow') return LATE_SLAVE_LEAVES_MS + (withMinority ? ROUND_TRIPS_MS : 0);
+  if (target !== 'master' && target !== 'replica') return raftElectionMs(timeouts) + ROUND_TRIPS_MS;
+  const detectionMs = target === 'master' ? masterSilenceMs(timeouts) : timeouts.haMaxTimeSlaveNotCatchup;
+  // The controllers first elect a leader, and a broker may ask one that does not respond.
+  return detectionMs + ROUND_TRIPS_MS + (withMinority ? raftElectionMs(timeouts) + REQUEST_TIMEOUT_MS : 0);
 }
 
 /**

@@ -80,8 +80,9 @@ export class WorkloadContext {
     this.cluster.world.note(`${this.name}: ${text}`);
   }
 
-  allowErrorLogs(pattern: RegExp): void {
-    this.environment.allowedErrorLogs.push(pattern);
+  /** Accepts matching error-level lines of a node for as long as `isExplained` says so. */
+  expectErrorLogs(line: RegExp, isExplained: (node: string) => boolean): void {
+    this.environment.errorLogs.expect(line, isExplained);
   }
 
   /** Turns a rejection into undefined. Until the first fault, a rejection is a violation. */

@@ -45,7 +45,7 @@ export const fifoPop: Workload = {
         firstUnprocessed = Math.max(firstUnprocessed, message.queueOffset + 1);
         consumption.processed = true;
         failed = !(await client.call(RequestCode.ACK_MESSAGE, receipt)).ok;
-        if (!failed) model.commit(consumption);
+        model.acknowledge(consumption, !failed);
       }
     };
     context.consume(consume);

@@ -15,7 +15,8 @@ export const repair: Workload = {
     const { cluster, random } = context;
     const topic = await TestTopic.create(context);
     const stored: { readonly body: string; readonly offset: number }[] = [];
-    context.allowErrorLogs(/commit log is corrupt|corrupt range in the commit log/);
+    let corrupted: string | undefined;
+    context.expectErrorLogs(/commit log is corrupt|corrupt range in the commit log/, (node) => node === corrupted);
     context.produce(600, async () => {
       const message = topic.model.add('repairable');
       const { ok, fields } = await topic.send(message);
@@ -34,10 +35,12 @@ export const repair: Workload = {
       const find = (): number => files.readAll(path)?.indexOf(body, position) ?? -1;
       const at = find();
       if (at < 0) throw new Error(`${body} is not in the log of ${name}`);
+      corrupted = name;
       const file = files.open(path, 'write');
       file.writeSync(Buffer.from('?'), 0, 1, at);
       file.close();
       await context.until(`${name} repairs ${body}`, () => find() === at);
+      corrupted = undefined;
     });
   },
 };

@@ -5,13 +5,16 @@ import { BROKER_NAME } from '@batonmq/testing';
 import { popMessages } from '../clients/pop-consumer';
 import { TestTopic } from '../clients/test-topic';
 import type { WireClient } from '../clients/wire-client';
-import { OBJECT_STORE_FAULTS, SimulatedObjectStore } from '../faults/simulated-object-store';
+import { OBJECT_STORE_FAULTS, SimulatedObjectStore, type ObjectStoreFault } from '../faults/simulated-object-store';
 import type { WorkloadContext } from '../scenario/workload-context';
 import type { Workload } from './workload';
 
 const QUEUES = 2;
 /** Makes a few messages fill a commit log file. */
 const PADDING = 'x'.repeat(1500);
+
+/** An upload reads its objects back within this time, also if its broker is paused meanwhile. */
+const UPLOAD_MS = 8000;
 
 interface Sent {
   readonly body: string;
@@ -66,12 +69,22 @@ export const tiered: Workload = {
 
 function injectFaults(context: WorkloadContext, store: SimulatedObjectStore): void {
   const { random } = context;
-  context.allowErrorLogs(/tiered storage failed .*(fails its checksum|incomplete frame|did not read back)/);
+  const lastMs = new Map<ObjectStoreFault, number>();
+  const isRecent = (fault: ObjectStoreFault): boolean => context.now() <= (lastMs.get(fault) ?? -Infinity) + UPLOAD_MS;
+  const isBroker = (node: string): boolean => node.startsWith('broker-');
+  context.expectErrorLogs(
+    /tiered storage failed .*(fails its checksum|incomplete frame|did not read back)/,
+    (node) => isBroker(node) && isRecent('corrupting'),
+  );
+  for (const fault of OBJECT_STORE_FAULTS)
+    context.expectErrorLogs(new RegExp(`${fault} \\(simulated\\)`), (node) => isBroker(node) && isRecent(fault));
   context.consume(async () => {
     if (!context.isLoaded() || !context.disruptions.since(0) || random.chance(0.5)) return;
-    store.fault = random.pick(OBJECT_STORE_FAULTS);
-    context.note(`the object store is ${store.fault}`);
-    await context.sleep(random.between(100, 1500));
+    const [fault, ms] = [random.pick(OBJECT_STORE_FAULTS), random.between(100, 1500)];
+    store.fault = fault;
+    lastMs.set(fault, context.now() + ms);
+    context.note(`the object store is ${fault}`);
+    await context.sleep(ms);
     store.fault = undefined;
   });
 }
@@ -147,7 +160,8 @@ async function unreadable(context: WorkloadContext, reader: WireClient, sent: re
     const range = { maxNum: 32, beginTimestamp: 0, endTimestamp: Number.MAX_SAFE_INTEGER };
     // A power loss can drop keys from the local index (docs/durability.md), but not from an uploaded one.
     const isLocal = oldest.logOffset >= (service?.core.store.log.minOffset() ?? Infinity);
-    const mayLackKey = isLocal && (context.disruptions.since(0, 'crash') || context.disruptions.since(0, 'crash-all'));
+    const hasLostPower = context.disruptions.since(0, 'crash') || context.disruptions.since(0, 'crash-all');
+    const mayLackKey = context.has('no-key-index') || (isLocal && hasLostPower);
     const lookups = {
       id: await admin.call(RequestCode.VIEW_MESSAGE_BY_ID, { topic, offset: oldest.logOffset }),
       ...(!mayLackKey && { key: await admin.call(RequestCode.QUERY_MESSAGE, { topic, key: oldest.body, ...range }) }),

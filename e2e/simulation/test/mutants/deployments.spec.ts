@@ -1,7 +1,6 @@
 import type { Broker } from '@batonmq/broker';
 import type { SimulatedCluster } from '@batonmq/testing';
-import { planScenario, runScenario, type ScenarioPlan } from '../../src';
-import { deploymentMutants } from './deployment-mutants';
+import { deploymentMutants, detect, runScenario, type ScenarioPlan } from '../../src';
 
 type Round = ScenarioPlan['rounds'][number];
 
@@ -45,6 +44,30 @@ describe('a master that dies while it is cut off from its slaves', () => {
   });
 });
 
+describe('with inSyncReplicas=1, a new master that discards what it had copied is detected', () => {
+  const slowController = { kind: 'slow-disk', target: 'controller', ms: 5 } as const;
+
+  it.each([{ kind: 'kill', target: 'master', downMs: 500 }, { kind: 'switch' }] as const)(
+    'after a $kind',
+    async (fault) => {
+      const faults = [
+        { atMs: 100, random: 0, fault: slowController },
+        { atMs: 900, random: 0, fault },
+      ];
+      const discardOnTakeover = inBrokers(({ store }) => {
+        store.log.truncateIncompleteTail = async () => {
+          const end = store.log.maxOffset();
+          const point = end === 0 ? 0 : store.logOffsetOf('replication', 0, 0);
+          if (point < end) await store.log.truncate(point);
+          return store.log.maxOffset();
+        };
+      });
+      const { violations } = await runScenario(planOf(1, { faults }), discardOnTakeover);
+      expect(violations).toContainEqual(expect.stringMatching(/is lost$/));
+    },
+  );
+});
+
 it('detected: an election that no fault calls for', async () => {
   const { violations } = await runScenario(planOf(2, {}), (cluster) => {
     const restartMaster = (): void => {
@@ -60,12 +83,6 @@ it('detected: an election that no fault calls for', async () => {
 const SEEDS = 200;
 
 it.each(deploymentMutants)(`detected within ${SEEDS} seeds: $name`, async (mutant) => {
-  for (let index = 0; index < SEEDS; index++) {
-    const plan = { ...planScenario(1 + ((mutant.seed - 1 + index) % SEEDS)), drainLimitMs: 20_000 };
-    if (plan.settings.includes('hours') || !mutant.isPromising(plan)) continue;
-    const { violations } = await runScenario(plan, inBrokers(mutant.mutate));
-    if (!violations.some((line) => mutant.detectedBy.test(line))) continue;
-    if ((await runScenario(plan)).violations.length === 0) return;
-  }
-  throw new Error('no seed fails with the mutant and passes without it');
+  const seeds = Array.from({ length: SEEDS }, (_, index) => 1 + ((mutant.seed - 1 + index) % SEEDS));
+  expect(await detect(mutant, seeds)).toBeDefined();
 });

@@ -1,0 +1,146 @@
+import type { Broker } from '@batonmq/broker';
+import { QueueCopier } from '@batonmq/broker/internals';
+import type { Scope } from '@batonmq/host';
+import { RequestCode } from '@batonmq/remoting';
+import type { ScenarioPlan } from '../scenario/scenario-plan';
+
+/** A bug that BatonMQ once had, and that shows only with certain settings, rates or lasting faults. */
+export interface DeploymentMutant {
+  readonly name: string;
+  /** A seed that detects it. Its test starts there, and tries others if the draws have changed. */
+  readonly seed: number;
+  /** Other seeds are skipped to save time. */
+  readonly isPromising: (plan: ScenarioPlan) => boolean;
+  readonly mutate: (broker: Broker) => void;
+  /** For objects that a broker does not expose: patches their class for one run. @returns undoes that */
+  readonly patch?: () => () => void;
+  readonly detectedBy: RegExp;
+}
+
+interface Mastership {
+  isCutOff(): boolean;
+  msSinceContact(): number;
+  set: { options: { lateMs: number } };
+}
+interface Roles {
+  readonly watch: { start(): void };
+  readonly deps: { createMastership(scope: Scope): Mastership };
+}
+
+interface Snapshots {
+  load(): void;
+  isTrueOfLog(saved: { readonly appliedTo: number; readonly progressAt: number }): boolean;
+  readonly file: { remove(): void };
+}
+
+const rolesOf = ({ replication }: Broker): Roles => (replication as unknown as { roles: Roles }).roles;
+
+function inMasterships(broker: Broker, mutate: (mastership: Mastership) => void): void {
+  const { deps } = rolesOf(broker);
+  const create = deps.createMastership.bind(deps);
+  deps.createMastership = (scope) => {
+    const mastership = create(scope);
+    mutate(mastership);
+    return mastership;
+  };
+}
+
+/** How many members have an acknowledged message; Infinity for all, and 0 without controllers. */
+function copiesOf({ cluster: { classic, brokerProperties: keys = {} } }: ScenarioPlan): number {
+  if (classic !== undefined) return 0;
+  return keys['allAckInSyncStateSet'] === 'false' ? Number(keys['inSyncReplicas']) : Infinity;
+}
+const membersOf = ({ cluster: { brokers = 0, learners = 0 } }: ScenarioPlan): number => brokers - learners;
+const lastingOf = ({ rounds }: ScenarioPlan) => rounds.at(-1)?.lasting;
+
+export const deploymentMutants: readonly DeploymentMutant[] = [
+  {
+    name: 'a timer of a former master raises the confirm offset above its truncated log',
+    seed: 13,
+    isPromising: (plan) => copiesOf(plan) === 1 && plan.rounds.some(({ loadMs }) => loadMs !== undefined),
+    mutate: (broker) =>
+      inMasterships(broker, (mastership) => {
+        const { scope } = mastership as unknown as { scope: Scope };
+        const timers = { ...scope.timers, after: broker.core.host.timers.after };
+        const outliving = new Proxy(scope, {
+          get: (target, key) => {
+            const value: unknown = key === 'hasEnded' ? false : key === 'timers' ? timers : Reflect.get(target, key);
+            return typeof value === 'function' ? (value.bind(target) as unknown) : value;
+          },
+        });
+        Object.assign(mastership, { scope: outliving });
+      }),
+    detectedBy: /the confirm offset \d+ is beyond the log end/,
+  },
+  {
+    name: 'a master stops serving when it has not heard from a controller',
+    seed: 26,
+    isPromising: (plan) => lastingOf(plan)?.target.startsWith('controller') === true,
+    mutate: (broker) =>
+      inMasterships(broker, (mastership) => {
+        mastership.isCutOff = () => mastership.msSinceContact() > broker.core.config.controllerHeartBeatTimeoutMills;
+      }),
+    detectedBy: /^unavailable .* controller/,
+  },
+  {
+    name: 'a truncation rewinds derived state only in memory, and the next start believes what was saved',
+    seed: 12,
+    isPromising: (plan) => copiesOf(plan) === 1 && plan.rounds.some((round) => 'restartAfterTruncationMs' in round),
+    mutate: ({ core: { state }, store }) => {
+      const { states } = state as unknown as { states: Map<string, { snapshots: Snapshots }> };
+      for (const { snapshots } of states.values()) {
+        const load = snapshots.load.bind(snapshots);
+        let loads = 0;
+        snapshots.file.remove = () => {};
+        snapshots.isTrueOfLog = (saved) =>
+          loads === 1 && Math.max(saved.appliedTo, saved.progressAt) <= store.log.maxOffset();
+        snapshots.load = () => {
+          loads++;
+          load();
+        };
+      }
+    },
+    detectedBy: /^derived state: |failed to update derived state|never received confirmed message|was not redelivered/,
+  },
+  {
+    name: 'an election with inSyncReplicas=2 goes by heartbeats',
+    seed: 19,
+    isPromising: (plan) => copiesOf(plan) === 2 && membersOf(plan) > 2,
+    mutate: ({ core: { remoting } }) => {
+      const invoke = remoting.invoke.bind(remoting);
+      remoting.invoke = (address, request, ...rest) => {
+        if (request.code !== RequestCode.CONTROLLER_REGISTER_BROKER) return invoke(address, request, ...rest);
+        return invoke(address, { ...request, header: { ...request.header, ackReplicas: undefined } }, ...rest);
+      };
+    },
+    detectedBy: /is lost$|never received confirmed message|was consumed$/,
+  },
+  {
+    name: 'compacted queues copy at most 256 messages a second',
+    seed: 17,
+    isPromising: ({ settings, workloads }) => settings.includes('high-rate') && workloads.includes('compaction'),
+    mutate: ({ store }) => {
+      const scan = store.scan.bind(store);
+      store.scan = (topic, queueId, offset, count, ...rest) =>
+        scan(topic, queueId, offset, topic === 'compaction' ? 32 : count, ...rest);
+    },
+    patch: () => {
+      const { prototype } = QueueCopier;
+      const original = Object.getOwnPropertyDescriptor(prototype, 'catchUp') as PropertyDescriptor;
+      prototype.catchUp = function (this: QueueCopier, ...queue) {
+        (original.value as QueueCopier['catchUp']).apply(this, queue);
+        return false;
+      };
+      return () => void Object.defineProperty(prototype, 'catchUp', original);
+    },
+    detectedBy: /^compaction: .* was moved back/,
+  },
+  {
+    name: 'a slave that is always late stays in the SyncStateSet',
+    seed: 78,
+    isPromising: (plan) =>
+      copiesOf(plan) === Infinity && lastingOf(plan)?.how === 'slow' && lastingOf(plan)?.target === 'replica',
+    mutate: (broker) => inMasterships(broker, ({ set }) => void (set.options.lateMs = 0)),
+    detectedBy: /^unavailable .* the median send takes/,
+  },
+];

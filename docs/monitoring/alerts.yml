@@ -62,6 +62,15 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations: { summary: '{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left' }
+      - alert: BatonMQLogDamaged
+        expr: batonmq_storage_damaged_ranges > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: 'no replica has repaired the commit log of {{ $labels.instance }}: run mqadmin doctor' }
+      - alert: BatonMQDiskCorruptsData
+        expr: increase(batonmq_storage_repairs_total[1h]) > 0
+        labels: { severity: warning }
+        annotations: { summary: '{{ $labels.instance }} has repaired corrupt data: check its disk' }
       - alert: BatonMQTieredStorageFailing
         expr: batonmq_tiered_failing == 1
         for: 6m

@@ -1,5 +1,5 @@
-import { Requests, type EpochCache, type HaStatus } from '@batonmq/protocol';
-import type { Reply } from '@batonmq/remoting';
+import { Requests, type Damage, type EpochCache, type HaStatus } from '@batonmq/protocol';
+import { decodeReply, type Reply } from '@batonmq/remoting';
 import { readProperties, type AdminRpc } from './admin-rpc';
 import { mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';
 import { summarize, type BrokerOverview } from './broker-status';
@@ -112,6 +112,23 @@ export class BrokerAdmin {
     await this.rpc.invoke(address, 'deleting old logs', {
       ...Requests.DeleteExpiredCommitLog.request({}),
       timeoutMs: 30_000,
+    });
+  }
+
+  /** The corrupt ranges that a BatonMQ broker knows in its commit log, and their messages. */
+  async damage(address: string): Promise<Damage> {
+    const response = await this.rpc.invoke(address, 'the damage', {
+      ...Requests.GetDamage.request({}),
+      timeoutMs: 30_000,
+    });
+    return decodeReply(Requests.GetDamage, response).body;
+  }
+
+  /** Gives up the messages of the corrupt range that begins at a commit log offset, on one broker. Irreversible. */
+  async giveUpDamage(address: string, offset: number): Promise<void> {
+    await this.rpc.invoke(address, 'giving up damage', {
+      ...Requests.GiveUpDamage.request({ offset }),
+      timeoutMs: 60_000,
     });
   }
 

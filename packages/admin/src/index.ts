@@ -24,6 +24,7 @@ export type {
   ConsumerRunningInfo,
   Election,
   ElectionPreview,
+  Damage,
   EpochCache,
   GroupConfig,
   HaStatus,

@@ -8,6 +8,10 @@ export type HaErrorCode =
   | 'HA_STALE_MASTER'
   /** Own and master's epochs have no entry in common. */
   | 'HA_NO_COMMON_EPOCH'
+  /** The epochs match, but the records differ: the logs are from different installations. */
+  | 'HA_FOREIGN_HISTORY'
+  /** A setting that replicas must share differs from the master's. */
+  | 'HA_SETTINGS_DIFFER'
   /** Following the master would truncate confirmed messages. */
   | 'HA_TRUNCATE_BELOW_CONFIRM'
   /** The master's retention has deleted the log that a slave needs next. */

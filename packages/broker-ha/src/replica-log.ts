@@ -20,11 +20,15 @@ export interface ReplicaLog {
   /** Allows dispatch up to `offset`. */
   setConfirmOffset(offset: number): void;
   /**
-   * One contiguous slice from `offset`, at most `maxBytes`, never across a file; undefined where there are no bytes.
+   * One contiguous slice from `offset`, at most `maxBytes`, never across a file; undefined where there are no bytes,
+   * or damaged ones.
    * The bytes must not change until `release` is called, which happens at most once and possibly never.
    */
   borrow(offset: number, maxBytes: number): { bytes: Buffer; release?: (() => void) | undefined } | undefined;
-  /** Appends replicated bytes at the log end (anywhere if the log is empty). `bytes` is valid only during the call. */
+  /**
+   * Appends replicated bytes at the log end (anywhere if the log is empty). `bytes` is valid only during the call.
+   * @throws if they are not valid records; nothing is appended then
+   */
   append(offset: number, bytes: Buffer): void;
   /**
    * Durably truncates the log, consume queues and offset table to `offset`.
@@ -33,6 +37,12 @@ export interface ReplicaLog {
   truncate(offset: number): Promise<void>;
   /** Makes all appended data durable. Called before the SyncStateSet shrinks. */
   sync?(): Promise<void>;
+  /** CRC-32 of the last record that starts before `offset`; undefined if that record is expired or damaged. */
+  checksumBefore?(offset: number): number | undefined;
+  /** Whether the last broker that used the store before this process was BatonMQ. */
+  wasOurs?(): boolean;
+  /** Whether the log has damage that is not repaired yet. */
+  isDamaged?(): boolean;
   /** The error that currently prevents writes, if any. */
   failure?(): Error | undefined;
   /** How long pending messages have been waiting for the disk. */

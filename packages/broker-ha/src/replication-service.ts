@@ -1,6 +1,6 @@
 import { textOf, type Cancel, type Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import { ResponseCode, type RemotingClient, type RemotingCommand, type Response } from '@batonmq/remoting';
+import { ResponseCode, decodeReply, type RemotingClient, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { ControllerRemoting } from './controller/controller-client';
 import { ControllerSession } from './controller/controller-session';
 import { LogReporter } from './controller/log-reporter';
@@ -15,6 +15,7 @@ import type { ReplicaGroup, ReplicationState } from './replica-group';
 import type { ReplicaLog } from './replica-log';
 import { HaClient, type HaInfo } from './replication/ha-client';
 import { HaServer } from './replication/ha-server';
+import { matchingReplicas } from './replication/matching-replicas';
 import { PlaintextPolicy } from './replication/plaintext-policy';
 import { HaAddressPusher } from './replication/ha-address-pusher';
 import { ReplicaProbe } from './replication/replica-probe';
@@ -46,7 +47,7 @@ const PRUNE_EPOCHS_MS = 10_000;
  */
 export class ReplicationService implements ReplicaGroup {
   /** The replicas of this group as registered with the controllers. */
-  readonly replicas: Pick<ReplicaAddresses, 'memberAt'>;
+  readonly replicas: Pick<ReplicaAddresses, 'memberAt' | 'others' | 'refresh'>;
   private readonly epochs: EpochFile;
   private readonly declined: DeclinedElection;
   private readonly server: HaServer;
@@ -91,6 +92,11 @@ export class ReplicationService implements ReplicaGroup {
     this.plaintextPolicy = new PlaintextPolicy(host.network, remoting);
     this.client = new HaClient(host, options, log, this.epochs, () => this.session.brokerId, {
       fetchHaInfo: (address) => this.fetchHaInfo(address),
+      fetchChecksum: async (address, commonOffset) => {
+        const request = Requests.ExchangeBrokerHaInfo.request({ commonOffset });
+        const response = await remoting.invoke(address, request, FIND_HA_ADDRESS_MS);
+        return decodeReply(Requests.ExchangeBrokerHaInfo, response).header.commonChecksum;
+      },
       securityFor: (haAddress, address) => this.plaintextPolicy.securityFor(haAddress, address),
       isComplete: (uncopiedBytes) => this.listener?.isComplete?.(uncopiedBytes) ?? true,
       guaranteedEnd: () =>
@@ -177,7 +183,7 @@ export class ReplicationService implements ReplicaGroup {
   async start(): Promise<void> {
     this.requireListener();
     this.startedMs = this.host.clock.monotonicMs();
-    this.epochs.load();
+    this.epochs.load(this.log.wasOurs?.());
     this.declined.load();
     this.epochs.truncateSuffix(this.log.maxOffset());
     await this.server.start();
@@ -330,7 +336,8 @@ export class ReplicationService implements ReplicaGroup {
    * a `linkProof`, a slave echoes it on its HA connection to prove that it owns that connection.
    */
   exchangeHaInfo(request: RemotingCommand): Response {
-    const { linkProof, masterBrokerId, provenBrokerId } = Requests.ExchangeBrokerHaInfo.header.of(request);
+    const { linkProof, masterBrokerId, provenBrokerId, commonOffset } =
+      Requests.ExchangeBrokerHaInfo.header.of(request);
     if (linkProof !== undefined) {
       const { brokerId } = this.session;
       const mine = provenBrokerId === brokerId;
@@ -347,9 +354,23 @@ export class ReplicationService implements ReplicaGroup {
       masterFlushOffset: this.log.maxOffset(),
       masterAddress: this.options.brokerAddr,
       sendsHeldLog: true,
+      commitLogFileSize: this.log.fileSize,
+      commonChecksum: commonOffset === undefined ? undefined : this.log.checksumBefore?.(commonOffset),
       haTls: true,
     });
     return { code: ResponseCode.SUCCESS, header };
+  }
+
+  /** The addresses of the other replicas whose log equals this one up to `end`, the master first. Never throws. */
+  async replicasWith(end: number): Promise<string[]> {
+    const { replicas, roles, session } = this;
+    const refreshed = replicas.refresh();
+    const master = roles.own.role === 'slave' ? [roles.own.masterAddress] : [];
+    const known = (): string[] => [...master, ...replicas.others(session.brokerId).map(([, address]) => address)];
+    if (known().length === 0) await refreshed;
+    const addresses = [...new Set(known())].filter((address) => address !== this.options.brokerAddr);
+    const own = { brokerName: this.options.brokerName, epochs: this.epochs.entries, maxOffset: this.log.maxOffset() };
+    return matchingReplicas(this.remoting, addresses, own, end);
   }
 
   epochCache(): Buffer {
@@ -399,9 +420,12 @@ export class ReplicationService implements ReplicaGroup {
     const request = Requests.ExchangeBrokerHaInfo.request({});
     const response = await this.remoting.invoke(address, request, FIND_HA_ADDRESS_MS);
     if (response.code !== ResponseCode.SUCCESS) return undefined;
-    const { masterHaAddress: haAddress, sendsHeldLog = false } =
-      Requests.ExchangeBrokerHaInfo.response.header.of(response);
-    return haAddress ? { haAddress, sendsHeldLog } : undefined;
+    const {
+      masterHaAddress: haAddress,
+      sendsHeldLog = false,
+      commitLogFileSize,
+    } = Requests.ExchangeBrokerHaInfo.response.header.of(response);
+    return haAddress ? { haAddress, sendsHeldLog, commitLogFileSize } : undefined;
   }
 
   private makeSession(): ControllerSession {

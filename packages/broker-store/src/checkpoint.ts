@@ -1,16 +1,22 @@
-import type { Files, OpenFile } from '@batonmq/host';
+import type { Host, OpenFile } from '@batonmq/host';
 import { readInt64, writeInt64 } from '@batonmq/message';
 
 const FILE_BYTES = 4096;
-const USED_BYTES = 40;
+/** Our fields leave room for RocketMQ's to grow, and share their sector, so that all are written atomically. */
+const OURS_AT = 256;
+const CRC_AT = OURS_AT + 16;
+const USED_BYTES = CRC_AT + 4;
 /** Safety margin for recovery: the checkpoint may be slightly ahead of the data on disk. */
 const MARGIN_MS = 3000;
 
 /**
- * Records how far the other store files are synced. Five i64 values, zero-padded to 4096 bytes.
+ * Records how far the other store files are synced. RocketMQ's five i64 values and two of ours, zero-padded to
+ * 4096 bytes.
  *
  *     0            8              16            24                    32
  *     | log time   | queues time  | index time  | master's flushed    | confirm offset
+ *     256          264            272
+ *     | log start  | durable end  | CRC-32 of both
  *
  * @source StoreCheckpoint
  */
@@ -23,6 +29,10 @@ export class Checkpoint {
   indexTimestamp = 0;
   masterFlushedOffset = 0;
   confirmOffset = 0;
+  /** The durable end mark: the end of a record that is synced and confirmed. Below it, nothing can be a torn write. */
+  durableEnd = 0;
+  /** Start of the oldest log file that retention has not deleted. */
+  logStart = 0;
   /** Upper bound of the confirm offset on disk. Unknown after `load`, which may have read only the page cache. */
   private confirmHigh = Infinity;
   private file: OpenFile | undefined;
@@ -33,13 +43,13 @@ export class Checkpoint {
   private syncing: Promise<void> | undefined;
 
   constructor(
-    private readonly files: Files,
+    private readonly host: Pick<Host, 'files' | 'checksums'>,
     private readonly path: string,
   ) {}
 
   /** Missing fields (no file, or the 24-byte file of RocketMQ 4.9) read as 0, so recovery starts earlier. */
   load(): void {
-    const content = this.files.readAll(this.path);
+    const content = this.host.files.readAll(this.path);
     if (content === undefined) return;
     content.copy(this.saved, 0, 0, Math.min(content.length, USED_BYTES));
     this.logTimestamp = readInt64(this.saved, 0);
@@ -47,11 +57,21 @@ export class Checkpoint {
     this.indexTimestamp = readInt64(this.saved, 16);
     this.masterFlushedOffset = readInt64(this.saved, 24);
     this.confirmOffset = readInt64(this.saved, 32);
+    if (this.saved.readInt32BE(CRC_AT) !== this.crcOf(this.saved)) return;
+    this.logStart = readInt64(this.saved, OURS_AT);
+    this.durableEnd = readInt64(this.saved, OURS_AT + 8);
   }
 
   /** Whether the confirm offset on disk, or in a pending write, may exceed `offset`. */
   mayExceed(offset: number): boolean {
     return this.confirmHigh > offset;
+  }
+
+  /** @returns whether it changed */
+  lowerDurableEnd(offset: number): boolean {
+    if (this.durableEnd <= offset) return false;
+    this.durableEnd = offset;
+    return true;
   }
 
   /** Caps the log and queue timestamps. @returns whether either changed */
@@ -77,6 +97,7 @@ export class Checkpoint {
     writeInt64(next, this.indexTimestamp, 16);
     writeInt64(next, this.masterFlushedOffset, 24);
     writeInt64(next, this.confirmOffset, 32);
+    this.encodeOurs(next);
     if (this.file !== undefined && !this.unsynced && next.equals(this.saved.subarray(0, USED_BYTES))) return;
     next.copy(this.saved);
     const { confirmOffset } = this;
@@ -112,8 +133,28 @@ export class Checkpoint {
     this.file.writeSync(bytes, 0, 8, 32);
   }
 
+  /** Call before the log files below `offset` are deleted. Durable on return. @throws HostError */
+  raiseLogStart(offset: number): void {
+    this.logStart = offset;
+    this.encodeOurs(this.saved);
+    this.unsynced = true;
+    this.file ??= this.openFile();
+    this.file.writeSync(this.saved, OURS_AT, USED_BYTES - OURS_AT, OURS_AT);
+    this.file.datasyncSync();
+  }
+
+  private encodeOurs(content: Buffer): void {
+    writeInt64(content, this.logStart, OURS_AT);
+    writeInt64(content, this.durableEnd, OURS_AT + 8);
+    content.writeInt32BE(this.crcOf(content), CRC_AT);
+  }
+
+  private crcOf(content: Buffer): number {
+    return this.host.checksums.crc32(content.subarray(OURS_AT, CRC_AT)) | 0;
+  }
+
   private openFile(): OpenFile {
-    const file = this.files.open(this.path, 'create');
+    const file = this.host.files.open(this.path, 'create');
     if (file.bytes() !== FILE_BYTES) file.truncateSync(FILE_BYTES);
     return file;
   }

@@ -8,6 +8,8 @@ import { BatonError } from '@batonmq/host';
  * - STORE_STOPPED: the store is not running, or the awaited offset was truncated
  * - NOT_A_MESSAGE_BOUNDARY: the truncation offset is not the start of a record, or a truncation is in progress
  * - OFFSET_MISMATCH: replicated bytes do not start at the log end, or cross a file boundary
+ * - INVALID_RECORD: replicated bytes are not valid records of this log
+ * - RECORD_DAMAGED: the requested record is corrupt; it can be read again when it has been repaired
  * - BAD_OPTION: an option is invalid
  */
 export type StoreErrorCode =
@@ -18,6 +20,8 @@ export type StoreErrorCode =
   | 'STORE_STOPPED'
   | 'NOT_A_MESSAGE_BOUNDARY'
   | 'OFFSET_MISMATCH'
+  | 'INVALID_RECORD'
+  | 'RECORD_DAMAGED'
   | 'BAD_OPTION';
 
 /** An error from the message store. Branch on `code`; see {@link StoreErrorCode}. */

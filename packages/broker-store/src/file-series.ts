@@ -21,7 +21,7 @@ export class FileSeries {
   private lastPath = '';
   /** Allocated bytes of the last file at load time; a hint for finding the end of the data. */
   lastAllocated: number | undefined;
-  /** Incremented on every truncation and file deletion. Read caches use it for invalidation. */
+  /** Incremented on every truncation, file deletion and repair. Read caches use it for invalidation. */
   removals = 0;
   /** Ranges of files that were missing or short at load time and have been zero-filled. */
   readonly holes: { readonly from: number; readonly to: number }[] = [];
@@ -70,10 +70,10 @@ export class FileSeries {
    * Lists and validates the files. Unrecognized entries are logged and ignored; an oversized file is an error. A short
    * file is zero-extended if a crash can explain it: always for the last file, and for any file after an unclean
    * shutdown. Recovery then detects the missing data.
-   * @param hasReplicas missing data can be fetched from a replica, so any short file is accepted and added to `holes`
+   * @param isRepairable missing data can be fetched or rebuilt, so any short file is accepted and added to `holes`
    * @throws StoreError STORE_CORRUPT
    */
-  load(clean: boolean, log: Logger, hasReplicas = false): void {
+  load(clean: boolean, log: Logger, isRepairable = false): void {
     this.starts.length = 0;
     this.holes.length = 0;
     this.directoryByStart.clear();
@@ -90,7 +90,7 @@ export class FileSeries {
       if (start % this.fileSize !== 0 || name.length !== 20) {
         throw this.corrupt(name, `its name is not a multiple of the file size ${this.fileSize}`);
       }
-      if (this.last !== undefined) this.checkLength(this.last, lastStat, false, clean && !hasReplicas, log);
+      if (this.last !== undefined) this.checkLength(this.last, lastStat, false, clean && !isRepairable, log);
       if (directory !== this.directory) this.directoryByStart.set(start, directory);
       this.starts.push(start);
       lastStat = stat;

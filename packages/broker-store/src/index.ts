@@ -1,7 +1,8 @@
 export { MessageStore, type QueueRange } from './message-store';
 export type { StoreStatus } from './store/status';
-export type { DamagedRange, DamageListener } from './store/scrubber';
-export type { RecordSource } from './store/range-repair';
+export type { DamagedRange, DamageListener } from './damage/log-damage';
+export type { DamagedMessages, StoreDamage } from './damage/store-damage';
+export type { RecordSource } from './damage/range-repair';
 export { ReplicaLog } from './replica-log';
 export type { BorrowedBytes } from './log/commit-log';
 export { StoreError, type StoreErrorCode } from './errors';
@@ -11,8 +12,9 @@ export type { GetResult, GetStatus, MessageFilter } from './read/get-result';
 export { hasKey, keyPrefixHash, type KeyKind, type KeyQueryResult } from './read/query-by-key';
 export type { ArrivalListener } from './dispatch/dispatcher';
 
+export { wasLastUsedByUs } from './store/directory-lock';
 export { truncatedMessages } from './inspect/truncated-messages';
-export { inspectStore } from './inspect/inspect-store';
+export { inspectStore, type InspectOptions } from './inspect/inspect-store';
 export { reportText } from './inspect/report-text';
 export type { IndexReport, QueueReport, SegmentReport, StoreProblem, StoreReport } from './inspect/report';
 

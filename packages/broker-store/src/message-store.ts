@@ -3,7 +3,6 @@ import type { TrustedOffset, UntrustedOffset } from '@batonmq/message';
 import { type ArrivalListener, Listeners } from './dispatch/dispatcher';
 import { DispatchService } from './dispatch/dispatch-service';
 import { StoreError } from './errors';
-import { rejectUnsupportedStores } from './unsupported-stores';
 import { type ResolvedOptions, type StoreOptions, resolveOptions, DYNAMIC_STORE_OPTIONS } from './options';
 import type { BatchInput, MessageInput, PutResult } from './put/messages';
 import { PutService } from './put/put-service';
@@ -12,16 +11,14 @@ import type { GetResult, MessageFilter } from './read/get-result';
 import type { KeyKind, KeyQueryResult } from './read/query-by-key';
 import { ReadService } from './read/read-service';
 import type { LmqCatalog } from './lmq/lmq-catalog';
-import { recoverLmqs } from './lmq/recover-lmqs';
 import { QueueList } from './queue/queue-list';
 import { backUpTail } from './recovery/tail-backup';
-import { rejectMissingLog } from './recovery/missing-log';
-import { recover } from './recovery/recover';
+import { loadStore } from './recovery/load-store';
 import { ReplicaLog } from './replica-log';
-import { Scrubber, type DamageListener, type DamagedRange } from './store/scrubber';
+import { Scrubber } from './damage/scrubber';
+import { StoreDamage } from './damage/store-damage';
 import { DirectoryLock } from './store/directory-lock';
 import { WriteFailureRecovery } from './store/write-failure-recovery';
-import { RangeRepair, type RecordSource } from './store/range-repair';
 import { type StoreStatus, statusOf } from './store/status';
 import { type StoreComponents, createComponents } from './store/store-components';
 import { StoreState } from './store/store-state';
@@ -65,6 +62,8 @@ export class MessageStore implements Lifecycle {
   readonly lmqs: LmqCatalog;
   /** Keeps commit log files that a component still needs. */
   readonly retention: RetentionHolds;
+  /** Lists and repairs corrupt ranges of the commit log. */
+  readonly damage: StoreDamage;
   private readonly deps: StoreComponents;
   private readonly state: StoreState;
   private readonly tickScheduler: TickScheduler;
@@ -76,7 +75,6 @@ export class MessageStore implements Lifecycle {
   private readonly failureRecovery: WriteFailureRecovery;
   private readonly queueList: QueueList;
   private readonly scrubber: Scrubber;
-  private readonly rangeRepair: RangeRepair;
   private stopScrubber = (): void => {};
   private readonly truncateListeners: Listeners<[offset: number]>;
   private readonly rewinders = new Set<(offset: number) => void | Promise<void>>();
@@ -89,7 +87,7 @@ export class MessageStore implements Lifecycle {
   ) {
     this.options = resolveOptions(options);
     const deps = (this.deps = createComponents(host, this.options));
-    const state = (this.state = new StoreState(deps.commitLog, deps.cleaner));
+    const state = (this.state = new StoreState(deps));
     const tickScheduler = (this.tickScheduler = new TickScheduler(host.timers, state, () => this.endTick()));
     this.topicQueues = { [Symbol.iterator]: () => deps.table.all() };
     this.queues = { [Symbol.iterator]: () => deps.table.allWithLmqs() };
@@ -103,11 +101,12 @@ export class MessageStore implements Lifecycle {
       this.failureRecovery.writeFailureMarker();
     });
     this.dispatchService = new DispatchService(deps, state, tickScheduler, this.putService);
-    this.readService = new ReadService(deps);
-    this.housekeeping = new Housekeeping(deps, state, this.dispatchService, this.readService, (offset) =>
-      this.directoryLock.setWrittenMark(offset),
-    );
-    this.log = new ReplicaLog(deps.commitLog, deps.table, deps.dispatcher, deps.check, {
+    this.readService = new ReadService(deps, state);
+    this.housekeeping = new Housekeeping(deps, state, this.dispatchService, this.readService, {
+      setWrittenMark: (offset) => this.directoryLock.setWrittenMark(offset),
+      syncedEnd: () => this.putService.flusher.flushed,
+    });
+    this.log = new ReplicaLog(deps, {
       confirmOffset: () => this.dispatchService.confirmOffset(),
       setConfirmOffset: (offset) => this.dispatchService.setConfirm(offset),
       appended: () => tickScheduler.schedule(),
@@ -117,6 +116,7 @@ export class MessageStore implements Lifecycle {
       diskWaitMs: () => this.putService.flusher.waitedMs,
       unsyncedTailLost: () => this.directoryLock.unsyncedTailLost,
       clearLostTail: () => this.directoryLock.clearLostTail(),
+      wasOurs: () => this.wasOurs,
       observeTimestamp: (timestamp) => {
         deps.appender.lastTimestamp = Math.max(deps.appender.lastTimestamp, timestamp);
       },
@@ -127,13 +127,8 @@ export class MessageStore implements Lifecycle {
       },
       runTruncation: (work, offset) => this.runTruncation(work, offset),
     });
-    const { flusher } = this.putService;
-    this.scrubber = new Scrubber(host, deps.commitLog, deps.check, this.options, () => flusher.flushed);
-    this.rangeRepair = new RangeRepair(deps.commitLog, deps.check, {
-      settledEnd: () => Math.min(flusher.flushed, this.dispatchService.confirmOffset()),
-      mayWrite: () => state.phase === 'started' && !state.truncating && deps.commitLog.failed === undefined,
-      changed: () => this.readService.invalidateReadCache(),
-    });
+    this.scrubber = new Scrubber(deps, () => this.putService.flusher.flushed);
+    this.damage = new StoreDamage(deps, state, tickScheduler, this.readService, this.log);
     this.failureRecovery = new WriteFailureRecovery(deps, state, tickScheduler, this.putService, this.log, (end) =>
       this.truncateListeners.call(end),
     );
@@ -149,6 +144,11 @@ export class MessageStore implements Lifecycle {
     return this.directoryLock.take();
   }
 
+  /** Known after `takeLock`: false for a new store, and if a Java broker has run on it since we last did. */
+  get wasOurs(): boolean {
+    return this.directoryLock.wasOurs;
+  }
+
   /** Changes the address in later records and message ids. @param ip 4 or 16 bytes, from `parseIp` */
   setStoreIp(ip: Buffer): void {
     this.deps.appender.setStoreIp(ip);
@@ -160,70 +160,21 @@ export class MessageStore implements Lifecycle {
    * @throws StoreError STORE_LOCKED, STORE_CORRUPT, STORE_UNSUPPORTED; HostError
    */
   async load(deletions: Iterable<readonly [topic: string, logEnd: number]> = []): Promise<void> {
-    const { state, directoryLock, host } = this;
+    const { state, directoryLock, failureRecovery, queueList, dispatchService, putService, housekeeping, log } = this;
     if (state.phase !== 'new')
       throw new StoreError('STORE_STOPPED', `a store can be loaded only once; this one is ${state.phase}`);
     await directoryLock.take();
     try {
-      const { commitLog, table, checkpoint, index } = this.deps;
-      rejectUnsupportedStores(host.files, this.options.storePathRootDir, host.log);
-      rejectMissingLog(host.files, this.options);
-      const clean = directoryLock.wasCleanShutdown;
-      directoryLock.markRunning();
-      if (this.failureRecovery.unsyncedFrom() !== undefined) directoryLock.setWrittenMark(-1);
-      commitLog.series.load(clean, host.log, this.options.enableControllerMode);
-      table.load(clean);
-      for (const [topic, logEnd] of deletions)
-        if (!this.deleteLmq(topic, logEnd)) table.topic(topic).ignoreBelow = logEnd;
-      checkpoint.load();
-      this.resetFutureCheckpoint();
-      index?.load(clean, checkpoint.indexTimestamp);
-      await this.recover(clean);
+      const services = { directoryLock, failureRecovery, queueList, dispatchService, putService, housekeeping, log };
+      await loadStore(this.deps, services, () => {
+        for (const [topic, logEnd] of deletions)
+          if (!this.deleteLmq(topic, logEnd)) this.deps.table.topic(topic).ignoreBelow = logEnd;
+      });
       state.phase = 'loaded';
     } catch (error) {
       await this.release();
       throw error;
     }
-  }
-
-  /** If the clock has stepped back, checkpoint timestamps cannot be compared with those of newer records. */
-  private resetFutureCheckpoint(): void {
-    const { checkpoint } = this.deps;
-    const now = this.host.clock.wallMs();
-    if (!checkpoint.lowerTimestamps(now)) return;
-    this.host.log.warn({ now }, 'checkpoint timestamp is in the future; crash recovery will scan the entire log');
-    checkpoint.lowerTimestamps(0);
-  }
-
-  private async recover(clean: boolean): Promise<void> {
-    const { commitLog: log, check, table, dispatcher, checkpoint, index, appender } = this.deps;
-    const { files, log: logger } = this.host;
-    const root = this.options.storePathRootDir;
-    const { queueList, host } = this;
-    const { clock } = host;
-    const invalidateMark = (): void => this.directoryLock.setWrittenMark(-1);
-    const markLostTail = (): void => this.directoryLock.markLostTail();
-    const common = { log, queues: table, dispatcher, checkpoint, check, files, root, logger, clock };
-    const indexedTo = index?.lastPhyOffset ?? Infinity;
-    const pieces = { ...common, queueList, indexedTo, invalidateMark, markLostTail };
-    const limited = this.options.enableControllerMode;
-    const recovered = await recover(pieces, clean, limited, this.directoryLock.writtenTo);
-    const { end, confirmOffset, lastTimestamp } = recovered;
-    for (const range of recovered.damaged) this.scrubber.report(range);
-    await recoverLmqs({ ...common, isLiteTopic: this.options.isLiteTopic }, recovered.lmqFilesCompleteTo);
-    index?.truncateAbove(end);
-    this.dispatchService.beginAt(confirmOffset);
-    await this.dispatchService.lowerCheckpoint(confirmOffset, Infinity);
-    this.putService.flusher.flushed = end;
-    this.putService.notifiedEnd = end;
-    appender.lastTimestamp = Math.max(lastTimestamp, dispatcher.lastTimestamp);
-    await this.failureRecovery.afterRecovery();
-    table.flushAll();
-    table.correctMin(Math.max(0, log.min));
-    this.log.rebuildQueueOffsets();
-    index?.tick();
-    this.housekeeping.beginAt(recovered.queuesSyncedTo);
-    this.housekeeping.advanceWrittenMark(dispatcher.position);
   }
 
   /** Starts accepting puts and running background tasks. @throws StoreError STORE_STOPPED unless just loaded */
@@ -236,8 +187,6 @@ export class MessageStore implements Lifecycle {
     this.putService.flusher.start();
     this.housekeeping.start(() => this.failureRecovery.tick());
     this.stopScrubber = this.scrubber.start();
-    const { commitLog } = this.deps;
-    for (const hole of commitLog.series.holes) if (hole.to <= commitLog.end) this.scrubber.report(hole);
     this.tickScheduler.schedule();
   }
 
@@ -255,7 +204,7 @@ export class MessageStore implements Lifecycle {
     const { commitLog, table, index, dispatcher } = this.deps;
     try {
       await this.scrubber.whenIdle();
-      await this.rangeRepair.whenIdle();
+      await this.damage.whenIdle();
       await this.failureRecovery.whenIdle();
       await putService.flusher.stop();
       await housekeeping.whenIdle();
@@ -278,7 +227,8 @@ export class MessageStore implements Lifecycle {
   }
 
   private async release(): Promise<void> {
-    const { checkpoint, commitLog, table, extUnits, index } = this.deps;
+    const { checkpoint, commitLog, table, extUnits, index, checksums } = this.deps;
+    checksums.close();
     extUnits.close();
     checkpoint.close();
     commitLog.close();
@@ -357,26 +307,6 @@ export class MessageStore implements Lifecycle {
     return this.deps.arrivals.add(listener);
   }
 
-  /**
-   * Subscribes to corrupt log ranges found by the scrubber (`scrubBytesPerSecond`), including those already known.
-   * @returns a function that unsubscribes
-   */
-  onDamage(listener: DamageListener): () => void {
-    return this.scrubber.onDamage(listener);
-  }
-
-  /**
-   * Repairs a range reported by `onDamage` with records from another replica. Valid local records are never
-   * overwritten, and invalid replacements are rejected.
-   * @returns the offset up to which the range is now valid and synced
-   * @throws HostError
-   */
-  async repair(range: DamagedRange, source: RecordSource): Promise<number> {
-    const end = await this.rangeRepair.run(range, source);
-    if (end >= range.to) this.scrubber.markRepaired(range);
-    return end;
-  }
-
   // ---- truncation ----
 
   /** True from before the `beforeTruncate` listeners are called until after the `onTruncate` listeners. */
@@ -416,6 +346,8 @@ export class MessageStore implements Lifecycle {
       this.directoryLock.setWrittenMark(-1);
       this.housekeeping.truncateTo(offset);
       await work();
+      this.damage.truncated();
+      this.scrubber.truncateTo(offset);
       this.housekeeping.advanceWrittenMark(written);
       this.putService.truncateTo(offset, this.deps.checkpoint.logTimestamp);
       this.readService.reset();
@@ -440,7 +372,8 @@ export class MessageStore implements Lifecycle {
 
   /**
    * Reads visible messages of a queue for a consumer, starting at queue offset `offset`. The `maxTransfer*` options also limit the
-   * result. The first message is returned even if it exceeds `maxBytes`.
+   * result. The first message is returned even if it exceeds `maxBytes`. A read ends before a damaged message, and makes no
+   * progress there (status DAMAGED) until it is repaired or given up.
    * @throws HostError if a read fails
    */
   getMessages(
@@ -488,13 +421,7 @@ export class MessageStore implements Lifecycle {
 
   /** Queue offset of the first visible message at or after a commit log offset; `maxOffsetInQueue` if there is none. */
   queueOffsetAt(topic: string, queueId: number, logOffset: number): number {
-    let [low, high] = [this.minOffsetInQueue(topic, queueId), this.maxOffsetInQueue(topic, queueId)];
-    while (low < high) {
-      const middle = Math.floor((low + high) / 2);
-      if (this.logOffsetOf(topic, queueId, middle) < logOffset) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return this.readService.queueOffsetAt(topic, queueId, logOffset);
   }
 
   /** Like `maxOffsetInQueue`, but also counts the records that recovery found and that are not visible yet. */
@@ -549,6 +476,11 @@ export class MessageStore implements Lifecycle {
     return this.readService.earliestTime(topic, queueId);
   }
 
+  /** storeTimestamp of the record at a trusted offset; -1 if there is none, or it is damaged. For statistics. */
+  timeOfRecord(physicalOffset: TrustedOffset): number {
+    return this.readService.timeOfRecord(physicalOffset);
+  }
+
   /** storeTimestamp of the message at a queue offset; -1 if it does not exist. */
   timeAt(topic: string, queueId: number, offset: number): number {
     return this.readService.timeAt(topic, queueId, offset);
@@ -557,6 +489,7 @@ export class MessageStore implements Lifecycle {
   /**
    * The record at an offset of any origin, provided that a unit of its consume queue, its batch queue or one of its
    * LMQs points to it. Undefined otherwise: also if it is not dispatched yet, or its queues have been deleted.
+   * @throws StoreError RECORD_DAMAGED
    */
   indexedRecordAt(physicalOffset: UntrustedOffset): Buffer | undefined {
     return this.readService.indexedRecordAt(physicalOffset);
@@ -565,6 +498,7 @@ export class MessageStore implements Lifecycle {
   /**
    * The written record at an offset that an index or the log itself supplied, confirmed or not; undefined if there is
    * none. A message body can contain bytes that look like a record, so an offset from a request needs `indexedRecordAt`.
+   * @throws StoreError RECORD_DAMAGED until the record is repaired or given up
    */
   recordAtTrustedOffset(physicalOffset: TrustedOffset): Buffer | undefined {
     return this.readService.recordAtTrustedOffset(physicalOffset);
@@ -627,6 +561,6 @@ export class MessageStore implements Lifecycle {
 
   /** A snapshot of the store's offsets and counters; see {@link StoreStatus} for units. */
   status(): StoreStatus {
-    return statusOf(this.deps, this.bootTimestamp, this.putService, this.readService, this.scrubber);
+    return statusOf(this.deps, this.bootTimestamp, this.putService, this.readService);
   }
 }

@@ -1,10 +1,14 @@
-import { FOUND, type RecordCheck, SYS_FLAG, takesQueueOffset } from '@batonmq/message';
+import { FOUND, SYS_FLAG, takesQueueOffset } from '@batonmq/message';
+import { AppendCheck } from './damage/append-check';
+import { isFiller } from './damage/filler';
+import { VerifiedReads } from './damage/verified-reads';
 import type { Dispatcher } from './dispatch/dispatcher';
 import { StoreError } from './errors';
 import { messagesIn } from './format/message-count';
 import type { BorrowedBytes, CommitLog } from './log/commit-log';
 import type { QueueTable } from './queue/queue-table';
 import { LogScanner } from './recovery/scan-log';
+import type { StoreComponents } from './store/store-components';
 
 /** Callbacks from `ReplicaLog` into the store. */
 export interface ReplicaLogHooks {
@@ -19,6 +23,7 @@ export interface ReplicaLogHooks {
   diskWaitMs(): number;
   unsyncedTailLost(): boolean;
   clearLostTail(): void;
+  wasOurs(): boolean;
   isTruncating(): boolean;
   /** Reports a storeTimestamp found in the log, so that later puts do not get an earlier one. */
   observeTimestamp(timestamp: number): void;
@@ -31,17 +36,25 @@ export interface ReplicaLogHooks {
 /** The commit log interface for replication, available as `MessageStore.log`. Offsets are physical, in bytes. */
 export class ReplicaLog {
   readonly fileSize: number;
+  private readonly commitLog: CommitLog;
+  private readonly queues: QueueTable;
+  private readonly dispatcher: Dispatcher;
   private readonly scanner: LogScanner;
+  private readonly appendCheck: AppendCheck;
+  private readonly reads: VerifiedReads;
 
   constructor(
-    private readonly commitLog: CommitLog,
-    private readonly queues: QueueTable,
-    private readonly dispatcher: Dispatcher,
-    check: RecordCheck,
+    private readonly deps: StoreComponents,
     private readonly hooks: ReplicaLogHooks,
   ) {
+    const { commitLog } = deps;
+    this.commitLog = commitLog;
+    this.queues = deps.table;
+    this.dispatcher = deps.dispatcher;
     this.fileSize = commitLog.fileSize;
-    this.scanner = new LogScanner(commitLog, check);
+    this.scanner = new LogScanner(commitLog, deps.checksums);
+    this.appendCheck = new AppendCheck(commitLog, deps.check, () => this.endOfWholeRecords(Infinity));
+    this.reads = new VerifiedReads(commitLog, deps.damage);
   }
 
   /** Start of the oldest file; -1 if there is none. */
@@ -81,8 +94,7 @@ export class ReplicaLog {
   confirmedEnd(): number {
     const { scanner } = this;
     let end = Math.min(this.dispatcher.position, this.confirmOffset());
-    scanner.cursor.reset();
-    scanner.run(end, Math.min(this.confirmOffset(), this.commitLog.writtenEnd), (size) => {
+    this.scan(end, Math.min(this.confirmOffset(), this.commitLog.writtenEnd), (size) => {
       end = scanner.header.physicalOffset + size;
     });
     return end;
@@ -97,26 +109,27 @@ export class ReplicaLog {
   }
 
   /**
-   * Reads up to `maxBytes` of written data within one file, without copying if it is cached.
-   * @returns a buffer that the caller may retain; undefined if `offset` is outside the written log
+   * Reads up to `maxBytes` of written data within one file, without copying if it is cached. Ends before damage.
+   * @returns a buffer that the caller may retain; undefined if `offset` is outside the written log, or is damaged
    */
   read(offset: number, maxBytes: number): Buffer | undefined {
-    return this.commitLog.read(offset, maxBytes);
+    return this.borrow(offset, maxBytes)?.bytes;
   }
 
   /** Like `read`, but releasing the result lets the tail cache reuse its memory. For sending the log to slaves. */
   borrow(offset: number, maxBytes: number): BorrowedBytes | undefined {
-    return this.commitLog.borrow(offset, maxBytes);
+    return this.reads.borrow(offset, maxBytes);
   }
 
   /**
-   * Writes replicated bytes immediately, without syncing. `offset` must be the log end unless the log is empty.
-   * @throws StoreError OFFSET_MISMATCH, STORE_FAILED; HostError
+   * Validates replicated bytes and writes them immediately, without syncing. `offset` must be the log end unless the log
+   * is empty.
+   * @throws StoreError OFFSET_MISMATCH, INVALID_RECORD, STORE_FAILED; HostError
    */
   append(offset: number, bytes: Buffer): void {
     if (this.hooks.isTruncating())
       throw new StoreError('OFFSET_MISMATCH', 'cannot append while the log is being truncated');
-    this.commitLog.appendRaw(offset, bytes);
+    this.commitLog.appendRaw(offset, bytes, () => this.appendCheck.verify(offset, bytes));
     this.hooks.appended();
   }
 
@@ -124,6 +137,16 @@ export class ReplicaLog {
   sync(): Promise<void> {
     this.commitLog.writePending();
     return this.hooks.settle();
+  }
+
+  /** See `MessageStore.wasOurs`. */
+  wasOurs(): boolean {
+    return this.hooks.wasOurs();
+  }
+
+  /** Whether the log has known damage that is not repaired yet. */
+  isDamaged(): boolean {
+    return this.deps.damage.ranges.length > 0;
   }
 
   /** The error that made the log unwritable, if any. */
@@ -167,7 +190,8 @@ export class ReplicaLog {
     this.scanner.cursor.reset();
     const inside = offset >= commitLog.min && offset < commitLog.end && commitLog.min >= 0;
     const found = inside ? this.scanner.at(offset, commitLog.end) : FOUND.bad;
-    if (found === FOUND.bad || (found === FOUND.incomplete && offset !== this.endOfWholeRecords(offset))) {
+    const isInvalid = found === FOUND.bad || (found === FOUND.incomplete && offset !== this.endOfWholeRecords(offset));
+    if (isInvalid && this.deps.damage.checkAround(offset) === undefined) {
       throw new StoreError(
         'NOT_A_MESSAGE_BOUNDARY',
         `no message begins at ${offset} (log: ${commitLog.min} to ${commitLog.end})`,
@@ -178,8 +202,25 @@ export class ReplicaLog {
 
   /** End of the last complete record, scanning from the lower of the dispatched offset and `atMost`. */
   private endOfWholeRecords(atMost: number): number {
-    const from = Math.min(this.dispatcher.position, atMost);
-    return this.scanner.run(from, this.commitLog.end, () => {});
+    const from = Math.max(this.commitLog.min, Math.min(this.dispatcher.position, atMost));
+    return this.scan(from, this.commitLog.end, () => {});
+  }
+
+  /** Like `LogScanner.run`, but continues after damage. Appends are validated, so only the last record can be torn. */
+  private scan(from: number, limit: number, visit: (size: number) => void): number {
+    this.scanner.cursor.reset();
+    for (let at = from; ;) {
+      const end = this.scanner.run(at, limit, visit);
+      const damaged = end < limit ? this.deps.damage.checkRecord(end) : undefined;
+      if (damaged === undefined) return end;
+      at = damaged.to;
+    }
+  }
+
+  /** CRC-32 of the last record that starts before `offset`; undefined if that is expired, damaged or given up. */
+  checksumBefore(offset: number): number | undefined {
+    const record = this.deps.damage.finder.recordBefore(offset);
+    return record === undefined || isFiller(record) ? undefined : this.deps.host.checksums.crc32(record);
   }
 
   /** storeTimestamp of the first record in the file that contains `offset - 1`; 0 if there is none. */
@@ -195,9 +236,12 @@ export class ReplicaLog {
       this.dispatcher.truncateTo(offset);
       this.queues.truncateAbove(offset);
       await this.queues.sync();
+      await this.deps.checksums.truncate(offset);
+      this.appendCheck.reset();
+      this.reads.reset();
       backUp();
       await this.commitLog.truncate(offset);
-      this.scanner.cursor.reset();
+      this.deps.damage.limitToLog();
       this.rebuildQueueOffsets();
     }, offset);
   }
@@ -205,7 +249,6 @@ export class ReplicaLog {
   /** Truncates the log after its last complete record. @returns the new end */
   async truncateIncompleteTail(): Promise<number> {
     this.commitLog.writePending();
-    this.scanner.cursor.reset();
     const end = Math.min(this.endOfWholeRecords(Infinity), this.commitLog.end);
     if (end < this.commitLog.end) await this.truncateUnchecked(end);
     return this.commitLog.end;
@@ -230,8 +273,7 @@ export class ReplicaLog {
     for (const queue of queues.all()) queue.nextOffset = queue.maxOffset;
     queues.lmq.clearAssigned();
     this.hooks.observeTimestamp(this.dispatcher.lastTimestamp);
-    scanner.cursor.reset();
-    scanner.run(this.dispatcher.position, this.commitLog.end, () => {
+    this.scan(this.dispatcher.position, this.commitLog.end, () => {
       const { header } = scanner;
       this.hooks.observeTimestamp(header.storeTimestamp);
       if (!takesQueueOffset(header.sysFlag) || header.queueId < 0) return;
@@ -249,6 +291,8 @@ export class ReplicaLog {
       const queue = queues.queue(topic, header.queueId);
       queue.nextOffset = nextAfter(header.queueOffset, queue.nextOffset);
     });
+    const { damage } = this.deps;
+    damage.hidesQueueOffsets = damage.ranges.some(({ to }) => to > this.dispatcher.position);
   }
 }
 

@@ -21,7 +21,8 @@ it('makes the deletion of each expired file durable before it deletes the next',
     },
     remove: (path: string) => {
       host.files.remove(path);
-      if (!/^\d{20}$/.test(basename(path))) return;
+      // The files of checksums do not depend on each other.
+      if (!/^\d{20}$/.test(basename(path)) || path.includes('/checksums/')) return;
       if (unsynced.has(dirname(path))) outOfOrder.push(path);
       unsynced.add(dirname(path));
       removed.push(path);

@@ -342,13 +342,13 @@ describe('a damaged directory', () => {
     const report = inspectStore(nodeHost(silentLog), root);
     const served: string[] = [];
     for (const offset of [0, ...begins.slice(0, -1)]) {
-      const record = again.store.recordAtTrustedOffset(offset);
+      const record = again.store.damage.isAt(offset) ? undefined : again.store.recordAtTrustedOffset(offset);
       if (record !== undefined) served.push(record.toString('latin1', 88, 90));
     }
     const wanted = Array.from({ length: 20 }, (_, index) => String(index).padStart(2, '0'));
     const copies = existsSync(join(root, 'cut-tail')) ? readdirSync(join(root, 'cut-tail')) : [];
     if (copies.length === 0) {
-      // The CRC does not cover this field, so the record is kept with the flipped bit.
+      // RocketMQ's CRC does not cover this field, so recovery keeps the record.
       expect(report.records).toBe(20);
       expect(served.filter((each) => wanted.includes(each)).length).toBeGreaterThanOrEqual(19);
     } else {

@@ -89,7 +89,7 @@ describe('inspect', () => {
     const { problem } = inspect(disk);
     expect(problem?.offset).toBeLessThan(at);
     expect(problem?.offset).toBeGreaterThan(at - 120);
-    expect(problem?.advice).toContain('master');
+    expect(problem?.advice).toContain('another replica');
   });
 
   it.each([

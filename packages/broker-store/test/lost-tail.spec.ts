@@ -92,28 +92,32 @@ describe('corruption found during recovery', () => {
     for (let start = 0; start < 2; start++) {
       const { store } = await Fixture.open(root, limited, hostOfBoot('a'));
       const ranges: unknown[] = [];
-      store.onDamage((range) => ranges.push(range));
+      store.damage.subscribe((range) => ranges.push(range));
       expect([store.log.maxOffset(), ranges]).toEqual([ends[2], [{ from: 0, to: ends[0] }]]);
       await store.stop();
     }
   });
 
-  it.each([['in the last record', 2]])('%s sets the lost-tail flag until it is cleared', async (_name, record) => {
-    const root = tempRoot();
-    const first = await Fixture.open(root, limited, hostOfBoot('a'));
-    const ends = [0];
-    for (const body of ['a', 'b', 'c']) ends.push(await first.put(message('T', 0, body)));
-    first.store.log.setConfirmOffset(first.store.log.maxOffset());
-    await first.store.stop();
-    damage(root, (ends[record] as number) + 88);
-    for (const tells of [false, true]) {
-      const next = await Fixture.open(root, limited, hostOfBoot('a'));
-      expect([next.store.log.maxOffset(), next.store.log.unsyncedTailLost()]).toEqual([ends[record], true]);
-      if (tells) next.store.log.clearLostTail();
-      await next.store.stop();
-    }
-    const last = await Fixture.open(root, limited, hostOfBoot('a'));
-    expect(last.store.log.unsyncedTailLost()).toBe(false);
-    await last.store.stop();
-  });
+  it.each([['in the last record, without a durable end mark,', 2]])(
+    '%s sets the lost-tail flag until it is cleared',
+    async (_name, record) => {
+      const root = tempRoot();
+      const first = await Fixture.open(root, limited, hostOfBoot('a'));
+      const ends = [0];
+      for (const body of ['a', 'b', 'c']) ends.push(await first.put(message('T', 0, body)));
+      first.store.log.setConfirmOffset(first.store.log.maxOffset());
+      await first.store.stop();
+      damage(root, (ends[record] as number) + 88);
+      writeFileSync(join(root, 'lock'), 'lock');
+      for (const tells of [false, true]) {
+        const next = await Fixture.open(root, limited, hostOfBoot('a'));
+        expect([next.store.log.maxOffset(), next.store.log.unsyncedTailLost()]).toEqual([ends[record], true]);
+        if (tells) next.store.log.clearLostTail();
+        await next.store.stop();
+      }
+      const last = await Fixture.open(root, limited, hostOfBoot('a'));
+      expect(last.store.log.unsyncedTailLost()).toBe(false);
+      await last.store.stop();
+    },
+  );
 });

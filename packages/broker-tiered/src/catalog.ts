@@ -12,6 +12,8 @@ export interface CatalogState {
   readonly epoch: number;
   /** The histories that this one was restored from. Their segments below `end` are read, and deleted once they expire. */
   readonly inherited: readonly { readonly history: string; readonly end: number }[];
+  /** The commit log offset below which the uploads have expired. A missing row alone does not prove that. */
+  readonly expiredBelow?: number;
 }
 
 /** A verified upload of the commit log range [`start`, `end`), which is within one file. */
@@ -65,7 +67,10 @@ export class Catalog {
     this.stateTable = metadata.journaledTable(FILE, {
       name: TABLES.state,
       parse: (value) => value as CatalogState,
-      rewind: (state, logEnd) => (logEnd > 0 ? state : { ...state, history: '', inherited: [] }),
+      rewind: (state, logEnd) => {
+        const kept = (state.expiredBelow ?? 0) > logEnd ? { ...state, expiredBelow: logEnd } : state;
+        return logEnd > 0 ? kept : { ...kept, history: '', inherited: [] };
+      },
     });
     this.segmentTable = metadata.journaledTable(FILE, {
       name: TABLES.segments,

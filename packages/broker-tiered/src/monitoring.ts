@@ -2,7 +2,6 @@ import type { BrokerCore } from '@batonmq/broker';
 import type { Metric } from '@batonmq/metrics';
 import type { Bucket } from './bucket';
 import type { Catalog } from './catalog';
-import { storeTimestampOf } from './format/block';
 import { ACTIVITIES, type Health } from './health';
 import type { ReadCache } from './read/read-cache';
 import { nextUpload } from './upload/uploader';
@@ -25,8 +24,8 @@ export function monitor(core: BrokerCore, { bucket, catalog, cache, health }: Mo
   /** A file was sealed when the first record of the next one was stored. */
   const behindMs = (): number => {
     const next = nextUpload(core, catalog);
-    const record = next && store.recordAtTrustedOffset(next.fileEnd);
-    return record === undefined ? 0 : Math.max(0, host.clock.wallMs() - storeTimestampOf(record));
+    const sealedMs = next === undefined ? -1 : store.timeOfRecord(next.fileEnd);
+    return sealedMs < 0 ? 0 : Math.max(0, host.clock.wallMs() - sealedMs);
   };
   const metric = (kind: 'gauge' | 'counter', name: string, help: string, read: () => number, unit?: Metric['unit']) =>
     ({ name: `batonmq_tiered_${name}`, kind, help, read, ...(unit && { unit }) }) satisfies Metric;

@@ -9,6 +9,7 @@ import type { BrokerCore } from './core/core';
 import { ReplicatedLocks } from './core/locks/replicated-locks';
 import { brokerMetrics } from './core/metrics/broker-metrics';
 import { routeConfigRequests } from './handlers/admin/config-requests';
+import { routeDamageRequests } from './handlers/admin/damage-requests';
 import { routeQueryRequests } from './handlers/admin/query-requests';
 import { routeRateRequests } from './handlers/admin/rate-requests';
 import { routeReplicationRequests } from './handlers/admin/replication-requests';
@@ -103,6 +104,7 @@ const operators: Basic = {
     const { requests, config, group, replication } = core;
     core.metrics.add(...brokerMetrics(core));
     routeQueryRequests(requests, core);
+    routeDamageRequests(requests, core);
     routeStatsRequests(requests, core);
     routeRateRequests(core);
     routeConfigRequests(core);

@@ -25,7 +25,8 @@ export type { MetadataChange, MetadataTable, TableDefinition } from './core/meta
 export { BrokerRole } from './core/role';
 export { PairCounts } from './core/traffic/pair-counts';
 export { ensureTopic } from './core/topics/create-topic';
-export { checkpointMetadata } from './core/metadata/checkpoint-metadata';
+export { verifyStore } from './core/verify-store';
+export { checkpointMetadata, importMetadata } from './core/metadata/checkpoint-metadata';
 export { fallbackAccess } from './capabilities/access/fallback-access';
 export { BrokerError, type BrokerErrorCode } from './errors';
 

@@ -162,7 +162,7 @@ describe('metadata tables', () => {
     on.files.replace(`${DIRECTORY}/words.json`, '{"dataVersion":9,"words":{"both":2,"gone":2}}');
     const again = started(on);
     expect([again.version, Object.fromEntries(again.rows)]).toEqual([9, { ours: 1, both: 2, gone: 2 }]);
-    expect(on.files.list(DIRECTORY)).toEqual(['words.json', 'words.json.bak']);
+    expect(on.files.list(DIRECTORY)).toEqual(['words.json', 'words.json.bak', 'words.json.sum']);
   });
 
   it('recover from a failed flush with a checkpoint', async () => {

@@ -47,6 +47,8 @@ export const brokerProgram = (capabilities: readonly Capability[]): Program => (
   helpText: [
     'Subcommands:',
     '  checkpointMetadata  prepare the store of a killed broker for a Java broker',
+    '  importMetadata      accept edits of the JSON files in config/',
+    '  verifyStore         check a stopped store for damage',
     '  restore             build a store from tiered storage after the loss of all disks',
   ].join('\n'),
   defaultFile: defaultBrokerFile,

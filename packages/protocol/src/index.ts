@@ -28,7 +28,7 @@ export type {
   SubscriptionData,
 } from './bodies/clients';
 export type { AclInfo, GroupConfig, TopicConfig, UserInfo } from './bodies/metadata';
-export type { Election, ElectionPreview, EpochCache, HaStatus, SyncStateChange } from './bodies/replication';
+export type { Damage, Election, ElectionPreview, EpochCache, HaStatus, SyncStateChange } from './bodies/replication';
 
 export { NO_TOPICS, TOPICS_MORE, TOPICS_SINCE, TOPICS_UP_TO } from './topic-delta';
 export { RESEND_FLAG, HOP, SEND_ID, SEND_ID_PROPERTY, SendIds, ForwardingHeader, NOT_MASTER } from './forwarding';

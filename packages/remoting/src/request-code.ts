@@ -169,6 +169,9 @@ export const RequestCode = {
   AUTH_GET_TABLE: 30020,
   /** Slave to master: the end offsets of the queues that have no record in the slave's log. */
   GET_QUEUE_ENDS: 30030,
+  /** The corrupt ranges of a broker's commit log. */
+  GET_DAMAGE: 30040,
+  GIVE_UP_DAMAGE: 30041,
   POP_MESSAGE: 200050,
   ACK_MESSAGE: 200051,
   PEEK_MESSAGE: 200052,

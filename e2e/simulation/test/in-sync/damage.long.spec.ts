@@ -1,5 +1,6 @@
-import { Broker } from '@batonmq/broker';
+import { Broker, verifyStore } from '@batonmq/broker';
 import type { Files } from '@batonmq/host';
+import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { allowErrorLogs } from '../error-logs';
 import { settle } from '../raw-client';
 import { Group, type BrokerNode } from './group';
@@ -48,6 +49,7 @@ describe.each([
 ])('with %s, a flipped bit on the last master', (_name, keys) => {
   it.each([
     ['length', 3],
+    ['queue id', 15],
     ['body', 88],
   ])("in a record's %s truncates nothing, and is repaired from another replica", async (_part, at) => {
     const { group, cluster, master, early, record } = await stopped(keys);
@@ -55,7 +57,11 @@ describe.each([
     onDisk(master, (files) => flip(files, FIRST_SEGMENT, early + at));
     for (const node of cluster.brokers) node.start();
     await group.inSync(3);
-    await cluster.until('the repair', 10_000, () => master.service!.store.log.read(early, 200)!.equals(record));
+    await cluster.until(
+      'the repair',
+      10_000,
+      () => master.service!.store.log.read(early, 200)?.equals(record) === true,
+    );
     expect(cluster.brokers.map(({ service }) => service!.store.maxOffsetInQueue('Orders', 0))).toEqual([30, 30, 30]);
     expect(group.count('Orders')).toBe(30);
   });
@@ -81,5 +87,119 @@ describe('a start is rejected, and the store stays usable,', () => {
     master.start();
     await group.inSync(1);
     expect(group.count('Orders')).toBe(30);
+  });
+});
+
+const startAll = async ({ cluster }: Group): Promise<void> => {
+  for (const node of cluster.brokers) node.start();
+  await cluster.until('a master', 10_000, () => cluster.master !== undefined);
+};
+
+function pull(group: Group, queueOffset: number) {
+  const header = { consumerGroup: 'billing', topic: 'Orders', queueId: '0', queueOffset: String(queueOffset) };
+  const options = { maxMsgNums: '1', sysFlag: '6', commitOffset: '0', suspendTimeoutMillis: '5000', subVersion: '0' };
+  return group.invoke(RequestCode.PULL_MESSAGE, { ...header, ...options, subscription: '*', expressionType: 'TAG' });
+}
+
+/** Flips a bit in the topic of the tenth message on running brokers that have not read it yet. */
+async function damagedWhileRunning(onAll: boolean) {
+  const made = await stopped(RECOMMENDED);
+  const { group, cluster, early } = made;
+  allowErrorLogs(/corrupt range in the commit log/);
+  await startAll(group);
+  await group.inSync(3);
+  for (const { service } of onAll ? cluster.brokers : [group.master]) {
+    const file = service!.core.host.files.open(FIRST_SEGMENT, 'write');
+    file.writeSync(Buffer.from('N'), 0, 1, early + 90);
+    file.close();
+  }
+  return made;
+}
+
+describe('damage on a running master', () => {
+  it('is repaired while the first pull waits', async () => {
+    const { group, record } = await damagedWhileRunning(false);
+    const { code, body = Buffer.alloc(0) } = await pull(group, 9);
+    expect([code, body]).toEqual([ResponseCode.SUCCESS, record.subarray(0, record.readInt32BE(0))]);
+  });
+
+  it('is repaired before a new replica copies it', async () => {
+    const { group, early, record } = await damagedWhileRunning(false);
+    const { slave } = group;
+    slave.kill();
+    await group.inSync(2);
+    onDisk(slave, (files) => files.removeTree('/store'));
+    slave.start();
+    await group.inSync(3);
+    expect(slave.service!.store.log.read(early, 200)).toEqual(record);
+  });
+
+  it('and on all other replicas holds up only its own queue, until it is given up', async () => {
+    const { group, early } = await damagedWhileRunning(true);
+    await group.send('Orders');
+    expect(await pull(group, 9)).toMatchObject({ code: 1, remark: expect.stringMatching(/offset 9 of Orders:0/) });
+    expect(await pull(group, 10)).toMatchObject({ code: 0 });
+    const listed = JSON.parse(String((await group.invoke(RequestCode.GET_DAMAGE, {})).body)) as unknown;
+    expect(listed).toMatchObject({ ranges: [{ from: early, messages: [{ topic: 'Orders', from: 9, to: 10 }] }] });
+    expect(await group.invoke(RequestCode.GIVE_UP_DAMAGE, { offset: String(early) })).toMatchObject({ code: 0 });
+    expect(await pull(group, 9)).toMatchObject({ code: 0, extFields: { nextBeginOffset: '11' } });
+  });
+});
+
+it('a slave with damage that it cannot repair loses the election to an intact one', async () => {
+  const { group, cluster } = await damagedWhileRunning(false);
+  const slaves = cluster.brokers.filter((node) => node !== group.master);
+  const [favourite, other] = slaves.sort((a, b) => a.service!.core.role.replicaId - b.service!.core.role.replicaId);
+  jest.spyOn(favourite!.service!.store.log, 'isDamaged').mockReturnValue(true);
+  await cluster.world.run(1500);
+  group.master.kill();
+  await group.inSync(2);
+  expect(group.master.name).toBe(other!.name);
+});
+
+it('a changed topics.json on the last master is found by verifyStore, and undone by the next start', async () => {
+  const { group, cluster, master, config } = await stopped(DEFAULTS);
+  const host = master.machine.boot();
+  const path = '/store/config/topics.json';
+  host.files.replace(path, String(host.files.readAll(path)).replaceAll('"Orders"', '"Offers"'));
+  expect(
+    await settle(
+      cluster,
+      verifyStore(host, config, () => {}),
+    ),
+  ).toMatchObject([{ file: 'config/topics.json' }]);
+  master.kill();
+  await startAll(group);
+  await group.inSync(3);
+  for (const { service } of cluster.brokers)
+    expect(['Orders', 'Offers'].filter((name) => service!.core.topics.get(name) !== undefined)).toEqual(['Orders']);
+});
+
+describe('a replica stays out of the SyncStateSet, untruncated,', () => {
+  it.each([
+    ['with the log of another installation', {}, /records there differ/],
+    ['with another size of commit log files', { mappedFileSizeCommitLog: 1 << 20 }, /mappedFileSizeCommitLog is/],
+  ])('%s', async (_name, change, reason) => {
+    const [group, other] = [await Group.start(DEFAULTS), await Group.start(DEFAULTS, { seed: 2 })];
+    const { cluster, slave } = group;
+    await group.send('Orders', 10);
+    await other.send('Orders', 20, {}, { body: 'foreign' });
+    const { config } = slave.service!.core;
+    const foreign = other.master.service!.core.host.files;
+    slave.kill();
+    await group.inSync(1);
+    const host = slave.machine.boot();
+    host.files.removeTree('/store');
+    host.files.makeDirs('/store/commitlog');
+    const isForeign = Object.keys(change).length === 0;
+    for (const path of isForeign ? [FIRST_SEGMENT, '/store/epochFileCheckpoint'] : [])
+      host.files.replace(path, foreign.readAll(path)!);
+    const warn = jest.spyOn(host.log, 'warn');
+    const broker = new Broker(host, { ...config, ...change }, []);
+    await settle(cluster, broker.start());
+    await cluster.world.run(10_000);
+    expect(cluster.groupState()?.syncStateSet).toHaveLength(1);
+    expect(broker.store.log.maxOffset()).toBe(isForeign ? other.store.log.maxOffset() : 0);
+    expect(JSON.stringify(warn.mock.calls)).toMatch(reason);
   });
 });

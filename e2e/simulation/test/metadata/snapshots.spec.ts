@@ -1,3 +1,5 @@
+import { importMetadata } from '@batonmq/broker';
+import { nodeChecksums, silentLog } from '@batonmq/host';
 import { decodeMessage } from '@batonmq/message';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { allowErrorLogs } from '../error-logs';
@@ -58,11 +60,12 @@ it('keeps and replays the records that the snapshot lacks', async () => {
 it.each([
   ['edited by hand', (text: string) => text],
   ['rewritten by a Java broker', (text: string) => text.replace('batonSnapshot', 'dropped')],
-])('imports and replicates files that were %s', async (_how, rewrite) => {
+])('imports and replicates files that were %s', async (how, rewrite) => {
   const group = await Group.start();
   await group.createUser('ann');
   const { master, slave } = group;
   await group.stop(slave);
+  const { config } = coreOf(master);
   const { files, root } = await group.stop(master);
   for (const path of [`${root}/config/topics.json`, `${root}/config/authUsers.json`])
     files.replace(
@@ -71,6 +74,10 @@ it.each([
         .replaceAll('Orders', 'Edited')
         .replace('"ann"', '"bob"'),
     );
+  if (how === 'edited by hand') {
+    const host = { files, checksums: nodeChecksums, log: silentLog };
+    expect(await settle(group.cluster, importMetadata(host, config))).toEqual(['authUsers.json', 'topics.json']);
+  } else files.replace(`${root}/lock`, 'lock');
   master.start();
   await group.until(() => group.master === master);
   slave.start();

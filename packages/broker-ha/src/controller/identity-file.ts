@@ -1,4 +1,5 @@
 import { parentDirectory, textOf, type Files, type Logger } from '@batonmq/host';
+import { HaError } from '../errors';
 
 /** A broker's permanent identity. The controller assigns `id`, starting at 1. */
 export interface Identity {
@@ -16,6 +17,9 @@ export interface TemporaryIdentity extends Identity {
 /**
  * Stores the broker identity as `<cluster>#<brokerName>#<id>`. The `-temp` file appends `#<ip:port>;<ms>`. Unlike in
  * RocketMQ, writes are atomic and synced; they throw HostError on failure. Unreadable files are treated as absent.
+ *
+ * `.bak` has the identity twice, so that its own damage shows. It repairs a damaged file, but does not replace a missing
+ * one: deleting the file is how a copied store gets an id of its own.
  * @source BrokerMetadata, TempBrokerMetadata
  */
 export class IdentityFile {
@@ -24,9 +28,20 @@ export class IdentityFile {
     private readonly path: string,
   ) {}
 
-  /** The granted identity; undefined if the file is missing, unreadable or damaged. */
+  /**
+   * The granted identity; undefined if the file is missing, or it and its copy are damaged.
+   * @throws HaError HA_IDENTITY_MISMATCH if the file and its copy have different ids
+   */
   read(): Identity | undefined {
-    const fields = this.fields(this.path, 3);
+    if (this.host.files.stat(this.path) === undefined) return undefined;
+    const [own, copy] = [this.fields(this.path, 3), this.copy()];
+    const isValid = own !== undefined && identityOf(own) !== undefined;
+    // With the same id, the names are damaged: no edit of them keeps the id valid at the controller.
+    const fields = isValid && own[2] !== copy?.[2] ? own : copy;
+    if (copy !== undefined && fields !== undefined && fields[2] !== copy[2])
+      throw new HaError('HA_IDENTITY_MISMATCH', `${this.path} has the id ${fields[2]}, but its .bak has ${copy[2]}`, {
+        hint: 'correct the file; if it is right (see mqadmin getSyncStateSet), delete the .bak',
+      });
     return fields === undefined ? undefined : identityOf(fields);
   }
 
@@ -37,9 +52,11 @@ export class IdentityFile {
     return identity === undefined ? undefined : { ...identity, checkCode: fields?.at(-1) ?? '' };
   }
 
-  /** Stores the granted identity durably. @throws HostError */
+  /** Stores the granted identity and its copy durably, unless they are there already. @throws HostError */
   write({ clusterName, brokerName, id }: Identity): void {
-    this.replace(this.path, `${clusterName}#${brokerName}#${id}`);
+    const text = `${clusterName}#${brokerName}#${id}`;
+    if (this.copy()?.join('#') !== text) this.replace(`${this.path}.bak`, `${text}#${text}`);
+    if (this.fields(this.path, 3)?.join('#') !== text) this.replace(this.path, text);
   }
 
   /** Stores a requested identity durably in the `-temp` file. @throws HostError */
@@ -54,6 +71,11 @@ export class IdentityFile {
 
   private get temporaryPath(): string {
     return `${this.path}-temp`;
+  }
+
+  private copy(): string[] | undefined {
+    const fields = this.fields(`${this.path}.bak`, 6) ?? [];
+    return fields.length > 0 && fields.every((field, at) => field === fields[at % 3]) ? fields.slice(3) : undefined;
   }
 
   private replace(path: string, text: string): void {

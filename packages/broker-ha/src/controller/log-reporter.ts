@@ -2,12 +2,14 @@ import type { Clock } from '@batonmq/host';
 import type { HaOptions } from '../options';
 import type { ReplicaLog } from '../replica-log';
 
-/** The heartbeat fields by which a controller detects a replica that was restored from an older backup. */
+/** The heartbeat fields by which a controller detects a replica that was restored from an older backup, or is damaged. */
 export interface LogReport {
   /** End of the last message that this replica knows to be acknowledged. */
   readonly acknowledgedOffset?: number | undefined;
   /** Time since the start, as long as this replica has neither led nor followed a master. */
   readonly unverifiedForMs?: number | undefined;
+  /** The log has damage that is not repaired yet. */
+  readonly isDamaged?: true | undefined;
 }
 
 export class LogReporter {
@@ -35,6 +37,10 @@ export class LogReporter {
   }
 
   report(): LogReport {
+    return { ...this.progress(), isDamaged: this.log.isDamaged?.() || undefined };
+  }
+
+  private progress(): LogReport {
     // Not the confirm offset: that may lie inside a message, which a restarted replica has rightly truncated.
     const acknowledgedOffset = this.log.dispatchedOffset?.();
     if (this.unverifiedSinceMs === undefined) return { acknowledgedOffset };

@@ -35,6 +35,7 @@ export class Registration {
     const known = this.file.read();
     if (known !== undefined) {
       this.check(known);
+      this.file.write(known);
       return known.id;
     }
     const temporary = this.file.readTemporary() ?? (await this.reserve());

@@ -35,6 +35,7 @@ export function heartbeatRequest(names: Names, values: HeartbeatValues): Outgoin
     confirmOffset: values.confirmOffset,
     acknowledgedOffset: values.acknowledgedOffset,
     unverifiedForMs: values.unverifiedForMs,
+    isDamaged: values.isDamaged,
     heartbeatTimeoutMills: values.timeoutMs,
     electionPriority: values.priority,
     leaving: values.leaving,

@@ -65,6 +65,19 @@ describe('EpochFile', () => {
     expect(shown(open(host))).toBe('');
   });
 
+  it('takes the copy over an older version of the file, unless a Java broker wrote it', () => {
+    for (const isCopyOurs of [false, true]) {
+      const host = machine().boot();
+      const file = open(host);
+      file.append(1, 0);
+      const older = Buffer.from(host.files.readAll(PATH) as Buffer);
+      file.append(2, 100);
+      host.files.replace(PATH, older);
+      file.load(isCopyOurs);
+      expect(shown(file)).toBe(isCopyOurs ? '1-0 2-100' : '1-0');
+    }
+  });
+
   it('is durable when append returns, also against power loss', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const m = new World({ seed }).machine('m');

@@ -18,10 +18,14 @@ export class EpochFile {
     private readonly path: string,
   ) {}
 
-  /** Reads the file, or else `.bak`, and restores the other copy. If both are missing or damaged, the list is empty. */
-  load(): void {
+  /**
+   * Reads the file, or else `.bak`, and restores the other copy. If both are missing or damaged, the list is empty.
+   * @param isCopyOurs no Java broker wrote `.bak`, so it has a later epoch only if the file is an older version
+   */
+  load(isCopyOurs = false): void {
     const copies = [this.readFrom(this.path), this.readFrom(`${this.path}.bak`)];
-    this.list = copies[0] ?? copies[1] ?? [];
+    const [inFile = -1, inCopy = -1] = copies.map((list) => list?.at(-1)?.epoch);
+    this.list = (isCopyOurs && inCopy > inFile ? copies[1] : copies[0]) ?? copies[1] ?? [];
     if (JSON.stringify(copies[0]) === JSON.stringify(copies[1])) return;
     try {
       this.write(this.list);
@@ -78,13 +82,15 @@ export class EpochFile {
   private write(list: readonly EpochEntry[]): void {
     const { files, checksums } = this.host;
     const text = Buffer.from(encodeEpochs(list, checksums));
+    const dropsEpoch = (list.at(-1)?.epoch ?? -1) < this.lastEpoch();
     files.replace(this.path, text);
     this.list = list;
-    // Not synced, because that would delay a failover. After a power loss, `load` restores it.
+    // A new epoch is not synced here, because that would delay a failover. After a power loss, `load` restores it.
     const copy = files.open(`${this.path}.bak`, 'create');
     try {
       copy.writeSync(text, 0, text.length, 0);
       copy.truncateSync(text.length);
+      if (dropsEpoch) copy.datasyncSync();
     } finally {
       copy.close();
     }

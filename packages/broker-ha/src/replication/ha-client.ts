@@ -34,11 +34,15 @@ export interface HaInfo {
   readonly haAddress: string;
   /** It sends a `syncFromLastFile` slave the older files with pending messages too. */
   readonly sendsHeldLog: boolean;
+  /** Undefined for a Java master, which cannot be asked for checksums either. */
+  readonly commitLogFileSize: number | undefined;
 }
 
 export interface HaClientPorts {
   /** Asks the broker at `address` about its HA port; undefined if it is not the master. */
   fetchHaInfo(address: string): Promise<HaInfo | undefined>;
+  /** Asks the master for `ReplicaLog.checksumBefore`. */
+  fetchChecksum(address: string, offset: number): Promise<number | undefined>;
   securityFor(haAddress: string, brokerAddress: string): Promise<LinkSecurity>;
   /** An established connection was lost. */
   onLost(): void;
@@ -187,6 +191,7 @@ export class HaClient {
       });
     }
     this.haAddress = address as string;
+    requireSameFileSize(haInfo?.commitLogFileSize, this.log.fileSize);
     const security = await this.ports.securityFor(this.haAddress, master.address);
     scope.throwIfEnded();
     await this.truncateTail();
@@ -203,6 +208,7 @@ export class HaClient {
       heartbeatMs: this.options.haSendHeartbeatInterval,
       silenceMs: this.options.haHousekeepingInterval,
       align: (response) => this.align(response, haInfo !== undefined),
+      compareContent: (point) => (haInfo?.commitLogFileSize === undefined ? undefined : this.compare(master, point)),
       isLearner: () => this.isLearner(),
       beforeTransfer: ({ lastEpoch }) => this.ports.beforeTransfer(master.address, lastEpoch),
       onTransfer: () => this.onTransfer(master),
@@ -280,6 +286,18 @@ export class HaClient {
     });
   }
 
+  /** Equal epochs prove nothing between installations: every log begins with epoch 1 at offset 0. */
+  private compare({ address }: Master, point: number): Promise<void> | undefined {
+    const own = this.log.checksumBefore?.(point);
+    if (own === undefined) return undefined;
+    return this.ports.fetchChecksum(address, point).then((theirs) => {
+      if (theirs === undefined || theirs === own) return;
+      throw new HaError('HA_FOREIGN_HISTORY', `the epochs are equal up to ${point}, but the records there differ`, {
+        hint: 'this store is from another installation, and is left as it is; to let it join, empty the store directory',
+      });
+    });
+  }
+
   private onTransfer(master: Master): void {
     this.ports.onAligned();
     this.host.log.info({ master: master.id, ha: this.haAddress, from: this.log.maxOffset() }, 'following the master');
@@ -291,4 +309,11 @@ export class HaClient {
     const fields = { master: this.master?.id, address: this.master?.address, ha: this.haAddress, error: textOf(error) };
     this.host.log.warn(fields, 'failed to replicate from the master; retrying');
   }
+}
+
+function requireSameFileSize(masters: number | undefined, own: number): void {
+  if (masters === undefined || masters === own) return;
+  throw new HaError('HA_SETTINGS_DIFFER', `mappedFileSizeCommitLog is ${own}, but ${masters} on the master`, {
+    hint: "use the master's value, and start with an empty store directory",
+  });
 }

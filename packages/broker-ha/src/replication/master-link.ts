@@ -22,6 +22,8 @@ export interface MasterLinkOptions {
    * @throws HaError to reject this master
    */
   align(response: HandshakeResponse): { point: number; epoch: number };
+  /** Called before the truncation. Rejects with HaError if the logs differ below `point`. */
+  compareContent(point: number): Promise<void> | undefined;
   /** Called when the transfer starts. */
   onTransfer(): void;
   /** Called once the log ends at the truncation point, which may have been its end already. */
@@ -119,10 +121,16 @@ export class MasterLink {
     this.state = 'truncating';
     this.connection.pause();
     const { point, epoch } = this.options.align(response);
-    this.truncation = this.truncateTo(point, epoch).then(
-      () => this.prepareTransfer(response),
-      (error: Error) => this.close(error),
-    );
+    const truncate = (): void => {
+      if (this.state !== 'truncating') return;
+      this.truncation = this.truncateTo(point, epoch).then(
+        () => this.prepareTransfer(response),
+        (error: Error) => this.close(error),
+      );
+    };
+    const compared = this.options.compareContent(point);
+    if (compared === undefined) truncate();
+    else compared.then(truncate, (error: Error) => this.close(error));
   }
 
   /** The log must be durably truncated before its epochs are dropped and before any report. */

@@ -21,8 +21,8 @@ export interface RequestModesJson {
 export class RequestModes {
   private readonly table: MetadataTable<RequestMode>;
 
-  constructor(private readonly core: Pick<BrokerCore, 'file' | 'metadata' | 'metadataLog' | 'topics'>) {
-    const file = core.file('messageRequestMode.json');
+  constructor(private readonly core: Pick<BrokerCore, 'sealedFile' | 'metadata' | 'metadataLog' | 'topics'>) {
+    const file = core.sealedFile('messageRequestMode.json');
     this.table = core.metadata.table({
       name: 'messageRequestModes',
       parse: (value) => value as RequestMode,

@@ -127,7 +127,9 @@ export class Redelivery {
 
   private read({ topic, queueId }: CheckPoint, offset: number): StoredMessage | undefined {
     for (const reader of this.deps.readers) {
-      const [record] = reader.getMessages(topic, queueId, offset, 1, 1).messages;
+      const { status, messages } = reader.getMessages(topic, queueId, offset, 1, 1);
+      if (status === 'DAMAGED') throw new Error('the message is damaged and not repaired yet');
+      const [record] = messages;
       const message = record && decodeMessage(record);
       if (message?.queueOffset === offset) return message;
     }

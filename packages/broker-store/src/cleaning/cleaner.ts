@@ -1,4 +1,5 @@
 import { type Host, textOf } from '@batonmq/host';
+import type { Checkpoint } from '../checkpoint';
 import type { IndexService } from '../index-file/index-service';
 import type { CommitLog } from '../log/commit-log';
 import { logDirectories, type ResolvedOptions } from '../options';
@@ -31,6 +32,7 @@ export class Cleaner {
     private readonly log: CommitLog,
     private readonly queues: QueueTable,
     private readonly index: IndexService | undefined,
+    private readonly checkpoint: Checkpoint,
   ) {
     this.expiryClock = new ExpiryClock(host.clock);
   }
@@ -95,6 +97,7 @@ export class Cleaner {
         const modifiedMs = this.host.files.stat(path)?.modifiedMs ?? 0;
         if (!immediately && modifiedMs > expiry) break;
         if (this.isHeld(first, immediately)) break;
+        this.recordExpiry(first + log.fileSize);
         log.removeOldestFile();
         this.host.log.info({ path, immediately }, 'commit log file removed');
         count++;
@@ -103,6 +106,15 @@ export class Cleaner {
       this.host.log.error({ error: textOf(error) }, 'removing commit log files failed');
     }
     return count;
+  }
+
+  /** Tells the next start that the file is not missing. A failure must not keep a full disk from being cleaned. */
+  private recordExpiry(logStart: number): void {
+    try {
+      this.checkpoint.raiseLogStart(logStart);
+    } catch (error) {
+      this.host.log.warn({ error: textOf(error) }, 'writing the checkpoint failed');
+    }
   }
 
   /** Whether a retention hold keeps the file that begins at `start`. */

@@ -90,8 +90,8 @@ export class DispatchService {
     // New records must not get an earlier timestamp than any retained record.
     appender.lastTimestamp = Math.max(appender.lastTimestamp, dispatcher.lastTimestamp);
     dispatcher.lastTimestamp = Math.min(dispatcher.lastTimestamp, timestamp);
-    const lower = checkpoint.lowerTimestamps(timestamp);
-    if (lower || tooHigh) await checkpoint.save();
+    const lowered = [checkpoint.lowerTimestamps(timestamp), checkpoint.lowerDurableEnd(offset)];
+    if (lowered.includes(true) || tooHigh) await checkpoint.save();
   }
 
   truncateTo(offset: number): void {

@@ -1,5 +1,7 @@
 import { type Logger, textOf } from '@batonmq/host';
 import { FOUND, PropertyOffsets, RecordHeader, SCHEDULE_TOPIC, SYS_FLAG, takesQueueOffset } from '@batonmq/message';
+import type { LogDamage } from '../damage/log-damage';
+import type { RecordChecksums } from '../damage/record-checksums';
 import { deliveryTime } from '../format/delay-levels';
 import { messagesIn } from '../format/message-count';
 import type { LmqDispatch } from '../lmq/lmq-dispatch';
@@ -44,8 +46,8 @@ export class Listeners<Args extends unknown[]> {
 }
 
 /**
- * Builds queue units and index entries from commit log records, in log order. Malformed message content never blocks
- * dispatch (`poison-dispatch`).
+ * Builds queue units, checksums and index entries from commit log records, in log order. Malformed message content never
+ * blocks dispatch (`poison-dispatch`). A damaged record does, until it is repaired or given up.
  * @source DefaultMessageStore.ReputMessageService
  */
 export class Dispatcher {
@@ -59,10 +61,11 @@ export class Dispatcher {
   private readonly cursor: LogCursor;
   private readonly header = new RecordHeader();
   private readonly properties = new PropertyOffsets();
-  private stuckAt = -1;
 
   constructor(
     private readonly log: CommitLog,
+    private readonly checksums: RecordChecksums,
+    private readonly damage: LogDamage,
     private readonly queues: QueueTable,
     private readonly lmqDispatch: LmqDispatch,
     private readonly delayLevelsMs: readonly number[],
@@ -95,7 +98,7 @@ export class Dispatcher {
     while (this.position < end) {
       if (this.position >= pause) return true;
       const found = cursor.record(this.position, header, end);
-      if (found > 0) {
+      if (found > 0 && this.isIntact()) {
         if (onlyLmqs) this.addLmqUnits(this.topicOf(cursor.buffer, header), cursor.buffer, header);
         else this.dispatch(cursor.buffer, header);
         this.position += found;
@@ -104,15 +107,23 @@ export class Dispatcher {
         // On a slave, the rest of the blank record has not been replicated yet, and may never be.
         if (next > end) return false;
         this.position = next;
-      } else if (found === FOUND.incomplete || !this.skipBadRecord(end)) {
+      } else {
+        if (found !== FOUND.incomplete || !cursor.isCached) this.damage.checkRecord(this.position);
         return false;
       }
     }
     return false;
   }
 
+  private isIntact(): boolean {
+    const { cursor, header } = this;
+    if (cursor.isCached) return true;
+    return header.physicalOffset === this.position && this.checksums.crcMatches(header, cursor.buffer, cursor.at);
+  }
+
   /** Dispatches the record in `bytes` that `header` describes. */
   dispatch(bytes: Buffer, header: RecordHeader): void {
+    this.checksums.add(header, bytes, header.propertiesEnd - header.size);
     const topic = this.topicOf(bytes, header);
     if (takesQueueOffset(header.sysFlag)) this.addUnit(topic, bytes, header);
     // LMQs outlive the topic of their messages.
@@ -131,11 +142,24 @@ export class Dispatcher {
     this.addUnit(topic, bytes, header);
   }
 
+  /** Adds only the index entries of a record. */
+  reindex(bytes: Buffer, header: RecordHeader): void {
+    this.indexer?.add(this.topicOf(bytes, header), bytes, header, this.properties);
+  }
+
   /** The tags code of the record at `phy`; 0 if it is unreadable. */
   tagsCodeAt(phy: number): number {
     const { cursor, header } = this;
     if (cursor.record(phy, header, this.log.writtenEnd) <= 0) return 0;
-    return this.tagsCode(this.topicOf(cursor.buffer, header), cursor.buffer, header);
+    return this.tagsCodeOf(cursor.buffer, header);
+  }
+
+  /** The tags code of a record's unit. May be called from an arrival listener. */
+  tagsCodeOf(bytes: Buffer, header: RecordHeader): number {
+    const properties = new PropertyOffsets();
+    properties.scan(bytes, header.propertiesStart, header.propertiesEnd);
+    const topic = this.queues.topicOfBytes(bytes, header.topicStart, header.topicEnd);
+    return this.tagsCode(topic, bytes, header, properties);
   }
 
   /** Also scans the record's properties. */
@@ -238,37 +262,23 @@ export class Dispatcher {
     return result === 'gap';
   }
 
-  private tagsCode(topic: Topic, bytes: Buffer, header: RecordHeader): number {
+  private tagsCode(topic: Topic, bytes: Buffer, header: RecordHeader, properties = this.properties): number {
     if (topic.name === SCHEDULE_TOPIC) {
-      const level = this.properties.delayLevel(bytes);
+      const level = properties.delayLevel(bytes);
       if (level !== undefined && level > 0) return deliveryTime(this.delayLevelsMs, level, header.storeTimestamp);
     }
-    return this.properties.tagsCode(bytes);
+    return properties.tagsCode(bytes);
   }
 
-  /** Skips a malformed record if a valid one follows it. Otherwise dispatch stalls, which is logged once. */
-  private skipBadRecord(end: number): boolean {
-    const { cursor, header, log } = this;
-    const at = this.position;
-    if (cursor.seek(at, 8)) {
-      const size = cursor.buffer.readInt32BE(cursor.at);
-      const sameFile = size > 8 && (at % log.fileSize) + size < log.fileSize;
-      if (sameFile && cursor.record(at + size, header, end) > 0 && header.physicalOffset === at + size) {
-        this.logger.error({ physicalOffset: at, size }, 'unreadable record skipped by dispatch');
-        this.position = at + size;
-        return true;
-      }
-    }
-    if (this.stuckAt !== at) this.logger.error({ physicalOffset: at }, 'dispatch stalled on an unreadable record');
-    this.stuckAt = at;
-    return false;
+  /** Called when log bytes were overwritten. */
+  resetCursor(): void {
+    this.cursor.reset();
   }
 
   /** Called when the log is truncated to `offset`. */
   truncateTo(offset: number): void {
     this.cursor.reset();
     this.position = Math.min(this.position, offset);
-    this.stuckAt = -1;
   }
 }
 

@@ -37,6 +37,8 @@ export class IndexFile {
   private pendingFrom = 1;
   private headerChanged = false;
   /** A sync of the slots has started, and they have not changed since. */
+  /** The record whose entries were dropped together with the lost ones after it; -1 if none. */
+  droppedPhy = -1;
   private sealing = false;
   private file: OpenFile | undefined;
   private readonly scratch = Buffer.alloc(HEADER_BYTES);
@@ -139,6 +141,7 @@ export class IndexFile {
           used -= message.rollBack(slots);
           this.count = this.pendingFrom = message.firstEntry;
           this.endPhy = message.phyBefore;
+          this.droppedPhy = message.phy;
           this.headerChanged = true;
           break;
         }
@@ -211,6 +214,12 @@ export class IndexFile {
     head.writeInt32BE(this.count, 36);
     this.opened().writeSync(head, 0, HEADER_BYTES, 0);
     this.headerChanged = false;
+  }
+
+  /** Makes the entries durable. After a crash the slots are rebuilt from them. */
+  async sync(): Promise<void> {
+    this.writeHeader();
+    await this.opened().datasync();
   }
 
   /**

@@ -1,4 +1,4 @@
-import { type Host, textOf } from '@batonmq/host';
+import { type Host, parentDirectory, textOf } from '@batonmq/host';
 import { indexHash, javaHashOfBytes, type PropertyOffsets, type RecordHeader, SYS_FLAG } from '@batonmq/message';
 import type { RecordIndexer } from '../dispatch/dispatcher';
 import type { Topic } from '../queue/queue-table';
@@ -19,6 +19,8 @@ export class IndexService implements RecordIndexer {
   private readonly list: IndexFile[] = [];
   private trusted = true;
   private broken = false;
+  /** Settles when the full files are synced. */
+  private sealing: Promise<unknown> = Promise.resolve();
 
   constructor(
     private readonly host: Pick<Host, 'files' | 'clock' | 'log'>,
@@ -142,12 +144,13 @@ export class IndexService implements RecordIndexer {
   }
 
   private sealLater(file: IndexFile): void {
-    file.seal().then(
+    const sealed = file.seal().then(
       (isWhole) => {
         if (isWhole) this.savedTimestamp = Math.max(this.savedTimestamp, file.endTimestamp);
       },
       (error: unknown) => this.fail(error),
     );
+    this.sealing = Promise.all([this.sealing, sealed]).then(() => {});
   }
 
   private fail(error: unknown): void {
@@ -171,6 +174,23 @@ export class IndexService implements RecordIndexer {
     } catch (error) {
       this.fail(error);
     }
+  }
+
+  /** Makes all entries durable. Called with the queues' sync, so that recovery can replay both from one offset. */
+  async sync(): Promise<void> {
+    const last = this.list.at(-1);
+    if (last === undefined || this.broken) return;
+    try {
+      await Promise.all([last.sync(), this.sealing]);
+      await this.host.files.syncDirs([this.directory, parentDirectory(this.directory)]);
+    } catch (error) {
+      this.fail(error);
+    }
+  }
+
+  /** After a crash: the lowest record whose entries had to be dropped although they may have been synced. */
+  get droppedPhy(): number {
+    return Math.min(...this.list.map(({ droppedPhy }) => (droppedPhy < 0 ? Infinity : droppedPhy)));
   }
 
   /** Visits matching physical offsets, newest first, until `visit` returns false. */

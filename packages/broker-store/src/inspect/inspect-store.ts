@@ -1,5 +1,7 @@
 import { type Checksums, type Files, silentLog, textOf } from '@batonmq/host';
-import { readInt64 } from '@batonmq/message';
+import { RecordCheck, readInt64 } from '@batonmq/message';
+import { Checkpoint } from '../checkpoint';
+import { RecordChecksums } from '../damage/record-checksums';
 import { StoreError } from '../errors';
 import { startOffsetOf } from '../format/file-name';
 import { rejectUnsupportedStores } from '../unsupported-stores';
@@ -7,6 +9,17 @@ import { HEADER_BYTES } from '../index-file/index-file';
 import { readBatchQueueFiles, readQueueFiles } from './queue-reader';
 import type { IndexReport, QueueReport, SegmentReport, StoreProblem, StoreReport } from './report';
 import { SegmentReader } from './segment-reader';
+
+export interface InspectOptions {
+  /** Default `<directory>/commitlog`. */
+  readonly logDirectories?: readonly string[];
+  /** Also uses BatonMQ's checksums and durable end mark, which a Java broker makes stale. See `wasLastUsedByUs`. */
+  readonly wasOurs?: boolean;
+  /** Called after each commit log file, with the numbers of checked and of all files. */
+  readonly onProgress?: (done: number, total: number) => void;
+}
+
+type InspectHost = { readonly files: Files; readonly checksums: Checksums };
 
 /**
  * Checks every record and queue unit in a BatonMQ or RocketMQ store directory. Synchronous and read-only. It takes no
@@ -16,21 +29,20 @@ import { SegmentReader } from './segment-reader';
  * @example
  * console.log(reportText(inspectStore(nodeHost(), '/home/rocketmq/store')));
  */
-export function inspectStore(
-  host: { readonly files: Files; readonly checksums: Pick<Checksums, 'crc32'> },
-  directory: string,
-): StoreReport {
+export function inspectStore(host: InspectHost, directory: string, options: InspectOptions = {}): StoreReport {
   const { files } = host;
-  if (files.stat(`${directory}/commitlog`)?.kind !== 'directory') {
+  const { logDirectories = [`${directory}/commitlog`] } = options;
+  if (!logDirectories.some((one) => files.stat(one)?.kind === 'directory')) {
     throw new StoreError('STORE_CORRUPT', `${directory} has no commitlog directory`, {
       hint: 'pass the directory configured as storePathRootDir',
     });
   }
   const problems: StoreProblem[] = [];
   const foreign = findUnsupportedData(files, directory);
-  const segments = inspectSegments(host, directory, problems);
+  const segments = inspectSegments(host, directory, { ...options, logDirectories }, problems);
   const minOffset = segments[0]?.start ?? -1;
   const maxOffset = (segments.findLast((each) => each.records > 0) ?? segments.at(-1))?.endOffset ?? 0;
+  if (options.wasOurs === true) checkDurableEnd(host, directory, segments.at(-1), maxOffset, problems);
   if (foreign !== undefined) problems.push(foreign);
   const queues = foreign === undefined ? inspectQueues(files, directory, minOffset, maxOffset, problems) : [];
   const epochs = inspectEpochs(host, directory, maxOffset, problems);
@@ -46,6 +58,7 @@ export function inspectStore(
     epochs,
     checkpoint: readCheckpoint(files, directory),
     indexFiles,
+    problems,
     problem: problems[0],
   };
 }
@@ -60,18 +73,46 @@ function findUnsupportedData(files: Files, root: string): StoreProblem | undefin
   }
 }
 
-function inspectSegments(
-  host: { readonly files: Files; readonly checksums: Pick<Checksums, 'crc32'> },
+function checkDurableEnd(
+  host: InspectHost,
   root: string,
+  last: SegmentReport | undefined,
+  maxOffset: number,
+  problems: StoreProblem[],
+): void {
+  const checkpoint = new Checkpoint(host, `${root}/checkpoint`);
+  checkpoint.load();
+  // The mark can be at the end of a file, behind its blank record.
+  if (checkpoint.durableEnd <= maxOffset || checkpoint.durableEnd === (last?.start ?? 0) + (last?.bytes ?? 0)) return;
+  problems.push({
+    file: 'commitlog',
+    offset: maxOffset,
+    what: `the valid records end at ${maxOffset}, but the log was synced up to ${checkpoint.durableEnd}`,
+    advice: 'in controller mode, the next start repairs it from another replica',
+  });
+}
+
+function inspectSegments(
+  host: InspectHost,
+  root: string,
+  { logDirectories, wasOurs, onProgress }: InspectOptions & { readonly logDirectories: readonly string[] },
   problems: StoreProblem[],
 ): SegmentReport[] {
-  const directory = `${root}/commitlog`;
-  const reader = new SegmentReader(host.files, host.checksums);
-  const names = host.files.list(directory).filter((name) => startOffsetOf(name) !== undefined);
+  const { files } = host;
+  const found = logDirectories
+    .flatMap((directory) => files.list(directory).map((name) => ({ directory, name })))
+    .filter(({ name }) => startOffsetOf(name) !== undefined)
+    .sort((a, b) => Number(a.name) - Number(b.name));
+  const fileSize = found.reduce(
+    (most, one) => Math.max(most, files.stat(`${one.directory}/${one.name}`)?.bytes ?? 0),
+    1,
+  );
+  const sums = new RecordChecksums({ ...host, log: silentLog }, `${root}/checksums`, fileSize, false);
+  const reader = new SegmentReader(files, wasOurs === true ? sums : new RecordCheck(host.checksums, false));
   const list: SegmentReport[] = [];
   // The Java broker preallocates an all-zero segment after the active one.
-  const newest = names.findLastIndex((name) => !beginsWithZeros(host.files, `${directory}/${name}`));
-  names.forEach((name, at) => {
+  const newest = found.findLastIndex(({ directory, name }) => !beginsWithZeros(files, `${directory}/${name}`));
+  found.forEach(({ directory, name }, at) => {
     const start = startOffsetOf(name) as number;
     const before = list.at(-1);
     if (before !== undefined && start !== before.start + before.bytes) {
@@ -85,7 +126,9 @@ function inspectSegments(
     const { problem, ...segment } = reader.read(directory, name, start, at >= newest);
     if (problem !== undefined) problems.push(problem);
     list.push(segment);
+    onProgress?.(at + 1, found.length);
   });
+  sums.close();
   return list;
 }
 

@@ -70,4 +70,6 @@ export interface StoreReport {
   readonly indexFiles: readonly IndexReport[];
   /** The first problem found, if any, checking log, queues, epochs and index in that order. */
   readonly problem: StoreProblem | undefined;
+  /** At most one per file or queue. */
+  readonly problems: readonly StoreProblem[];
 }

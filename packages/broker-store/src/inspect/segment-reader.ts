@@ -1,12 +1,12 @@
-import type { Checksums, Files } from '@batonmq/host';
-import { FOUND, RecordHeader } from '@batonmq/message';
+import type { Files } from '@batonmq/host';
+import { FOUND, type RecordCheck, RecordHeader } from '@batonmq/message';
 import type { SegmentReport, StoreProblem } from './report';
 
-const WINDOW_BYTES = 4 << 20;
+const WINDOW_BYTES = 16 << 20;
 const TORN_TAIL = 'if this is a write torn by a crash, recovery truncates the log here and saves the rest in cut-tail/';
 const CORRUPTION =
-  'a restart does not repair it: in controller mode the scrubber, which begins a minute after the start, copies the ' +
-  'record from an in-sync replica; or make a backup and replicate an empty store from the master';
+  'in controller mode the broker copies the record from another replica when a read or the scrubber reaches it; ' +
+  'without an intact replica, restore a backup or run mqadmin giveUpDamage';
 
 /** Scans and validates the records of one segment. Read-only. */
 export class SegmentReader {
@@ -15,7 +15,7 @@ export class SegmentReader {
 
   constructor(
     private readonly files: Pick<Files, 'open'>,
-    private readonly checksums: Pick<Checksums, 'crc32'>,
+    private readonly check: RecordCheck,
   ) {}
 
   /** @param isLast whether this is the newest segment, the only one that may end in zeros */
@@ -67,11 +67,7 @@ export class SegmentReader {
   }
 
   private at(at: number, got: number, offset: number): number {
-    const { window, header } = this;
-    const found = header.read(window, at, got - at);
-    if (found <= 0) return found;
-    const crc = this.checksums.crc32(window.subarray(header.bodyStart, header.bodyEnd)) & 0x7fff_ffff;
-    return header.physicalOffset === offset && crc === header.bodyCrc ? found : FOUND.bad;
+    return this.check.size(this.header, this.window, at, got - at, offset);
   }
 
   /** Classifies the bytes after the last valid record. */

@@ -158,9 +158,10 @@ export class CommitLog {
   /**
    * Appends replicated bytes and writes them immediately, so they can be acknowledged in the same tick. An empty log
    * starts with the file that contains `offset`.
+   * @param validate called if the bytes fit; throws to reject them
    * @throws StoreError OFFSET_MISMATCH, STORE_FAILED; HostError
    */
-  appendRaw(offset: number, bytes: Buffer): void {
+  appendRaw(offset: number, bytes: Buffer, validate: () => void): void {
     if (this.failure !== undefined) throw this.failure;
     this.writePending();
     if (this.series.first === undefined) {
@@ -175,6 +176,7 @@ export class CommitLog {
       throw new StoreError('OFFSET_MISMATCH', `${bytes.length} replica bytes at ${offset} cross the end of their file`);
     }
     if (bytes.length === 0) return;
+    validate();
     if (offset % this.fileSize === 0) this.ensureFile();
     for (let done = 0; done < bytes.length;) {
       const segment = this.cache.reserveAnyAt(this.endOffset);

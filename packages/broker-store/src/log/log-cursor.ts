@@ -10,6 +10,8 @@ export class LogCursor {
   buffer: Buffer = Buffer.alloc(0);
   at = 0;
   available = 0;
+  /** Whether `buffer` is part of the tail cache, which a disk cannot have changed. */
+  isCached = false;
   private segment: Segment | undefined;
   private window: Buffer = Buffer.alloc(0);
   private windowStart = 0;
@@ -37,7 +39,7 @@ export class LogCursor {
         this.buffer = segment.buffer;
         this.at = offset - segment.start;
         this.available = end - offset;
-        return true;
+        return (this.isCached = true);
       }
     }
     // A range that starts in the cache spans two segments, as on slaves. What follows it is cached, so do not read ahead.
@@ -55,6 +57,7 @@ export class LogCursor {
   }
 
   private seekInFile(offset: number, bytes: number, readAheadBytes: number): boolean {
+    this.isCached = false;
     if (offset < this.windowStart || offset + bytes > this.windowStart + this.windowBytes) {
       if (!this.load(offset, bytes, readAheadBytes)) return false;
     }
@@ -98,6 +101,7 @@ export class LogCursor {
     if (limit - offset < 8 || !this.seek(offset, 8)) return FOUND.incomplete;
     const bound = Math.min(limit - offset, inFile);
     let found = header.read(this.buffer, this.at, Math.min(this.available, bound));
+    if (found === FOUND.blank && this.buffer.readInt32BE(this.at) !== inFile) return FOUND.bad;
     if (found !== FOUND.incomplete) return found;
     if (header.size > inFile) return FOUND.bad;
     if (header.size > bound || !this.seek(offset, header.size)) return FOUND.incomplete;

@@ -108,6 +108,23 @@ export class ConsumeQueue implements ReadableQueue {
     return result;
   }
 
+  /** Replaces a damaged unit, and creates its file if that is missing. Does not sync. @throws HostError */
+  rewrite(offset: number, phy: number, size: number, tagsCode: number): void {
+    const { series } = this;
+    const position = offset * UNIT_BYTES;
+    const unit = Buffer.alloc(UNIT_BYTES);
+    writeUnit(unit, 0, phy, size, tagsCode);
+    if (this.tail !== undefined && offset >= this.tailStart)
+      unit.copy(this.tail, position - this.tailStart * UNIT_BYTES);
+    if (offset === this.maxOffset - 1) this.maxPhysic = phy + size;
+    this.knownOffset = -1;
+    series.removals++;
+    if (offset >= this.flushed) return;
+    if (!series.has(series.startOf(position))) series.fillGaps([series.startOf(position)]);
+    series.write(unit, 0, UNIT_BYTES, position);
+    this.unsyncedFrom = Math.min(this.unsyncedFrom, position);
+  }
+
   private beginAt(queueOffset: number): void {
     this.knownOffset = -1;
     this.minOffset = this.maxOffset = queueOffset;
@@ -233,12 +250,18 @@ export class ConsumeQueue implements ReadableQueue {
   }
 
   /**
-   * Binary search for the first offset in [from, maxOffset] that satisfies `test`, which must be monotonic. Blank units
+   * Binary search for the first offset in [from, to] that satisfies `test`, which must be monotonic. Blank units
    * evaluate to false, and units in missing files to `missing`.
    */
-  search(from: number, view: UnitView, test: (units: Buffer, at: number) => boolean, missing = false): number {
+  search(
+    from: number,
+    view: UnitView,
+    test: (units: Buffer, at: number) => boolean,
+    missing = false,
+    to = this.maxOffset,
+  ): number {
     let low = from;
-    let high = this.maxOffset;
+    let high = to;
     while (low < high) {
       const middle = Math.floor((low + high) / 2);
       const there = this.view(middle, 1, view) === 1;
@@ -256,7 +279,13 @@ export class ConsumeQueue implements ReadableQueue {
       this.minOffset = from;
       return;
     }
-    this.minOffset = this.search(from, view, (units, at) => unitPhy(units, at) >= minPhy);
+    // Errs towards a lower offset, where a read checks the unit: a damaged one must not hide the messages before it.
+    const mayBeKept = (units: Buffer, at: number): boolean => !isUnit(units, at) || unitPhy(units, at) >= minPhy;
+    const isKept = (offset: number): boolean =>
+      offset >= from && this.view(offset, 1, view) === 1 && !this.isBelow(view, minPhy);
+    let min = this.search(from, view, mayBeKept, true);
+    while (isKept(min - 2)) min = this.search(from, view, mayBeKept, true, min - 2);
+    this.minOffset = min;
   }
 
   /** Removes oldest files (never the newest) whose last record is below the log's beginning. @returns files removed */

@@ -162,7 +162,7 @@ export class QueueTable {
       if (this.files.stat(`${this.directory}/${name}`)?.kind !== 'directory') continue;
       for (const id of this.files.list(`${this.directory}/${name}`)) {
         if (/^\d{1,9}$/.test(id) && this.files.stat(`${this.directory}/${name}/${id}`)?.kind === 'directory') {
-          this.queue(this.topic(name), Number(id)).series.load(clean, this.log);
+          this.queue(this.topic(name), Number(id)).series.load(clean, this.log, true);
         }
       }
     }
@@ -421,7 +421,8 @@ export class QueueTable {
   }
 }
 
-function sameBytes(name: Buffer, bytes: Buffer, start: number, end: number): boolean {
+/** Whether `bytes` has `name` in `[start, end)`. */
+export function sameBytes(name: Buffer, bytes: Buffer, start: number, end: number): boolean {
   if (name.length !== end - start) return false;
   for (let i = 0; i < name.length; i++) if (name[i] !== bytes[start + i]) return false;
   return true;

@@ -1,5 +1,5 @@
-import type { CommitLog } from '../log/commit-log';
 import type { BatchQueue } from '../queue/batch-queue';
+import type { StoreComponents } from '../store/store-components';
 import type { TransferLimits } from './get-messages';
 import type { GetResult, GetStatus, MessageFilter } from './get-result';
 import type { RecordReader } from './record-reader';
@@ -14,7 +14,7 @@ const MAX_UNITS = 800;
  * @source DefaultMessageStore.getMessage, BatchConsumeQueue
  */
 export function getBatches(
-  log: CommitLog,
+  { commitLog: log, damage }: Pick<StoreComponents, 'commitLog' | 'damage'>,
   reader: RecordReader,
   limits: TransferLimits,
   queue: BatchQueue,
@@ -26,7 +26,7 @@ export function getBatches(
   const { minOffset, maxOffset } = queue;
   reader.begin();
   let [count, bytes, units, next, lastPhy] = [0, 0, 0, offset, 0];
-  let hasGap = false;
+  let [hasGap, isDamaged] = [false, false];
   let status: GetStatus | undefined = outside(queue, offset);
   if (status === 'OFFSET_TOO_SMALL') next = minOffset;
   if (status === 'OFFSET_OVERFLOW_BADLY') next = maxOffset;
@@ -39,10 +39,14 @@ export function getBatches(
       const near = log.writtenEnd - unit.phy <= limits.memoryBytes;
       const most = near ? limits.maxTransferBytesOnMessageInMemory : limits.maxTransferBytesOnMessageInDisk;
       if (count > 0 && bytes + unit.size > most) return false;
+      const matches = filter?.matchesTags?.(unit.tagsCode) !== false;
+      const isRecord = matches && reader.seekRecord(unit.phy, unit.size);
+      isDamaged = matches && !isRecord && damage.checkAround(unit.phy) !== undefined;
+      if (isDamaged) return false;
       next = unit.base + unit.count;
       lastPhy = unit.phy;
-      if (filter?.matchesTags?.(unit.tagsCode) === false) return true;
-      if (!reader.seek(unit.phy, unit.size)) {
+      if (!matches) return true;
+      if (!isRecord) {
         hasGap = true;
         if (count === 0) status = 'MESSAGE_WAS_REMOVING';
         return true;
@@ -54,7 +58,7 @@ export function getBatches(
       return true;
     });
     if (count > 0) status = 'FOUND';
-    else if (next === offset) status = 'OFFSET_FOUND_NULL';
+    else if (next === offset) status = isDamaged ? 'DAMAGED' : 'OFFSET_FOUND_NULL';
   }
   const messages = reader.finish();
   const suggestPullingFromSlave = count > 0 && log.writtenEnd - lastPhy > limits.memoryBytes;

@@ -1,7 +1,9 @@
+import type { UnitRepair, Verdict } from '../damage/unit-repair';
 import { extTagsCode } from '../format/ext-unit';
 import { BLANK_UNIT_SIZE, UNIT_BYTES, unitExtPosition, unitPhy, unitSize, unitTagsCode } from '../format/queue-unit';
 import type { CommitLog } from '../log/commit-log';
 import type { ReadableQueue } from '../queue/readable-queue';
+import { sameBytes } from '../queue/queue-table';
 import type { ExtUnits } from '../queue/ext-units';
 import type { GetResult, GetStatus, MessageFilter } from './get-result';
 import type { RecordReader } from './record-reader';
@@ -28,6 +30,9 @@ export const NO_TRANSFER_LIMITS: TransferLimits = {
   memoryBytes: Infinity,
 };
 
+/** How a read goes on after a view. */
+type Step = 'more' | 'full' | Extract<Verdict, 'retry' | 'wait'>;
+
 const MAX_BYTES = 128 << 20;
 const LEAST_BYTES = 100;
 
@@ -45,22 +50,27 @@ export class MessageGetter {
   private skipped: GetStatus = 'NO_MATCHED_MESSAGE';
   private hasGap = false;
   private limits = NO_TRANSFER_LIMITS;
+  /** The name of the topic that the records must have; undefined for an LMQ. */
+  private topic: Buffer | undefined;
 
   constructor(
     private readonly log: CommitLog,
     private readonly reader: RecordReader,
     private readonly extUnits: ExtUnits,
+    private readonly unitRepair: UnitRepair,
   ) {}
 
   get(
     limits: TransferLimits,
     queue: ReadableQueue | undefined,
+    topic: Buffer | undefined,
     offset: number,
     maxCount: number,
     maxBytes: number,
     filter?: MessageFilter,
   ): GetResult {
     this.limits = limits;
+    this.topic = topic;
     this.reader.begin();
     this.count = this.bytes = this.lastPhy = 0;
     this.hasGap = false;
@@ -87,41 +97,68 @@ export class MessageGetter {
     this.skipped = 'NO_MATCHED_MESSAGE';
     // Without a filter, nearly every unit yields a message.
     let units = queue.view(offset, filter === undefined ? maxCount : maxUnits, this.view);
-    if (units === 0) return this.result('OFFSET_FOUND_NULL', queue.nextFileOffset(offset), minOffset, maxOffset);
+    if (units === 0 && this.topic === undefined)
+      return this.result('OFFSET_FOUND_NULL', queue.nextFileOffset(offset), minOffset, maxOffset);
     // A view ends with its queue file, or where the units in memory begin: continue until a limit is reached.
-    while (units > 0) {
-      const viewEnd = this.next + units;
-      this.take(queue, units, maxCount, byteLimit, filter);
-      if (this.next < viewEnd || this.count >= maxCount) break;
-      units = queue.view(this.next, maxUnits - (this.next - offset), this.view);
+    for (const end = Math.min(maxOffset, offset + maxUnits); this.next < end && this.count < maxCount;) {
+      const step = units > 0 ? this.take(queue, units, maxCount, byteLimit, filter) : this.atMissingUnit(queue);
+      if (step === 'wait' && this.next === offset) this.skipped = 'DAMAGED';
+      if (step === 'wait' || step === 'full') break;
+      if (this.count < maxCount) units = queue.view(this.next, end - this.next, this.view);
     }
     return this.result(this.count > 0 ? 'FOUND' : this.skipped, this.next, minOffset, maxOffset);
   }
 
-  /** Collects the messages in the current view until a limit is reached. */
-  private take(queue: ReadableQueue, count: number, maxCount: number, byteLimit: number, filter?: MessageFilter): void {
+  /** Collects the messages in the current view until a limit is reached, or a unit does not lead to its record. */
+  private take(queue: ReadableQueue, count: number, maxCount: number, byteLimit: number, filter?: MessageFilter): Step {
     const { units, at: first } = this.view;
-    let holeEnd = 0;
     this.reader.expectGap(gapBetween(units, first, Math.min(count, maxCount)));
-    for (let i = 0; i < count; i++) {
+    for (let i = 0; i < count; i++, this.next++) {
       const at = first + i * UNIT_BYTES;
       const phy = unitPhy(units, at);
       const size = unitSize(units, at);
-      if (this.count > 0 && this.isFull(phy, size, maxCount, byteLimit)) return;
-      this.next++;
+      if (this.count > 0 && this.isFull(phy, size, maxCount, byteLimit)) return 'full';
       this.lastPhy = phy;
-      if ((phy === 0 && size === BLANK_UNIT_SIZE) || phy < holeEnd) {
-        this.skipped = 'MESSAGE_WAS_REMOVING';
-        this.hasGap = true;
-      } else if (filter !== undefined && !this.matchesUnit(queue, units, at, filter)) {
+      const isUnit = size > 0 && size !== BLANK_UNIT_SIZE;
+      if (isUnit && filter !== undefined && !this.matchesUnit(queue, units, at, filter)) {
         this.skipped = 'NO_MATCHED_MESSAGE';
-      } else if (this.add(phy, size, filter)) {
-        holeEnd = 0;
-      } else if (this.skipped === 'MESSAGE_WAS_REMOVING') {
-        // Skip ahead only over expired data. Any other bad unit is corrupt, and the following ones may be valid.
-        holeEnd = phy < this.log.min ? this.log.min : 0;
+        continue;
       }
+      const isRecord = isUnit && this.reader.seekRecord(phy, size);
+      const verdict = isRecord && this.isOwn(queue) ? 'serve' : this.unitRepair.judge(queue, this.next);
+      if (verdict === 'skip') this.skip();
+      else if (verdict === 'serve' && isRecord) this.add(size, filter);
+      else return verdict === 'serve' ? this.atStaleCache() : verdict;
     }
+    return 'more';
+  }
+
+  private atMissingUnit(queue: ReadableQueue): Step {
+    const verdict = this.unitRepair.judge(queue, this.next);
+    if (verdict !== 'skip') return verdict === 'retry' ? verdict : 'wait';
+    this.skip();
+    this.next++;
+    return 'more';
+  }
+
+  /** The files are intact, so an earlier read of them was wrong. */
+  private atStaleCache(): Step {
+    this.reader.reset();
+    this.view.reset();
+    return 'wait';
+  }
+
+  private skip(): void {
+    this.skipped = 'MESSAGE_WAS_REMOVING';
+    this.hasGap = true;
+  }
+
+  /** Whether the current record is the next of this queue. Units have no checksum, so one may lead to another record. */
+  private isOwn({ queueId }: ReadableQueue): boolean {
+    const { header, bytes } = this.reader;
+    if (this.topic === undefined) return true;
+    if (header.queueOffset !== this.next || header.queueId !== queueId) return false;
+    return sameBytes(this.topic, bytes, header.topicStart, header.topicEnd);
   }
 
   private matchesUnit(queue: ReadableQueue, units: Buffer, at: number, filter: MessageFilter): boolean {
@@ -143,21 +180,15 @@ export class MessageGetter {
     return bytes > limits.maxTransferBytesOnMessageInDisk || this.count >= limits.maxTransferCountOnMessageInDisk;
   }
 
-  private add(phy: number, size: number, filter?: MessageFilter): boolean {
+  private add(size: number, filter?: MessageFilter): void {
     const { reader } = this;
-    if (!reader.seek(phy, size) || !reader.headerMatches(phy, size)) {
-      this.skipped = 'MESSAGE_WAS_REMOVING';
-      this.hasGap = true;
-      return false;
-    }
     if (filter?.matchesMessage !== undefined && !filter.matchesMessage(reader.bytes, reader.start)) {
       this.skipped = 'NO_MATCHED_MESSAGE';
-      return false;
+      return;
     }
     reader.take(size);
     this.count++;
     this.bytes += size;
-    return true;
   }
 
   private result(status: GetStatus, nextBeginOffset: number, minOffset: number, maxOffset: number): GetResult {

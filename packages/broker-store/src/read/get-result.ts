@@ -8,7 +8,9 @@ export type GetStatus =
   | 'OFFSET_OVERFLOW_ONE'
   | 'OFFSET_TOO_SMALL'
   | 'NO_MATCHED_LOGIC_QUEUE'
-  | 'NO_MESSAGE_IN_QUEUE';
+  | 'NO_MESSAGE_IN_QUEUE'
+  // Ours: the message at the offset is corrupt. The read made no progress, and can be repeated after the repair.
+  | 'DAMAGED';
 
 /** Selects the messages that a read returns. An omitted method matches everything. */
 export interface MessageFilter {
@@ -31,7 +33,7 @@ export interface GetResult {
   readonly messages: readonly Buffer[];
   /** Releases the buffers for reuse. Optional; call at most once, and do not access `messages` afterwards. */
   readonly release?: (() => void) | undefined;
-  /** Whether the read skipped records that are expired or corrupt in this store. Another replica may have them. */
+  /** Whether the read skipped records that are expired or given up in this store. Another replica may have them. */
   readonly hasGap?: boolean;
   readonly count: number;
   readonly bytes: number;

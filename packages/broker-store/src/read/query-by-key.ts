@@ -20,7 +20,7 @@ export interface KeyQueryResult {
  */
 export function queryByKey(
   index: IndexService | undefined,
-  reader: RecordReader,
+  reader: Pick<RecordReader, 'recordAt'>,
   topic: string,
   key: string,
   maxNum: number,

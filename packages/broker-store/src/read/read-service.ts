@@ -1,5 +1,8 @@
 import { BLANK_BYTES, MAGIC_BLANK, PROPERTY, decodeMessage, propertyOf } from '@batonmq/message';
+import { UnitRepair } from '../damage/unit-repair';
+import { StoreError } from '../errors';
 import type { StoreComponents } from '../store/store-components';
+import type { StoreState } from '../store/store-state';
 import { getBatches } from './get-batches';
 import { MessageGetter, type TransferLimits } from './get-messages';
 import type { GetResult, MessageFilter } from './get-result';
@@ -9,6 +12,7 @@ import { TimeSearch } from './time-search';
 import { UnindexedKeys } from './unindexed-keys';
 import { isBlankUnit, unitPhy } from '../format/queue-unit';
 import { BatchQueue } from '../queue/batch-queue';
+import { ConsumeQueue } from '../queue/consume-queue';
 
 /** Implements the read methods of `MessageStore`, which documents them. */
 export class ReadService {
@@ -16,17 +20,22 @@ export class ReadService {
   getFoundCount = 0;
   getMessageCount = 0;
   getBytes = 0;
+  readonly unitRepair: UnitRepair;
   private readonly reader: RecordReader;
   private readonly getter: MessageGetter;
   private readonly limits: TransferLimits;
   private readonly timeSearch: TimeSearch;
   private readonly unindexedKeys: UnindexedKeys;
 
-  constructor(private readonly deps: StoreComponents) {
+  constructor(
+    private readonly deps: StoreComponents,
+    state: StoreState,
+  ) {
     const { commitLog } = deps;
-    this.reader = new RecordReader(commitLog, deps.host.clock);
+    this.reader = new RecordReader(commitLog, deps.checksums, deps.host.clock);
+    this.unitRepair = new UnitRepair(deps, () => state.phase !== 'stopped' && !state.truncating);
     this.limits = limitsOf(deps);
-    this.getter = new MessageGetter(commitLog, this.reader, deps.extUnits);
+    this.getter = new MessageGetter(commitLog, this.reader, deps.extUnits, this.unitRepair);
     this.timeSearch = new TimeSearch(commitLog);
     this.unindexedKeys = new UnindexedKeys(commitLog);
   }
@@ -49,13 +58,14 @@ export class ReadService {
     filter?: MessageFilter,
     limits = this.limits,
   ): GetResult {
-    const { table, commitLog } = this.deps;
+    const { table } = this.deps;
     const queue = table.readable(topic, queueId);
+    const name = queue instanceof ConsumeQueue ? table.topic(topic).bytes : undefined;
     const batch = queue === undefined ? table.batch.find(topic, queueId) : undefined;
     const result =
       batch === undefined
-        ? this.getter.get(limits, queue, offset, maxCount, maxBytes, filter)
-        : getBatches(commitLog, this.reader, limits, batch, offset, maxCount, maxBytes, filter);
+        ? this.getter.get(limits, queue, name, offset, maxCount, maxBytes, filter)
+        : getBatches(this.deps, this.reader, limits, batch, offset, maxCount, maxBytes, filter);
     this.getCount++;
     if (result.count > 0) {
       this.getFoundCount++;
@@ -96,8 +106,31 @@ export class ReadService {
     return Infinity;
   }
 
+  queueOffsetAt(topic: string, queueId: number, logOffset: number): number {
+    const queue = this.deps.table.bounds(topic, queueId);
+    let [low, high] = [queue?.minOffset ?? 0, queue?.maxOffset ?? 0];
+    while (low < high) {
+      const middle = Math.floor((low + high) / 2);
+      if (this.logOffsetOf(topic, queueId, middle) < logOffset) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** For an offset that may be arbitrary, only a stored checksum justifies the search for damage. */
+  private recordAt(offset: number, isTrusted: boolean): Buffer | undefined {
+    const { commitLog, checksums, damage } = this.deps;
+    const record = this.reader.recordAt(offset);
+    if (record !== undefined || !Number.isSafeInteger(offset) || !commitLog.hasFile(offset)) return record;
+    const range = isTrusted || checksums.has(offset) ? damage.checkAround(offset) : undefined;
+    if (range === undefined) return undefined;
+    throw new StoreError('RECORD_DAMAGED', `the commit log is corrupt from ${range.from} to ${range.to}`, {
+      hint: 'try again: an intact replica repairs it',
+    });
+  }
+
   indexedRecordAt(physicalOffset: number): Buffer | undefined {
-    const record = this.reader.recordAt(physicalOffset);
+    const record = this.recordAt(physicalOffset, false);
     if (record === undefined) return undefined;
     // These fields are not trusted: they only say where to look for the unit.
     const { topic, queueId, queueOffset, properties } = decodeMessage(record);
@@ -110,7 +143,11 @@ export class ReadService {
   }
 
   recordAtTrustedOffset(physicalOffset: number): Buffer | undefined {
-    return this.reader.recordAt(physicalOffset);
+    return this.recordAt(physicalOffset, true);
+  }
+
+  timeOfRecord(physicalOffset: number): number {
+    return this.reader.recordAt(physicalOffset) === undefined ? -1 : this.reader.header.storeTimestamp;
   }
 
   blankAt(physicalOffset: number): Buffer | undefined {
@@ -126,7 +163,17 @@ export class ReadService {
   queryByKey(topic: string, key: string, maxNum: number, begin: number, end: number, kind?: KeyKind): KeyQueryResult {
     const { index, options, dispatcher } = this.deps;
     const limit = Math.min(maxNum, options.maxMsgsNumBatch);
-    return queryByKey(index, this.reader, topic, key, limit, begin, end, dispatcher.position, kind);
+    return queryByKey(
+      index,
+      { recordAt: (offset) => this.recordAt(offset, false) },
+      topic,
+      key,
+      limit,
+      begin,
+      end,
+      dispatcher.position,
+      kind,
+    );
   }
 
   queryUnindexed(uniqueKey: string, maxNum: number): Buffer[] {

@@ -1,5 +1,5 @@
 import type { Clock } from '@batonmq/host';
-import { readInt32, RecordHeader } from '@batonmq/message';
+import { type RecordCheck, RecordHeader } from '@batonmq/message';
 import type { CommitLog } from '../log/commit-log';
 import type { Segment } from '../log/tail-cache';
 import { LogWindows } from './log-windows';
@@ -15,6 +15,8 @@ const MAX_GAP_BYTES = 64 << 10;
  * copied into slabs, so that retaining a few holds little memory and the read windows can be reused.
  */
 export class RecordReader {
+  /** Describes the record that `seekRecord` found. */
+  readonly header = new RecordHeader();
   private readonly windows: LogWindows;
   /** Location and owner of the record found by `seek`. */
   private buffer: Buffer = Buffer.alloc(0);
@@ -32,6 +34,7 @@ export class RecordReader {
 
   constructor(
     private readonly log: CommitLog,
+    private readonly check: RecordCheck,
     clock: Pick<Clock, 'monotonicMs'>,
   ) {
     this.windows = new LogWindows(log, clock);
@@ -95,24 +98,23 @@ export class RecordReader {
     return this.log.readInto(this.buffer, this.at, size, offset) === size;
   }
 
-  /** The record at `offset`, provided its header is valid and contains that offset. A message body can imitate both. */
+  /** The record at `offset`, provided it is valid and contains that offset. A message body can imitate both. */
   recordAt(offset: number): Buffer | undefined {
     this.begin();
     this.scattered = true;
     if (!Number.isSafeInteger(offset) || !this.seek(offset, 8)) return undefined;
     const size = this.buffer.readInt32BE(this.at);
-    if (size <= 8 || !this.seek(offset, size)) return undefined;
-    const header = new RecordHeader();
-    const good = header.read(this.buffer, this.at, size) === size && header.physicalOffset === offset;
-    if (!good) return undefined;
+    if (!this.seekRecord(offset, size)) return undefined;
     this.take(size);
     return this.finish()[0];
   }
 
-  /** Checks the size and offset in the header found by `seek`, because queue units have no CRC. */
-  headerMatches(offset: number, size: number): boolean {
-    const { buffer, at } = this;
-    return size > 36 && readInt32(buffer, at) === size && readInt32(buffer, at + 32) === (offset | 0);
+  /** Like `seek`, but false unless a valid record of that size is there. What comes from a file is verified. */
+  seekRecord(offset: number, size: number): boolean {
+    const { header } = this;
+    if (!this.seek(offset, size) || header.read(this.buffer, this.at, size) !== size) return false;
+    if (header.physicalOffset !== offset) return false;
+    return this.segment !== undefined || this.check.crcMatches(header, this.buffer, this.at);
   }
 
   /** The buffer that contains the current record at `start`. Valid until the next `seek`. */

@@ -37,6 +37,10 @@ export class UnitWindows extends UnitView {
     return Math.floor(Math.min(bytes, window.bytes - this.at) / UNIT_BYTES);
   }
 
+  reset(): void {
+    this.windows.clear();
+  }
+
   private blank(): Window {
     if (this.windows.size >= MAX_WINDOWS) {
       for (const [series, window] of this.windows) {

@@ -1,4 +1,4 @@
-import type { Files } from '@batonmq/host';
+import type { Host } from '@batonmq/host';
 import { Checkpoint } from '../checkpoint';
 import { StoreError } from '../errors';
 import { logDirectories, type ResolvedOptions } from '../options';
@@ -9,12 +9,13 @@ import { logDirectories, type ResolvedOptions } from '../options';
  * @throws StoreError STORE_CORRUPT
  */
 export function rejectMissingLog(
-  files: Files,
+  host: Pick<Host, 'files' | 'checksums'>,
   { storePathRootDir: root, storePathCommitLog }: Pick<ResolvedOptions, 'storePathRootDir' | 'storePathCommitLog'>,
 ): void {
+  const { files } = host;
   const hasSegments = (directory: string): boolean => files.list(directory).some((name) => /^\d{20}$/.test(name));
   if (logDirectories(storePathCommitLog).some(hasSegments) || files.list(`${root}/consumequeue`).length === 0) return;
-  const checkpoint = new Checkpoint(files, `${root}/checkpoint`);
+  const checkpoint = new Checkpoint(host, `${root}/checkpoint`);
   checkpoint.load();
   if (checkpoint.logTimestamp === 0) return;
   throw new StoreError('STORE_CORRUPT', `${storePathCommitLog} has no commit log, but ${root} has its queues`, {

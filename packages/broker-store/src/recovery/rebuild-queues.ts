@@ -1,4 +1,5 @@
 import type { Clock, Logger } from '@batonmq/host';
+import type { LogDamage } from '../damage/log-damage';
 import type { Dispatcher } from '../dispatch/dispatcher';
 import type { CommitLog } from '../log/commit-log';
 import type { QueueTable } from '../queue/queue-table';
@@ -15,6 +16,7 @@ export function rebuildQueues(
     readonly log: CommitLog;
     readonly queues: QueueTable;
     readonly dispatcher: Dispatcher;
+    readonly damage: LogDamage;
     readonly clock: Pick<Clock, 'monotonicMs'>;
     readonly logger: Logger;
   },
@@ -30,9 +32,11 @@ export function rebuildQueues(
   for (const queue of queues.all()) if (names.has(`${queue.topic}/${queue.queueId}`)) queue.resetToEmpty();
   const progress = new ProgressLogger(clock, logger, 'rebuilding queues', log.min, end);
   scanner.cursor.reset();
-  scanner.run(log.min, end, (size) => {
+  const visit = (size: number): void => {
     const { header, cursor } = scanner;
     progress.at(header.physicalOffset);
     if (header.physicalOffset + size <= end) dispatcher.redispatch(cursor.buffer, header, names);
-  });
+  };
+  // A damaged record leaves a blank unit, which a read rebuilds after the repair.
+  for (let at = log.min; at < end;) at = deps.damage.checkRecord(scanner.run(at, end, visit))?.to ?? end;
 }

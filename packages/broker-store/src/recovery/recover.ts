@@ -1,12 +1,13 @@
 import type { Clock, Files, Logger } from '@batonmq/host';
 import type { RecordCheck } from '@batonmq/message';
 import type { Checkpoint } from '../checkpoint';
+import type { LogDamage } from '../damage/log-damage';
 import { StoreError } from '../errors';
 import type { Dispatcher } from '../dispatch/dispatcher';
+import type { IndexService } from '../index-file/index-service';
 import type { CommitLog } from '../log/commit-log';
 import type { QueueList } from '../queue/queue-list';
 import type { QueueTable } from '../queue/queue-table';
-import type { DamagedRange } from '../store/scrubber';
 import { backUpTail } from './tail-backup';
 import { ProgressLogger } from './progress-logger';
 import { rebuildQueues } from './rebuild-queues';
@@ -27,13 +28,13 @@ export interface RecoveryDeps {
   readonly dispatcher: Dispatcher;
   readonly checkpoint: Checkpoint;
   readonly check: RecordCheck;
+  readonly damage: LogDamage;
   readonly files: Files;
   readonly root: string;
   readonly logger: Logger;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly queueList: QueueList;
-  /** Physical offset of the last indexed record; Infinity if indexing is disabled. */
-  readonly indexedTo: number;
+  readonly index: IndexService | undefined;
   /** Invalidates the written mark, so that the next start does not trust it. @throws HostError */
   readonly invalidateMark: () => void;
   /** Records that possibly acknowledged data is about to be truncated. @throws HostError */
@@ -50,8 +51,6 @@ export interface Recovered {
   readonly queuesSyncedTo: number;
   /** Queue files that the previous process wrote for LMQs have the units of all records below this offset. */
   readonly lmqFilesCompleteTo: number;
-  /** Ranges that contain corrupt records and were kept, to be repaired from another replica. Each is within one file. */
-  readonly damaged: readonly DamagedRange[];
 }
 
 /**
@@ -88,8 +87,8 @@ interface ReplayPlan {
  * Finds the end of the log, truncates there, and brings the queues up to date.
  *
  * - The log ends after its last valid record. The rest is zeroed and synced (`cut-comes-back`).
- * - In controller mode, corruption before the last record of a cleanly stopped store is kept for repair, because
- *   other replicas would follow a truncation.
+ * - In controller mode, an invalid record below the durable end mark is damage. It is kept for repair, because other
+ *   replicas would follow a truncation. If it has no unit, dispatch waits there.
  * - Dispatch resumes at the last dispatched record, inclusive (`dispatch-off-by-one`).
  * - Queues that changed since a clean shutdown are rebuilt from the entire log.
  * - After a process crash the page cache is intact, so records below `mark` are not replayed.
@@ -107,8 +106,8 @@ export async function recover(
 ): Promise<Recovered> {
   const { log, queues, dispatcher, checkpoint } = deps;
   queues.recover(clean || mark >= 0);
+  if (log.series.first !== undefined || queues.lastDispatched().end >= 0) closeGaps(deps, controllerMode);
   if (log.series.first === undefined) return recoverNothing(deps);
-  closeGaps(deps, controllerMode);
   const limit = (log.series.last as number) + log.fileSize;
   log.openAt(limit);
   const scanner = new LogScanner(log, deps.check);
@@ -118,15 +117,9 @@ export async function recover(
   if (way !== 'stopped' && checkpoint.lowerTimestamps(trustedTimestamp(deps, start))) await checkpoint.save();
   const known = knownEnd(deps, way, mark);
   const replay = prepareReplay(deps, scanner, start, mark);
-  let read = readLog(deps, scanner, start, replay, limit);
-  const corrupt: DamagedRange[] = [];
-  while (controllerMode && way === 'stopped') {
-    const readFrom = recordAfter(deps, scanner, read.end);
-    if (readFrom === undefined) break;
-    corrupt.push(...byFile(log, read.end, readFrom));
-    read = readLog(deps, scanner, start, { ...replay, readFrom }, limit);
-  }
-  const { end, dispatched, lastTimestamp } = read;
+  if (way === 'lost') rewindIndex(deps, scanner, from);
+  const intactEnd = controllerMode ? durableEnd(deps, scanner, way) : 0;
+  const { end, dispatched, lastTimestamp } = readPastDamage(deps, scanner, start, replay, intactEnd);
   replay.settle();
   deps.logger.info({ way, from: replay.readFrom, end, dispatched }, 'commit log recovered');
   const isBelowKnown = end < known && !(way === 'lost' && isInsideRecord(log, end, known));
@@ -146,27 +139,44 @@ export async function recover(
   const queuesSyncedTo = way === 'killed' ? from : dispatcher.position;
   const lmqFilesCompleteTo = damaged.size > 0 ? 0 : way === 'stopped' ? Math.max(0, replay.dispatchFrom) : from;
   const confirmOffset = controllerMode ? seen : end;
-  return { end, confirmOffset, lastTimestamp, queuesSyncedTo, lmqFilesCompleteTo, damaged: corrupt };
+  return { end, confirmOffset, lastTimestamp, queuesSyncedTo, lmqFilesCompleteTo };
 }
 
-/** A record after `offset` that is valid and that a queue points to, which proves that the log went on. */
-function recordAfter({ log, queues }: RecoveryDeps, scanner: LogScanner, offset: number): number | undefined {
-  const candidates = [queues.recordNear(offset + 1), queues.lastDispatched().start];
-  return candidates.find((start) => start > offset && start < log.writtenEnd && scanner.at(start, log.writtenEnd) > 0);
+/** After a clean stop, a valid record that a queue points to is evidence too: a Java broker leaves no mark. */
+function durableEnd({ log, queues, checkpoint }: RecoveryDeps, scanner: LogScanner, way: ShutdownKind): number {
+  const { start } = queues.lastDispatched();
+  const size = way === 'stopped' && start >= 0 && start < log.writtenEnd ? scanner.at(start, log.writtenEnd) : 0;
+  return Math.max(checkpoint.durableEnd, size > 0 ? start + size : 0);
 }
 
-function byFile({ series, fileSize }: CommitLog, from: number, to: number): DamagedRange[] {
-  const ranges: DamagedRange[] = [];
-  for (let at = from; at < to; at = series.startOf(at) + fileSize)
-    ranges.push({ from: at, to: Math.min(to, series.startOf(at) + fileSize) });
-  return ranges;
+/** Like `readLog`, but reports invalid records below `intactEnd` as damage and continues after them. */
+function readPastDamage(
+  deps: RecoveryDeps,
+  scanner: LogScanner,
+  start: Start,
+  replay: ReplayPlan,
+  intactEnd: number,
+): ReturnType<typeof readLog> {
+  const { log, queues, damage } = deps;
+  const unitsEnd = start.way === 'lost' ? start.from : queues.lastDispatched().end;
+  let { confirmed } = start;
+  let read = readLog(deps, scanner, start, replay, log.writtenEnd);
+  while (read.end < intactEnd) {
+    const readFrom = damage.finder.next(read.end, intactEnd);
+    damage.report({ from: read.end, to: readFrom });
+    if (readFrom > unitsEnd) confirmed = Math.min(confirmed, read.end);
+    const dispatched = readFrom <= confirmed ? Math.max(read.dispatched, readFrom) : read.dispatched;
+    const rest = readLog(deps, scanner, { ...start, confirmed }, { ...replay, readFrom, dispatched }, log.writtenEnd);
+    read = { ...rest, lastTimestamp: Math.max(read.lastTimestamp, rest.lastTimestamp) };
+  }
+  return read;
 }
 
 function recoverNothing({ log, queues, dispatcher }: RecoveryDeps): Recovered {
   queues.deleteAll();
   log.openAt(0);
   dispatcher.position = 0;
-  return { end: 0, confirmOffset: 0, lastTimestamp: 0, queuesSyncedTo: 0, lmqFilesCompleteTo: 0, damaged: [] };
+  return { end: 0, confirmOffset: 0, lastTimestamp: 0, queuesSyncedTo: 0, lmqFilesCompleteTo: 0 };
 }
 
 function chooseStart(
@@ -197,12 +207,21 @@ function chooseStart(
 }
 
 /**
- * Starts one file earlier if the index ends there: the index is synced less often than the queues, so a power loss may
- * drop keys before `from`. An index that ends even earlier may only mean that later messages have no keys.
+ * Starts one file earlier if the index ends there: a Java broker syncs it less often than the queues, so a power loss
+ * may drop keys before `from`. An index that ends even earlier may only mean that later messages have no keys.
  */
-function withKeys({ log, indexedTo }: RecoveryDeps, from: number): number {
+function withKeys({ log, index }: RecoveryDeps, from: number): number {
+  const indexedTo = index?.lastPhyOffset ?? Infinity;
   const before = from - log.fileSize;
   return indexedTo < from && indexedTo >= before && log.hasFile(before) ? before : from;
+}
+
+/** The index is synced up to `from`, like the queues. The replay adds the rest again. */
+function rewindIndex({ log, index, dispatcher }: RecoveryDeps, scanner: LogScanner, from: number): void {
+  const dropped = index?.droppedPhy ?? Infinity;
+  index?.truncateAbove(from);
+  if (dropped < from && scanner.at(dropped, log.writtenEnd) > 0)
+    dispatcher.reindex(scanner.cursor.buffer, scanner.header);
 }
 
 /**
@@ -272,19 +291,29 @@ function readLog(
 
 /**
  * Recreates missing segments as holes to be repaired from another replica. Normal operation never leaves a gap, even
- * after a crash, so a missing segment means data loss.
+ * after a crash, so a missing segment means data loss. The checkpoint tells whether the last or the first one is missing.
+ * Several missing first segments are taken for an operator's way to free the disk.
  * @throws StoreError STORE_CORRUPT if there are no replicas, or so many segments are missing that a disk is probably
  *   absent
  */
-function closeGaps({ log: { series }, logger }: RecoveryDeps, hasReplicas: boolean): void {
+function closeGaps({ log: { series }, checkpoint, logger }: RecoveryDeps, hasReplicas: boolean): void {
   const { fileSize, directory, starts } = series;
+  const { logStart, durableEnd: markedEnd } = checkpoint;
+  const hasMarks = hasReplicas && markedEnd > logStart;
+  const lacksFirst = hasMarks && (series.first === undefined || series.first === logStart + fileSize);
+  const from = lacksFirst ? logStart : (series.first ?? 0);
+  const to = Math.max(series.last ?? 0, hasMarks ? markedEnd : 0);
+  const present = new Set(starts);
   const missing: number[] = [];
-  for (const [at, start] of starts.entries())
-    for (let due = (starts[at - 1] ?? start) + fileSize; due < start && missing.length <= MAX_MISSING; due += fileSize)
-      missing.push(due);
+  for (let due = from; due < to && missing.length <= MAX_MISSING; due += fileSize)
+    if (!present.has(due)) missing.push(due);
   const [first] = missing;
   if (first === undefined) return;
-  const next = starts.find((start) => start > first) as number;
+  const next = starts.find((start) => start > first);
+  if (next === undefined && missing.length > MAX_MISSING)
+    throw new StoreError('STORE_CORRUPT', `${directory}: the log ends at ${first}, but had reached ${to}`, {
+      hint: 'restore the missing segments, or delete the file `checkpoint` to continue without them',
+    });
   if (!hasReplicas || missing.length > MAX_MISSING)
     throw new StoreError('STORE_CORRUPT', `${directory}: the log has a gap from ${first} to ${next}`, {
       hint: `restore the missing segments, or move those below ${next} away to continue without them`,

@@ -1,9 +1,11 @@
 import type { Files, Logger } from '@batonmq/host';
+import type { DamagedRange } from '../damage/log-damage';
 import { fileName } from '../format/file-name';
 import type { CommitLog } from '../log/commit-log';
 
 const CHUNK_BYTES = 1 << 20;
 const SEGMENTS = 'segments';
+const DAMAGED = 'damaged';
 /** Allowance for file system overhead in the allocated size. */
 const SLACK_BYTES = 1 << 20;
 const NEARBY_BYTES = 4 << 20;
@@ -59,6 +61,24 @@ export function backUpTail(
   return copied;
 }
 
+/** Durably copies a range to `<root>/cut-tail/damaged/<offset>`, where it is never deleted. @returns that path */
+export function backUpRange(files: Files, root: string, log: CommitLog, { from, to }: DamagedRange): string {
+  const directory = `${root}/cut-tail/${DAMAGED}`;
+  const path = freshPath(files, `${directory}/${fileName(from)}`);
+  const chunk = Buffer.allocUnsafeSlow(Math.min(CHUNK_BYTES, to - from));
+  files.makeDirs(directory);
+  const file = files.open(path, 'create');
+  try {
+    for (let at = from; at < to; at += chunk.length)
+      file.writeSync(chunk, 0, log.readInto(chunk, 0, Math.min(chunk.length, to - at), at), at - from);
+    file.datasyncSync();
+  } finally {
+    file.close();
+  }
+  for (const each of [directory, `${root}/cut-tail`, root]) files.syncDir(each);
+  return path;
+}
+
 /** Adds a numeric suffix if needed: the log may be truncated to the same offset more than once. */
 function freshPath(files: Files, path: string): string {
   let free = path;
@@ -67,7 +87,7 @@ function freshPath(files: Files, path: string): string {
 }
 
 function deleteOldest(files: Files, directory: string): void {
-  const names = files.list(directory).filter((name) => name !== SEGMENTS);
+  const names = files.list(directory).filter((name) => name !== SEGMENTS && name !== DAMAGED);
   if (names.length <= MAX_COPIES) return;
   const madeMs = (name: string): number => files.stat(`${directory}/${name}`)?.modifiedMs ?? 0;
   const oldest = names.sort((a, b) => madeMs(a) - madeMs(b)).slice(0, -MAX_COPIES);

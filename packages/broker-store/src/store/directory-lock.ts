@@ -1,11 +1,23 @@
-import { type FileLock, type Host, codeOf, textOf } from '@batonmq/host';
+import { type FileLock, type Files, type Host, type OpenFile, codeOf, textOf } from '@batonmq/host';
 import { StoreError } from '../errors';
 import { WrittenMark } from './written-mark';
 
-/** Manages the `lock` file (exclusive access) and the `abort` file (unclean shutdown detection). */
+/** Our content of `lock`. A Java broker overwrites it with `lock` at every start (DefaultMessageStore.start). */
+const OURS = Buffer.from('BTMQ');
+
+/** Like `MessageStore.wasOurs`, for offline tools. Reading `lock` would release a lock that this process has on it. */
+export function wasLastUsedByUs(files: Files, root: string): boolean {
+  return files.readAll(`${root}/lock`)?.subarray(0, OURS.length).equals(OURS) === true;
+}
+
+/** Manages the `lock` file (exclusive access, last user) and the `abort` file (unclean shutdown detection). */
 export class DirectoryLock {
+  /** Whether the last broker that ran on this directory was BatonMQ. Known after `take`. */
+  wasOurs = false;
   private readonly abortPath: string;
   private lock: FileLock | undefined;
+  /** Stays open, because closing any descriptor of a file drops the process's lock on it. */
+  private lockFile: OpenFile | undefined;
   private lostTail = false;
   private readonly mark: WrittenMark;
 
@@ -25,18 +37,23 @@ export class DirectoryLock {
     const { files } = this.host;
     files.makeDirs(this.root);
     const path = `${this.root}/lock`;
-    // Open the file only if it is new: closing any descriptor of a file drops the process's lock on it.
-    if (files.stat(path) === undefined) {
-      const file = files.open(path, 'create');
-      file.writeSync(Buffer.from('lock'), 0, 4, 0);
-      file.close();
-    }
     try {
       this.lock = await files.lock(path);
     } catch (cause) {
       if (codeOf(cause) !== 'FILE_LOCKED') throw cause;
       throw new StoreError('STORE_LOCKED', textOf(cause), { cause });
     }
+    const head = Buffer.alloc(OURS.length);
+    this.lockFile = files.open(path, 'create');
+    this.lockFile.readSync(head, 0, head.length, 0);
+    this.wasOurs = head.equals(OURS);
+  }
+
+  /** Call when nothing remains that a Java broker could have made stale. @throws HostError */
+  markOurs(): void {
+    this.lockFile?.writeSync(OURS, 0, OURS.length, 0);
+    this.lockFile?.datasyncSync();
+    this.host.files.syncDir(this.root);
   }
 
   get wasCleanShutdown(): boolean {
@@ -107,6 +124,8 @@ export class DirectoryLock {
 
   async release(): Promise<void> {
     this.mark.close();
+    this.lockFile?.close();
+    this.lockFile = undefined;
     await this.lock?.release();
     this.lock = undefined;
   }

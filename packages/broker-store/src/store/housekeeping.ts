@@ -14,6 +14,13 @@ const FLUSH_SLICE_MS = 1;
 /** Queues are also synced after this many dispatched log bytes, which bounds recovery time. */
 const SYNC_QUEUES_AFTER_BYTES = 256 << 20;
 
+interface HousekeepingPorts {
+  /** Sets the written mark for the next process; -1 invalidates it. */
+  setWrittenMark(offset: number): void;
+  /** The offset up to which the log is synced. */
+  syncedEnd(): number;
+}
+
 /** Runs the periodic tasks: flushing queues, saving the checkpoint and enforcing retention. */
 export class Housekeeping {
   private readonly timers: Cancel[] = [];
@@ -22,6 +29,8 @@ export class Housekeeping {
   private lastQueueSyncAt = 0;
   /** The units of all records below this offset are synced. */
   private queuesSyncedTo = 0;
+  /** The end of a dispatched record, which becomes the durable end mark when the log is synced that far. */
+  private nextDurableEnd = 0;
   private clockIsBehind = false;
   /** The dispatch position when the current flush round started. The round writes everything below it. */
   private round: { position: number; timestamp: number } | undefined;
@@ -34,8 +43,7 @@ export class Housekeeping {
     private readonly state: StoreState,
     private readonly dispatchService: DispatchService,
     private readonly readService: ReadService,
-    /** Sets the written mark for the next process; -1 invalidates it. */
-    private readonly setWrittenMark: (offset: number) => void,
+    private readonly ports: HousekeepingPorts,
   ) {}
 
   /** A queue sync failed. The checkpoint stops advancing, so the next start rebuilds the affected units. */
@@ -119,10 +127,11 @@ export class Housekeeping {
 
   /** Records that queues and index are written up to log offset `position`. */
   advanceWrittenMark(position: number): void {
-    const { commitLog, index, host } = this.deps;
+    const { commitLog, checksums, index, host } = this.deps;
     if (commitLog.failed !== undefined) return;
+    checksums.flush();
     try {
-      this.setWrittenMark(this.queuesLost || index?.isBroken === true ? -1 : position);
+      this.ports.setWrittenMark(this.queuesLost || index?.isBroken === true ? -1 : position);
     } catch (error) {
       host.log.debug({ error: textOf(error) }, 'failed to update the written mark');
     }
@@ -131,18 +140,19 @@ export class Housekeeping {
   /** Called after a sync failure, when the file contents can no longer be trusted. */
   invalidateWrittenMark(): void {
     try {
-      this.setWrittenMark(-1);
+      this.ports.setWrittenMark(-1);
     } catch (error) {
       this.deps.host.log.error({ error: textOf(error) }, 'failed to invalidate the written mark');
     }
   }
 
-  /** Advances the checkpoint's queue timestamp only after the units are synced. */
+  /** Advances the checkpoint's queue timestamp only after the units and the key index are synced. */
   private async syncQueues({ position, timestamp }: { position: number; timestamp: number }): Promise<void> {
-    const { table, checkpoint, host } = this.deps;
+    const { table, index, checkpoint, host } = this.deps;
     this.lastQueueSyncAt = position;
     try {
       await table.sync();
+      await index?.sync();
       if (this.queuesLost) return;
       checkpoint.queuesTimestamp = timestamp;
       this.queuesSyncedTo = position;
@@ -174,9 +184,21 @@ export class Housekeeping {
     const { checkpoint, index, host } = this.deps;
     checkpoint.confirmOffset = this.dispatchService.confirmOffset();
     if (index !== undefined) checkpoint.indexTimestamp = index.savedTimestamp;
+    this.advanceDurableEnd();
     checkpoint
       .save()
       .catch((error: unknown) => host.log.error({ error: textOf(error) }, 'writing the checkpoint failed'));
+  }
+
+  /** The synced end itself will not do: on a slave it can be inside a record. */
+  private advanceDurableEnd(): void {
+    const { checkpoint, commitLog, dispatcher } = this.deps;
+    if (this.state.truncating || commitLog.failed !== undefined || commitLog.min < 0) return;
+    const synced = this.ports.syncedEnd();
+    for (const end of [this.nextDurableEnd, dispatcher.position])
+      if (end <= synced) checkpoint.durableEnd = Math.max(checkpoint.durableEnd, end);
+    if (this.nextDurableEnd <= synced) this.nextDurableEnd = dispatcher.position;
+    checkpoint.logStart = commitLog.min;
   }
 
   /** Saves the checkpoint on clean shutdown. @throws HostError */
@@ -189,6 +211,7 @@ export class Housekeeping {
     if (index !== undefined) checkpoint.indexTimestamp = index.savedTimestamp;
     // It may have been inside a partial record that is now discarded.
     checkpoint.confirmOffset = Math.min(this.dispatchService.confirmOffset(), commitLog.end);
+    this.advanceDurableEnd();
     await checkpoint.save();
   }
 
@@ -198,11 +221,18 @@ export class Housekeeping {
    * @param atAnyHour ignore `deleteWhen`
    */
   async clean(atAnyHour = false): Promise<void> {
-    const { cleaner, commitLog } = this.deps;
+    const { cleaner, commitLog, checksums, damage, host } = this.deps;
     const { starts } = commitLog.series;
     if (starts.length > 1 && (starts[0] as number) + commitLog.fileSize > this.neededFrom()) await this.syncAllQueues();
     if (this.state.phase !== 'started') return;
-    if (cleaner.run(this.neededFrom(), atAnyHour)) this.readService.invalidateReadCache();
+    if (!cleaner.run(this.neededFrom(), atAnyHour)) return;
+    this.readService.invalidateReadCache();
+    damage.limitToLog();
+    try {
+      checksums.removeBelow(commitLog.min);
+    } catch (error) {
+      host.log.warn({ error: textOf(error) }, 'failed to delete the checksums of expired log files');
+    }
   }
 
   /** The lowest log offset to retain. After a sync failure `queuesSyncedTo` never advances, so it is ignored. */
@@ -228,6 +258,7 @@ export class Housekeeping {
   }
 
   truncateTo(offset: number): void {
+    this.nextDurableEnd = 0;
     this.lastQueueSyncAt = Math.min(this.lastQueueSyncAt, offset);
     this.queuesSyncedTo = Math.min(this.queuesSyncedTo, offset);
     if (this.round === undefined) return;

@@ -1,6 +1,5 @@
 import type { PutService } from '../put/put-service';
 import type { ReadService } from '../read/read-service';
-import type { Scrubber } from './scrubber';
 import { lastTimestamp, type StoreComponents } from './store-components';
 
 /** A snapshot of the store's state. Counters are totals since startup; timestamps are epoch milliseconds. */
@@ -24,10 +23,12 @@ export interface StoreStatus {
   readonly diskUsedRatio: number;
   /** The error message while the commit log is unwritable. */
   readonly failed: string | undefined;
-  /** Unrepaired corrupt ranges found in the latest scrub pass. */
+  /** Corrupt ranges that are known and not repaired. */
   readonly damagedRanges: number;
   /** Corrupt ranges repaired since startup. */
   readonly repairedRanges: number;
+  /** Corrupt queue units rebuilt since startup. */
+  readonly rebuiltUnits: number;
 }
 
 export function statusOf(
@@ -35,7 +36,6 @@ export function statusOf(
   bootTimestamp: number,
   putService: PutService,
   readService: ReadService,
-  scrubber: Scrubber,
 ): StoreStatus {
   const { commitLog, dispatcher, cleaner } = deps;
   const { putCount, putBytes, putRejected, flusher } = putService;
@@ -57,7 +57,8 @@ export function statusOf(
     lastTimestamp: lastTimestamp(deps),
     diskUsedRatio: cleaner.usedRatio,
     failed: commitLog.failed?.message,
-    damagedRanges: scrubber.damaged.length,
-    repairedRanges: scrubber.repairedRanges,
+    damagedRanges: deps.damage.ranges.length,
+    repairedRanges: deps.damage.repairedCount,
+    rebuiltUnits: readService.unitRepair.rebuiltCount,
   };
 }

@@ -2,6 +2,8 @@ import type { Host } from '@batonmq/host';
 import { RecordCheck } from '@batonmq/message';
 import { Checkpoint } from '../checkpoint';
 import { Cleaner } from '../cleaning/cleaner';
+import { LogDamage } from '../damage/log-damage';
+import { RecordChecksums } from '../damage/record-checksums';
 import { type ArrivalListener, Dispatcher, Listeners } from '../dispatch/dispatcher';
 import { parseDelayLevels } from '../format/delay-levels';
 import { IndexService } from '../index-file/index-service';
@@ -23,8 +25,11 @@ export interface StoreComponents {
   readonly host: Host;
   readonly options: ResolvedOptions;
   readonly commitLog: CommitLog;
-  /** Validates records read from disk. */
+  /** RocketMQ's checks, for records from another replica. */
   readonly check: RecordCheck;
+  /** Validates records read from disk. */
+  readonly checksums: RecordChecksums;
+  readonly damage: LogDamage;
   readonly table: QueueTable;
   readonly extUnits: ExtUnits;
   readonly checkpoint: Checkpoint;
@@ -36,7 +41,7 @@ export interface StoreComponents {
 }
 
 export function createComponents(host: Host, options: ResolvedOptions): StoreComponents {
-  const { files, log: logger, clock, checksums } = host;
+  const { files, log: logger, clock } = host;
   const o = options;
   const root = o.storePathRootDir;
   const commitLog = new CommitLog(files, logger, {
@@ -56,22 +61,26 @@ export function createComponents(host: Host, options: ResolvedOptions): StoreCom
   const lmqs = new LmqIndex(new LmqTable(host, root, o.mappedFileSizeCommitLog / LMQ_FILES_PER_LOG_FILE), commitLog);
   const queues = `${root}/consumequeue`;
   const table = new QueueTable(files, logger, queues, queueSize, batches, o.isBatchTopic, extUnits, lmqs);
-  const checkpoint = new Checkpoint(files, `${root}/checkpoint`);
+  const checkpoint = new Checkpoint(host, `${root}/checkpoint`);
   const index = o.messageIndexEnable
     ? new IndexService(host, `${root}/index`, o.maxHashSlotNum, o.maxIndexNum)
     : undefined;
   const arrivals = new Listeners<Parameters<ArrivalListener>>(logger);
   const levels = parseDelayLevels(o.messageDelayLevel);
   const lmq = new LmqDispatch(lmqs, o.enableLmq, o.enableMultiDispatch);
-  const dispatcher = new Dispatcher(commitLog, table, lmq, levels, index, arrivals, logger);
-  const appender = new Appender(clock, checksums, commitLog, table, lmq, o);
-  const check = new RecordCheck(checksums, o.forceVerifyPropCRC);
-  const cleaner = new Cleaner(host, o, commitLog, table, index);
+  const checksums = new RecordChecksums(host, `${root}/checksums`, commitLog.fileSize, o.forceVerifyPropCRC);
+  const damage = new LogDamage(commitLog, checksums, logger);
+  const dispatcher = new Dispatcher(commitLog, checksums, damage, table, lmq, levels, index, arrivals, logger);
+  const appender = new Appender(clock, host.checksums, commitLog, table, lmq, o);
+  const check = new RecordCheck(host.checksums, o.forceVerifyPropCRC);
+  const cleaner = new Cleaner(host, o, commitLog, table, index, checkpoint);
   return {
     host,
     options,
     commitLog,
     check,
+    checksums,
+    damage,
     table,
     extUnits,
     checkpoint,

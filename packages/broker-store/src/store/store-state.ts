@@ -1,5 +1,4 @@
-import type { Cleaner } from '../cleaning/cleaner';
-import type { CommitLog } from '../log/commit-log';
+import type { StoreComponents } from './store-components';
 
 /** The lifecycle phase of a store and the conditions that block puts. */
 export class StoreState {
@@ -10,18 +9,17 @@ export class StoreState {
   /** Set while queues cannot be written. */
   queueFailure: string | undefined;
 
-  constructor(
-    private readonly commitLog: CommitLog,
-    private readonly cleaner: Cleaner,
-  ) {}
+  constructor(private readonly deps: Pick<StoreComponents, 'commitLog' | 'cleaner' | 'damage'>) {}
 
   /** The reason puts are rejected; undefined if the store is writable. */
   notWritableReason(useReserve = false): string | undefined {
-    if (this.commitLog.failed !== undefined) return this.commitLog.failed.message;
+    const { commitLog, cleaner, damage } = this.deps;
+    if (commitLog.failed !== undefined) return commitLog.failed.message;
     if (this.fenced) return 'the store is fenced';
     if (this.truncating) return 'the log is being truncated';
     if (this.phase !== 'started') return 'the store is not started';
-    if (this.cleaner.diskFull && !useReserve) return 'the disk is full';
+    if (cleaner.diskFull && !useReserve) return 'the disk is full';
+    if (damage.hidesQueueOffsets) return 'undispatched records are damaged and await their repair';
     return this.queueFailure;
   }
 }

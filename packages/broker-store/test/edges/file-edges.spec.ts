@@ -70,6 +70,7 @@ describe('20.2 the end of a log file', () => {
       const kept = ends.filter((end) => end <= LOG_FILE).length;
       await world.leave(how);
       world.remove(LOG + '/0000000000000000');
+      world.remove('/store/checksums');
       const { world: source } = await filled(30);
       await source.leave('stop');
       world.disk.set(logFile(0), source.disk.content(logFile(0)) as Buffer);

@@ -205,15 +205,17 @@ describe('20.8 a first message of a queue at an offset above 0', () => {
 });
 
 describe('20.19 and 19: malformed input', () => {
-  it('A8: an unreadable record in the middle does not stop dispatch on a replica', async () => {
+  it('A8: an unreadable record is rejected by a replica, which can continue with a valid copy', async () => {
     const first = record('T', 0, 0, 'm0');
     const broken = record('T', 1, first.length, 'm1');
     broken.writeInt32BE(1 << 20, 84);
-    const world = await replicated(first, broken, record('T', 2, first.length + broken.length, 'm2'));
+    const world = await replicated(first);
     const { store } = world.fixture;
-    expect(store.dispatchedOffset()).toBe(store.log.maxOffset());
-    expect(decodeMessage(store.getMessages('T', 0, 2, 1, 1000).messages[0] as Buffer).body.toString()).toBe('m2');
-    expect(world.lines.some((line) => line.includes('unreadable record skipped'))).toBe(true);
+    expect(() => store.log.append(first.length, broken)).toThrow(expect.objectContaining({ code: 'INVALID_RECORD' }));
+    store.log.append(first.length, record('T', 1, first.length, 'm1'));
+    store.log.setConfirmOffset(store.log.maxOffset());
+    await store.whenDispatched(store.log.maxOffset());
+    expect(world.bodies()).toEqual(['m0', 'm1']);
     await world.leave('stop');
   });
 

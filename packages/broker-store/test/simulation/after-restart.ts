@@ -28,7 +28,6 @@ export function adopt(harness: Harness, writer: Writer, power: boolean): void {
   if (last !== undefined && end > last.end && inside)
     throw new InvariantViolation('the log ends with a message', `it ends at ${end}, the last message at ${last.end}`);
   history.cuttingAt = undefined;
-  if (power) harness.indexComplete = false;
   harness.syncedEnd = end;
   harness.writtenEnd = end;
   writer.forgetStream();

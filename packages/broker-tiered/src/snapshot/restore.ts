@@ -141,6 +141,7 @@ function installTables({ host, metadata }: BrokerCore, { snapshot, state, last }
   const contents = new Map([...metadata.tables.keys()].map((name) => [name, new Map<string, unknown>()]));
   for (const [table, key, value] of snapshot.rows) contents.get(table)?.set(key, value);
   const restored: CatalogState = {
+    ...state,
     history: newHistory(host),
     epoch: 0,
     inherited: [...state.inherited, { history: state.history, end: last.end }],

@@ -47,5 +47,6 @@ export async function planExpiry(
   return () => [
     ...[...updates].map(([topic, kept]) => catalog.changeQueues(topic, () => kept)),
     ...expired.map(({ start }) => catalog.segmentTable.change(String(start), undefined)),
+    catalog.stateTable.change('', { ...catalog.state, expiredBelow: keptFrom }),
   ];
 }

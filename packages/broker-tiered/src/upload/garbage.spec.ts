@@ -9,7 +9,7 @@ const segment = (start: number, end: number, lastMs = 0): RemoteSegment => ({
   ...{ index: 'index', header: [0, 0], firstMs: 0, lastMs },
 });
 const view = {
-  state: { history: 'own', epoch: 3, inherited: [{ history: 'former', end: 2000 }] },
+  state: { history: 'own', epoch: 3, inherited: [{ history: 'former', end: 2000 }], expiredBelow: 1000 },
   segments: [segment(1000, 2000), segment(2000, 3000)],
 };
 
@@ -23,14 +23,31 @@ it.each([
   ['an upload of an inherited history that may still be in use', 'former', 2000, 1, 'bb', false],
 ])('%s', (_, history, start, epoch, nonce, isOrphan) => {
   const folder = segmentFolder(history, start, epoch, nonce);
-  const names = [folder.slice(`${history}/segments/`.length), 'notes.txt'];
+  const listed = view.segments.map((one) => one.folder).filter(() => history === 'own');
+  const names = [...[folder, ...listed].map((one) => one.slice(`${history}/segments/`.length)), 'notes.txt'];
   expect(orphanedSegments(view, history, names)).toEqual(isOrphan ? [folder] : []);
+});
+
+it.each([
+  ['its first rows', [segment(3000, 4000)], 1000],
+  ['a row in the middle', [segment(1000, 2000), segment(3000, 4000)], 1000],
+  ['the right name of a folder', [segment(1000, 2000), { ...segment(2000, 4000), folder: 'own/segments/x/' }], 1000],
+  ['the right end of the expiry', [1000, 2000, 3000].map((start) => segment(start, start + FILE)), 9000],
+])('deletes nothing because a catalog has lost %s', (_, segments, expiredBelow) => {
+  const names = [1000, 2000, 3000].map((start) => segment(start, start + FILE).folder.slice('own/segments/'.length));
+  expect(orphanedSegments({ state: { ...view.state, expiredBelow }, segments }, 'own', names)).toEqual([]);
 });
 
 it('leaves what the original group has uploaded since a rehearsal was restored from it', () => {
   const folders = [1000, 2000, 3000].map((start) => segmentFolder('former', start, 1, 'aa'));
   const names = folders.map((folder) => folder.slice('former/segments/'.length));
-  expect(orphanedSegments({ ...view, segments: [segment(5000, 6000)] }, 'former', names)).toEqual([folders[0]]);
+  expect(
+    orphanedSegments(
+      { state: { ...view.state, expiredBelow: 5000 }, segments: [segment(5000, 6000)] },
+      'former',
+      names,
+    ),
+  ).toEqual([folders[0]]);
 });
 
 it('keeps the snapshots that a restore needs now or after further uploads', () => {

@@ -20,6 +20,8 @@ export interface CatalogView {
 /**
  * The segment folders that no later catalog can refer to: expired ones, and abandoned uploads of a range that another
  * upload covers. This stays true if the view is out of date, so a deposed master cannot delete its successor's objects.
+ * That a folder is not listed is never enough, since a damaged catalog lacks rows too: either an expiry was recorded, or
+ * the upload that replaces it is in the bucket.
  * @param names the entries of the segments folder of `history`
  */
 export function orphanedSegments(
@@ -29,16 +31,19 @@ export function orphanedSegments(
 ): string[] {
   const referenced = new Set(segments.map(({ folder }) => folder));
   const inheritedEnd = state.inherited.find((one) => one.history === history)?.end ?? 0;
-  const isOrphan = (name: string): boolean => {
-    const { start, epoch } = parseSegmentName(name);
+  const expiredBelow = Math.min(state.expiredBelow ?? 0, segments[0]?.start ?? 0);
+  const present = new Set(names.map((name) => segmentsFolder(history) + name));
+  const replacements = segments.filter(({ folder }) => present.has(folder));
+  const isOrphan = (folder: string): boolean => {
+    const { start, epoch } = parseSegmentName(folder.slice(segmentsFolder(history).length));
     // The group that wrote an inherited history may still be running, and its later segments are not ours.
-    if (history !== state.history) return start < Math.min(inheritedEnd, segments[0]?.start ?? 0);
-    return start < (segments.at(-1)?.end ?? 0) && epoch <= state.epoch;
+    if (history !== state.history) return start < Math.min(inheritedEnd, expiredBelow);
+    return (
+      epoch <= state.epoch &&
+      (start < expiredBelow || replacements.some((one) => one.start <= start && start < one.end))
+    );
   };
-  return names
-    .filter(isOrphan)
-    .map((name) => segmentsFolder(history) + name)
-    .filter((folder) => !referenced.has(folder));
+  return [...present].filter((folder) => !referenced.has(folder) && isOrphan(folder));
 }
 
 /**

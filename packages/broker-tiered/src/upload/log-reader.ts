@@ -36,7 +36,7 @@ export class LogReader {
     if (found > 0) return true;
     if (found === FOUND.blank && this.window.readInt32BE(this.at) === left) return false;
     throw new TieredError('TIERED_LOCAL_CORRUPT', `the commit log has no valid record at offset ${this.position}`, {
-      hint: 'uploads wait until the scrubber has repaired it, or another replica is master',
+      hint: 'uploads wait until it has been repaired from another replica, or given up',
     });
   }
 

@@ -50,11 +50,11 @@ export class UploadSession {
     const { catalog, core } = this;
     if (!(await core.metadataLog.confirmLeadership()))
       throw new TieredError('TIERED_UNAVAILABLE', 'the replicas have not confirmed this master yet');
-    const { history, epoch, inherited } = catalog.state;
+    const { history, epoch } = catalog.state;
     const state = {
+      ...catalog.state,
       history: history || newHistory(core.host),
       epoch: Math.max(epoch + 1, this.masterEpoch * EPOCHS_PER_MASTER),
-      inherited,
     };
     const truncated = [...catalog.segmentTable.confirmed].filter(([, { start, end }]) => end <= start);
     await this.commit([

@@ -23,6 +23,7 @@ import { JsonFile } from './metadata/json-file';
 import { Metadata } from './metadata/metadata';
 import { MetadataApplier } from './metadata/metadata-applier';
 import { MetadataLog } from './metadata/metadata-log';
+import { SealedFile, unseal } from './metadata/sealed-file';
 import { SnapshotServer } from './metadata/snapshot-server';
 import { OffsetChanges } from './offsets/offset-changes';
 import { SlaveCommits } from './offsets/slave-commits';
@@ -230,6 +231,11 @@ export class BrokerCore implements Lifecycle {
     return new JsonFile(this.host, `${storePaths(this.config).config}/${name}`);
   }
 
+  /** Like `file`, for the rows of a metadata table: damage is repaired instead of reaching the other replicas. */
+  sealedFile(name: string): SealedFile {
+    return new SealedFile(this.host, `${this.tables.directory}/${name}`);
+  }
+
   /**
    * Loads the metadata and starts the store, which rejects writes until this broker is master.
    * @throws StoreError; BrokerError METADATA_UNREADABLE
@@ -237,6 +243,7 @@ export class BrokerCore implements Lifecycle {
   async start(): Promise<void> {
     this.replication?.checkIdentity();
     await this.store.takeLock();
+    if (!this.store.wasOurs) unseal(this.host, this.tables.directory);
     this.tables.open();
     // Topics come first: store recovery needs their queue types.
     this.metadata.load();

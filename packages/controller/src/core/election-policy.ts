@@ -43,11 +43,12 @@ function electFrom(pool: readonly number[], { presentMaster, designated, live }:
 }
 
 /**
- * Whether `a` is the better candidate: higher epoch, then higher maxOffset, then lower priority, then lower id. Does
+ * Whether `a` is the better candidate: higher epoch, then undamaged, then higher maxOffset, then lower priority, then lower id. Does
  * not subtract; RocketMQ narrows a 64-bit difference to 32 bits (known-losses.md `offset-compare-32-bit`).
  */
 export function outranks(a: LiveBroker, b: LiveBroker): boolean {
   if (a.epoch !== b.epoch) return a.epoch > b.epoch;
+  if ((a.isDamaged === true) !== (b.isDamaged === true)) return b.isDamaged === true;
   if (a.maxOffset !== b.maxOffset) return a.maxOffset > b.maxOffset;
   if (a.electionPriority !== b.electionPriority) return a.electionPriority < b.electionPriority;
   return a.brokerId < b.brokerId;

@@ -13,6 +13,8 @@ export interface LiveBroker {
   readonly assignedEpoch?: number | undefined;
   /** It lacks messages that another replica knows to be acknowledged (`stale-replicas.ts`). */
   readonly isStale?: boolean | undefined;
+  /** Its log has damage that it has not repaired yet. BatonMQ brokers only. */
+  readonly isDamaged?: boolean | undefined;
   /** Smaller is preferred. */
   readonly electionPriority: number;
 }

@@ -19,6 +19,7 @@ export interface Heartbeat extends BrokerKey {
   readonly unverifiedForMs?: number | undefined;
   /** See `LiveBroker`. */
   readonly assignedEpoch?: number | undefined;
+  readonly isDamaged?: boolean | undefined;
   /** Time until it expires. */
   readonly timeoutMs: number;
   readonly electionPriority: number;
@@ -154,9 +155,9 @@ export class LivenessTable {
     const alive: LiveBroker[] = [];
     const lost: { clusterName: string; brokerId: number }[] = [];
     for (const entry of this.byName.get(brokerName) ?? []) {
-      const { clusterName, brokerId, epoch, maxOffset, electionPriority, assignedEpoch } = entry.heartbeat;
+      const { clusterName, brokerId, epoch, maxOffset, electionPriority, assignedEpoch, isDamaged } = entry.heartbeat;
       if (isAlive(entry, nowMs))
-        alive.push({ clusterName, brokerId, epoch, maxOffset, electionPriority, assignedEpoch });
+        alive.push({ clusterName, brokerId, epoch, maxOffset, electionPriority, assignedEpoch, isDamaged });
       else lost.push({ clusterName, brokerId });
     }
     return { alive, lost, listening: nowMs < this.graceUntilMs };

@@ -3,7 +3,7 @@ import { electable, liveBroker, type LiveView } from './live-view';
 
 /**
  * The member with the lowest brokerElectionPriority, if it should replace the live master. undefined while any member
- * except a learner is dead or out of sync, or an election is unconfirmed. RocketMQ uses priorities only to break ties.
+ * except a learner is dead or out of sync, an election is unconfirmed, or that member is damaged. RocketMQ uses priorities only to break ties.
  */
 export function preferredOver(set: BrokerSet, live: LiveView): number | undefined {
   const { masterBrokerId, members, syncStateSet, electorate } = set;
@@ -14,5 +14,5 @@ export function preferredOver(set: BrokerSet, live: LiveView): number | undefine
   if (alive.some((broker) => broker === undefined)) return undefined;
   const priorityOf = (id: number): number => electable(live, set, id)?.electionPriority ?? Infinity;
   const best = syncStateSet.reduce((a, b) => (priorityOf(b) < priorityOf(a) ? b : a), masterBrokerId);
-  return best === masterBrokerId ? undefined : best;
+  return best === masterBrokerId || liveBroker(live, set, best)?.isDamaged === true ? undefined : best;
 }

@@ -129,6 +129,10 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
       resetMasterFlushOffset: 'set the master flush offset on a slave',
       setCommitLogReadAheadMode: 'set the read-ahead mode of the commit log',
     }),
+    ...from(() => require('../brokers/damage'), {
+      listDamage: "show the corrupt ranges of a broker's commit log and their messages",
+      giveUpDamage: 'give up the messages of a corrupt range that no replica can repair',
+    }),
     ...from(() => require('../brokers/cold-data'), {
       getColdDataFlowCtrInfo: 'show cold read flow control',
       updateColdDataFlowCtrGroupConfig: 'set the cold read limit of a group',

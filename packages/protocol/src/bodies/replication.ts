@@ -25,6 +25,19 @@ export const replicasInfo = object({
   notInSyncReplicas: list(replica),
 });
 
+export const damage = object({
+  ranges: list(
+    object({
+      from: number,
+      to: number,
+      /** The queue offsets `[from, to)` in it. Omits light message queues, and records that are not dispatched. */
+      messages: list(object({ topic: string, queueId: number, from: number, to: number })),
+    }),
+  ),
+});
+/** Corrupt ranges `[from, to)` of a broker's commit log. */
+export type Damage = Decoded<typeof damage>;
+
 export const epochCache = object({
   clusterName: or(string, ''),
   brokerName: or(string, ''),

@@ -38,6 +38,8 @@ export const BrokerHeartbeat = defineRequest({
     unverifiedForMs: optional(int64()),
     /** BatonMQ extension: the highest master epoch that the broker knows of. It no longer acknowledges earlier masters. */
     assignedEpoch: optional(int32()),
+    /** BatonMQ extension: the broker's log has damage that is not repaired yet. */
+    isDamaged: optional(flag(false)),
   },
   servedBy: 'controller',
   retry: 'idempotent',

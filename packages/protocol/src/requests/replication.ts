@@ -1,6 +1,6 @@
 import { RequestCode, flag, int32, int64, optional, text } from '@batonmq/remoting';
 import { jsonBody } from '../bodies/codecs';
-import { epochCache, haStatus, queueEnds, syncStateSet } from '../bodies/replication';
+import { damage, epochCache, haStatus, queueEnds, syncStateSet } from '../bodies/replication';
 import { defineRequest } from '../define-request';
 import { readCluster, updateCluster } from '../permissions';
 
@@ -20,6 +20,12 @@ const exchangeHaInfoFields = {
   sendsHeldLog: optional(flag(false)),
   /** BatonMQ extension, in the response: this broker's HA port accepts TLS like its other ports. */
   haTls: optional(flag(false)),
+  /** BatonMQ extension, in a master's response: its `mappedFileSizeCommitLog`, which a slave must have too. */
+  commitLogFileSize: optional(int64()),
+  /** BatonMQ extension, slave to master: the offset up to which their epochs say that their logs are equal. */
+  commonOffset: optional(int64()),
+  /** BatonMQ extension, in the response: CRC-32 of the last record before `commonOffset`, if the master has it intact. */
+  commonChecksum: optional(int64()),
 };
 
 export const NotifyBrokerRoleChanged = defineRequest({
@@ -73,6 +79,24 @@ export const GetQueueEnds = defineRequest({
   servedBy: 'broker',
   retry: 'never',
   permissions: [readCluster],
+});
+
+/** BatonMQ extension: the corrupt ranges that a broker knows in its commit log, at most 16. */
+export const GetDamage = defineRequest({
+  code: RequestCode.GET_DAMAGE,
+  response: { body: jsonBody(damage) },
+  servedBy: 'broker',
+  retry: 'idempotent',
+  permissions: [readCluster],
+});
+
+/** BatonMQ extension: gives up the messages of the corrupt range that begins at `offset`, on this broker. */
+export const GiveUpDamage = defineRequest({
+  code: RequestCode.GIVE_UP_DAMAGE,
+  header: { offset: int64() },
+  servedBy: 'broker',
+  retry: 'never',
+  permissions: [updateCluster],
 });
 
 export const GetBrokerHaStatus = defineRequest({

@@ -51,7 +51,7 @@ export const corruption: Check = ({ brokers }) =>
         key: `commit log of ${address}`,
         what: `the commit log of ${address} has ${ranges} corrupt ${ranges === 1 ? 'range' : 'ranges'}`,
         why: 'the messages there cannot be read from this broker',
-        remedy: 'start the other replicas of the group, from which it repairs itself; check its disk and its log',
+        remedy: `start the other replicas, from which it repairs itself; if none has the messages, see mqadmin listDamage -b ${address}`,
       },
     ];
   });

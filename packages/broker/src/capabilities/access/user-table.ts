@@ -1,7 +1,7 @@
 import { Directory, accountJson, readAccount, type Account } from '@batonmq/auth';
 import { RequestCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
-import { JsonFile } from '../../core/metadata/json-file';
+import { SealedFile } from '../../core/metadata/sealed-file';
 import type { Json, MetadataChange, MetadataTable, Rows } from '../../core/metadata/metadata-table';
 import { usersPath } from './users-file';
 
@@ -13,7 +13,7 @@ export class UserTable {
   private staged: Map<string, Account | undefined> | undefined;
 
   constructor({ host, config, metadata }: Pick<BrokerCore, 'host' | 'config' | 'metadata'>) {
-    const file = new JsonFile(host, usersPath(config), { secret: true });
+    const file = new SealedFile(host, usersPath(config), { secret: true });
     const table = (this.table = metadata.table({
       name: 'users',
       parse: readAccount,

@@ -30,8 +30,9 @@ function setup(
   const asked: string[] = [];
   const ends: number[] = [];
   const whole = new Set<number>();
-  const store = {
-    onDamage: (given: DamageListener) => {
+  const damage = {
+    ranges: [] as DamagedRange[],
+    subscribe: (given: DamageListener) => {
       listener = given;
       return () => (listener = () => {});
     },
@@ -43,6 +44,7 @@ function setup(
         whole.add(at);
       }
       ends.push(at);
+      if (at >= range.to) damage.ranges = [];
       if (at >= range.to || ends.length >= peers.length) settle();
       return at;
     },
@@ -65,11 +67,19 @@ function setup(
   const repair = new ReplicaRepair({
     host: { log: silentLog, timers: { after, every: () => () => {}, endOfTick: (task) => task() } },
     client: { invoke },
-    store,
+    damage,
     peers: () => Promise.resolve(peers),
   });
   repair.start();
-  return { report: (range) => listener(range), repair, asked, ends, settled, pauseEnds: () => pauseEnds(), pauses };
+  return {
+    report: (range) => listener((damage.ranges[0] = range)),
+    repair,
+    asked,
+    ends,
+    settled,
+    pauseEnds: () => pauseEnds(),
+    pauses,
+  };
 }
 
 describe('repair from replicas', () => {
@@ -95,17 +105,16 @@ describe('repair from replicas', () => {
     const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
     report(RANGE);
     await turn();
-    report(RANGE);
     pauseEnds();
     await turn();
-    expect([asked, pauses]).toEqual([[], [1000, 2000]]);
+    expect([asked, pauses]).toEqual([[], [250, 500]]);
     peers.push('a');
     pauseEnds();
     await settled;
     await turn();
     expect([asked, pauses]).toEqual([
       ['a 100', 'a 110', 'a 120'],
-      [1000, 2000],
+      [250, 500],
     ]);
   });
 

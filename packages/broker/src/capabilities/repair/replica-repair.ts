@@ -1,29 +1,28 @@
-import type { DamagedRange, MessageStore } from '@batonmq/broker-store';
+import type { DamagedRange, StoreDamage } from '@batonmq/broker-store';
 import { textOf, type Cancel, type Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient } from '@batonmq/remoting';
 
 const TIMEOUT_MS = 5000;
-/** Maximum number of queued ranges. The next scrub finds dropped ones again. */
-const MAX_WAITING = 64;
 /** Initial retry backoff. No peers are known right after startup. */
-const FIRST_PAUSE_MS = 1000;
-const LONGEST_PAUSE_MS = 60_000;
+const FIRST_PAUSE_MS = 250;
+const LONGEST_PAUSE_MS = 10_000;
 
 export interface ReplicaRepairDeps {
   readonly host: Pick<Host, 'log' | 'timers'>;
   readonly client: Pick<RemotingClient, 'invoke'>;
-  readonly store: Pick<MessageStore, 'onDamage' | 'repair'>;
-  /** Addresses of brokers that have the same log. */
-  readonly peers: () => Promise<readonly string[]>;
+  readonly damage: Pick<StoreDamage, 'ranges' | 'subscribe' | 'repair'>;
+  /** Addresses of brokers that have the same log up to `end`. */
+  readonly peers: (end: number) => Promise<readonly string[]>;
 }
 
 /**
- * Repairs the corrupt ranges found by recovery or the scrub. Records are fetched from another replica with
+ * Repairs the corrupt ranges found by recovery, reads or the scrubber. Records are fetched from another replica with
  * VIEW_MESSAGE_BY_ID, which Java brokers support too. Failed ranges are retried with exponential backoff.
  */
 export class ReplicaRepair {
-  private waiting: DamagedRange[] = [];
+  /** The ranges whose failed repair has been logged. */
+  private readonly reported = new WeakSet<DamagedRange>();
   private busy = false;
   private stopped = false;
   private pauseMs = FIRST_PAUSE_MS;
@@ -33,10 +32,7 @@ export class ReplicaRepair {
   constructor(private readonly deps: ReplicaRepairDeps) {}
 
   start(): void {
-    this.stopListening = this.deps.store.onDamage((range) => {
-      const isKnown = this.waiting.some(({ from, to }) => from === range.from && to === range.to);
-      if (isKnown || this.waiting.length >= MAX_WAITING) return;
-      this.waiting.push(range);
+    this.stopListening = this.deps.damage.subscribe(() => {
       this.pauseMs = FIRST_PAUSE_MS;
       void this.repairAll();
     });
@@ -46,41 +42,40 @@ export class ReplicaRepair {
     this.stopped = true;
     this.stopListening();
     this.cancelPause();
-    this.waiting.length = 0;
   }
 
   private async repairAll(): Promise<void> {
     if (this.busy) return;
     this.busy = true;
     this.cancelPause();
-    const left: DamagedRange[] = [];
-    for (let range = this.waiting[0]; range !== undefined && !this.stopped; range = this.waiting[0]) {
-      if (!(await this.repair(range))) left.push(range);
-      this.waiting.shift();
+    const { damage } = this.deps;
+    const tried = new Set<DamagedRange>();
+    const next = (): DamagedRange | undefined => damage.ranges.find((range) => !tried.has(range));
+    // The finder of the damage may be in the middle of a read.
+    await Promise.resolve();
+    for (let range = next(); range !== undefined && !this.stopped; range = next()) {
+      tried.add(range);
+      await this.repair(range);
     }
     this.busy = false;
-    if (this.stopped || left.length === 0) return;
-    this.waiting = left;
+    if (this.stopped || damage.ranges.length === 0) return;
     this.cancelPause = this.deps.host.timers.after(this.pauseMs, () => void this.repairAll());
     this.pauseMs = Math.min(2 * this.pauseMs, LONGEST_PAUSE_MS);
   }
 
-  /** @returns whether the whole range was repaired */
-  private async repair(range: DamagedRange): Promise<boolean> {
-    const { host, store, peers } = this.deps;
+  private async repair(range: DamagedRange): Promise<void> {
+    const { host, damage, peers } = this.deps;
     try {
       // Partial repairs are kept, so several peers can contribute.
-      for (const peer of await peers()) {
-        const end = await store.repair(range, (offset) => this.recordOf(peer, offset));
-        if (end < range.to) continue;
-        host.log.warn({ ...range, peer }, 'repaired corrupt commit log range from replica');
-        return true;
+      for (const peer of await peers(range.to)) {
+        const end = await damage.repair(range, (offset) => this.recordOf(peer, offset));
+        if (end >= range.to) return host.log.warn({ ...range, peer }, 'repaired corrupt commit log range from replica');
       }
-      host.log.warn({ ...range }, 'no in-sync replica can repair the commit log; retrying');
+      if (!this.reported.has(range)) host.log.warn({ ...range }, 'no replica can repair the commit log; retrying');
+      this.reported.add(range);
     } catch (error) {
       host.log.error({ ...range, error: textOf(error) }, 'commit log repair failed; retrying');
     }
-    return false;
   }
 
   private async recordOf(peer: string, offset: number): Promise<Buffer | undefined> {

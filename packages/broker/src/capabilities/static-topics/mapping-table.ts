@@ -19,7 +19,7 @@ export class MappingTable {
     private readonly brokerName: string,
   ) {
     const { host, metadata, topics } = core;
-    const file = core.file('topicQueueMapping.json');
+    const file = core.sealedFile('topicQueueMapping.json');
     this.table = metadata.table({
       name: 'topicQueueMappings',
       parse: toMapping,

@@ -1,6 +1,10 @@
+import { wasLastUsedByUs } from '@batonmq/broker-store';
 import { storePaths, type StoreConfig } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import { checkpointOffline } from './offline-checkpoint';
+import { acceptEdits, unseal } from './sealed-file';
+
+type OfflineHost = Pick<Host, 'files' | 'checksums' | 'log'>;
 
 type StorePlaces = Pick<
   StoreConfig,
@@ -13,15 +17,36 @@ type StorePlaces = Pick<
  * @returns the names of the files written
  * @throws HostError FILE_LOCKED while a broker uses the store; BrokerError METADATA_UNREADABLE
  */
-export async function checkpointMetadata(
-  host: Pick<Host, 'files' | 'checksums' | 'log'>,
+export function checkpointMetadata(host: OfflineHost, config: StorePlaces): Promise<string[]> {
+  return whileStopped(host, config, (directory) => checkpointOffline(host, directory));
+}
+
+/**
+ * Accepts edits of a stopped broker's JSON files, which its next start would otherwise undo as damage.
+ * @returns the names of the edited files
+ * @throws HostError FILE_LOCKED while a broker uses the store; BrokerError METADATA_UNREADABLE
+ */
+export function importMetadata(
+  host: OfflineHost,
+  config: StorePlaces & { readonly authConfigPath?: string | undefined },
+): Promise<string[]> {
+  return whileStopped(host, config, (directory) =>
+    [...new Set([directory, config.authConfigPath ?? directory])].flatMap((one) => acceptEdits(host, one)),
+  );
+}
+
+async function whileStopped(
+  host: OfflineHost,
   config: StorePlaces,
+  work: (directory: string) => string[],
 ): Promise<string[]> {
   const paths = storePaths(config);
   if (host.files.stat(paths.config) === undefined) return [];
+  const wasOurs = wasLastUsedByUs(host.files, paths.root);
   const lock = await host.files.lock(paths.lock);
   try {
-    return checkpointOffline(host, paths.config);
+    if (!wasOurs) unseal(host, paths.config);
+    return work(paths.config);
   } finally {
     await lock.release();
   }

@@ -15,8 +15,6 @@ export class JsonFile {
   constructor(
     private readonly host: { readonly files: Files; readonly log: Logger },
     private readonly path: string,
-    /** Options for `write`. `secret` makes the file and its `.bak` readable only by the owner. */
-    private readonly writeOptions?: { readonly secret: boolean },
   ) {}
 
   /** Created by the first write: a feature that was never used has no directory yet. */
@@ -55,9 +53,9 @@ export class JsonFile {
   write(value: unknown): void {
     const { files } = this.host;
     const previous = this.damaged ? undefined : files.readAll(this.path);
-    if (previous !== undefined && previous.length > 0) files.replace(`${this.path}.bak`, previous, this.writeOptions);
+    if (previous !== undefined && previous.length > 0) files.replace(`${this.path}.bak`, previous);
     if (previous === undefined) files.makeDirs(this.directory);
-    files.replace(this.path, writeJson(value), this.writeOptions);
+    files.replace(this.path, writeJson(value));
     this.damaged = false;
   }
 
@@ -87,16 +85,11 @@ export class JsonFile {
     } finally {
       file.close();
     }
-    this.replaceBy(written);
-    // Otherwise a power loss could lose both the file and its `.bak`.
-    this.host.files.syncDir(this.directory);
-  }
-
-  /** Renames the current file to `.bak` and moves `written` into its place. */
-  replaceBy(written: string): void {
     const { files } = this.host;
     if (!this.damaged && files.stat(this.path) !== undefined) files.rename(this.path, `${this.path}.bak`);
     files.rename(written, this.path);
     this.damaged = false;
+    // Otherwise a power loss could lose both the file and its `.bak`.
+    this.host.files.syncDir(this.directory);
   }
 }

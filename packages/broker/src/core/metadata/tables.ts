@@ -1,11 +1,10 @@
 import { textOf, type Host } from '@batonmq/host';
 import type { JsonContent } from '@batonmq/remoting';
-import { checkpointOffline, isForeign, currentFingerprint } from './offline-checkpoint';
-import { JsonFile } from './json-file';
+import { checkpointOffline, isForeign } from './offline-checkpoint';
 import type { Fingerprint } from './journal-lines';
 import { joined, patched, type Patch } from './patch';
+import { SealedFile } from './sealed-file';
 import { TableJournal, type Journaled } from './table-journal';
-import { writeWhole } from './whole-file';
 
 /** A checkpoint starts when the journal exceeds both this size and the total size of the JSON files. */
 const MIN_CHECKPOINT_BYTES = 64 * 1024;
@@ -32,13 +31,13 @@ export interface TableFile {
  */
 export class Tables {
   private readonly journal: TableJournal;
-  private readonly files = new Map<string, { readonly json: JsonFile; readonly content: () => JsonContent }>();
+  private readonly files = new Map<string, { readonly json: SealedFile; readonly content: () => JsonContent }>();
   private readonly fingerprints: Record<string, Fingerprint> = {};
   /** The journal contents from earlier runs, kept until the tables are loaded. */
   private left = new Map<string, Journaled>();
   /** Parsed files, kept until the tables are loaded. */
   private readonly loaded = new Map<string, Record<string, unknown> | undefined>();
-  private readonly jsonFiles = new Map<string, JsonFile>();
+  private readonly jsonFiles = new Map<string, SealedFile>();
   /** The patches collected by {@link atomically}. */
   private batch: Record<string, Record<string, unknown>> | undefined;
   private isStarted = false;
@@ -56,7 +55,7 @@ export class Tables {
   }
 
   file(name: string): TableFile {
-    const json = this.jsonFiles.get(name) ?? new JsonFile(this.host, this.pathOf(name));
+    const json = this.jsonFiles.get(name) ?? new SealedFile(this.host, this.pathOf(name));
     this.jsonFiles.set(name, json);
     return {
       holds: (content) => {
@@ -92,22 +91,24 @@ export class Tables {
   }
 
   /**
-   * Reads the journal. Call with the store lock held, before loading the tables.
+   * Verifies the files and reads the journal. Call with the store lock held, before loading the tables.
    * @throws HostError; BrokerError METADATA_UNREADABLE
    */
   open(): void {
     const { host, directory } = this;
     host.files.makeDirs(directory);
     this.left = this.journal.read();
-    const isOwn = ([name, one]: [string, Journaled]): boolean =>
-      this.files.has(name) && !isForeign(host, this.pathOf(name), one);
+    const isOwn = ([name, one]: [string, Journaled]): boolean => {
+      const json = this.files.get(name)?.json;
+      return json !== undefined && !isForeign(json, one);
+    };
     if (![...this.left].every(isOwn)) {
-      const files = checkpointOffline(host, directory);
+      const files = checkpointOffline(host, directory, this.jsonFiles);
       host.log.warn({ directory, files }, 'metadata files were changed externally; merged missing journal entries');
       this.left.clear();
     }
-    for (const name of this.files.keys()) {
-      this.fingerprints[name] = currentFingerprint(host, this.pathOf(name));
+    for (const [name, { json }] of this.files) {
+      this.fingerprints[name] = json.verify();
       this.filesBytes += host.files.stat(this.pathOf(name))?.bytes ?? 0;
     }
   }
@@ -178,18 +179,19 @@ export class Tables {
   private async writeAll(): Promise<void> {
     const { journal, host, fingerprints, syncFailures } = this;
     const part = journal.begin({ files: fingerprints });
-    const written = (name: string): string => `${this.pathOf(name)}.new`;
     let bytes = 0;
-    for (const [name, { content }] of this.files) {
-      const whole = await writeWhole(host, written(name), content());
+    for (const [name, { json, content }] of this.files) {
+      const whole = await json.stage(host, content());
       fingerprints[name] = whole.fingerprint;
       bytes += whole.bytes;
     }
     // Journal the fingerprints before the rename, or a crash would make the new files look externally changed.
     journal.append({ files: fingerprints });
     await journal.synced();
-    for (const [name, { json }] of this.files) json.replaceBy(written(name));
+    for (const [name, { json }] of this.files) await json.seal(fingerprints[name] as Fingerprint);
+    for (const [name, { json }] of this.files) json.install(fingerprints[name] as Fingerprint);
     host.files.syncDir(this.directory);
+    for (const { json } of this.files.values()) json.settle();
     await journal.removeBefore(part);
     this.filesBytes = bytes;
     this.repairedFailures = syncFailures;

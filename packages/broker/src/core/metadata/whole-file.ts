@@ -1,29 +1,30 @@
-import type { Host } from '@batonmq/host';
+import type { Host, OpenFile } from '@batonmq/host';
 import { jsonFragments, chunksPerTick, type JsonContent } from '@batonmq/remoting';
 import { fingerprintFrom, type Fingerprint } from './journal-lines';
 
 /**
- * Writes JSON to a file in chunks and flushes it, yielding to the event loop in between.
+ * Writes the same JSON to several files in chunks and flushes them, yielding to the event loop in between.
  * @throws HostError
  */
 export async function writeWhole(
   { files, checksums, timers }: Pick<Host, 'files' | 'checksums' | 'timers'>,
-  path: string,
+  paths: readonly string[],
   content: JsonContent,
 ): Promise<{ readonly fingerprint: Fingerprint; readonly bytes: number }> {
-  const file = files.open(path, 'create');
+  const opened: OpenFile[] = [];
   let bytes = 0;
   let checksum = 0;
   try {
-    file.truncateSync(0);
+    for (const path of paths) opened.push(files.open(path, 'create'));
+    for (const file of opened) file.truncateSync(0);
     for await (const portion of chunksPerTick(jsonFragments(content), timers)) {
-      file.writeSync(portion, 0, portion.length, bytes);
+      for (const file of opened) file.writeSync(portion, 0, portion.length, bytes);
       checksum = checksums.crc32(portion, checksum);
       bytes += portion.length;
     }
-    await file.datasync();
+    for (const file of opened) await file.datasync();
   } finally {
-    file.close();
+    for (const file of opened) file.close();
   }
   return { fingerprint: fingerprintFrom(bytes, checksum), bytes };
 }

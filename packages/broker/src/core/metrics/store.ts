@@ -1,6 +1,5 @@
 import { storePaths } from '@batonmq/config';
 import type { Metric } from '@batonmq/metrics';
-import { decodeMessage } from '@batonmq/message';
 import type { BrokerCore } from '../core';
 
 const LOCAL = { storage_type: 'local', storage_medium: 'disk' };
@@ -27,9 +26,24 @@ export function storeMetrics({ store, host, config }: BrokerCore): Metric[] {
       ...{ name: 'rocketmq_storage_message_reserve_time', kind: 'gauge', unit: 'milliseconds' },
       help: 'age of the oldest message',
       read: () => {
-        const first = store.recordAtTrustedOffset(store.log.minOffset());
-        const ageMs = first === undefined ? 0 : host.clock.wallMs() - decodeMessage(first).storeTimestamp;
+        const firstMs = store.timeOfRecord(store.log.minOffset());
+        const ageMs = firstMs < 0 ? 0 : host.clock.wallMs() - firstMs;
         return [{ labels: LOCAL, value: Math.max(0, ageMs) }];
+      },
+    },
+    {
+      ...{
+        name: 'batonmq_storage_damaged_ranges',
+        kind: 'gauge',
+        help: 'corrupt commit log ranges that are not repaired',
+      },
+      read: () => [{ labels: LOCAL, value: store.status().damagedRanges }],
+    },
+    {
+      ...{ name: 'batonmq_storage_repairs_total', kind: 'counter', help: 'repaired commit log ranges and queue units' },
+      read: () => {
+        const { repairedRanges, rebuiltUnits } = store.status();
+        return [{ labels: LOCAL, value: repairedRanges + rebuiltUnits }];
       },
     },
     one('rocketmq_storage_dispatch_behind_bytes', 'bytes not yet dispatched to consume queues', () =>

@@ -1,7 +1,6 @@
 import { usedRatio, type MessageStore } from '@batonmq/broker-store';
 import type { StorePaths } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
-import { decodeMessage } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { PROTOCOL_VERSION } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
@@ -69,13 +68,12 @@ function rateInfo(rates: StoreRates): Record<string, string> {
 
 function storeInfo(store: MessageStore): Record<string, string> {
   const status = store.status();
-  const first = store.recordAtTrustedOffset(Math.max(0, store.log.minOffset()));
   const behind = store.log.confirmOffset() - store.dispatchedOffset();
   return {
     pageCacheLockTimeMills: '0',
     // Always 0 in RocketMQ too; rocketmq-exporter drops all runtime metrics without it.
     dispatchMaxBuffer: '0',
-    earliestMessageTimeStamp: String(first === undefined ? -1 : decodeMessage(first).storeTimestamp),
+    earliestMessageTimeStamp: String(store.timeOfRecord(store.log.minOffset())),
     // By the master's clock. Store times never decrease along the log, so a replica lacks no earlier message.
     lastMessageTime: status.lastTimestamp > 0 ? new Date(status.lastTimestamp).toISOString() : 'none',
     dispatchBehindBytes: String(Math.max(0, behind)),
@@ -88,6 +86,7 @@ function storeInfo(store: MessageStore): Record<string, string> {
     tailCacheBytes: String(status.tailCacheBytes),
     damagedCommitLogRanges: String(status.damagedRanges),
     repairedCommitLogRanges: String(status.repairedRanges),
+    rebuiltQueueUnits: String(status.rebuiltUnits),
   };
 }
 

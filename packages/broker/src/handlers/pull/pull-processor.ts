@@ -45,6 +45,9 @@ export type PullDeps = Pick<
   | 'metadataLog'
 >;
 
+/** How long a pull waits for the repair of a damaged message. After an error, a Java consumer pauses for seconds. */
+const REPAIR_WAIT_MS = 300;
+
 type Pull = HeaderOf<typeof Requests.PullMessage.header>;
 
 /** Whether a pull has just arrived, has waited for the archive, or has been suspended. */
@@ -61,6 +64,7 @@ const CODES: Readonly<Record<GetResult['status'], number>> = {
   OFFSET_FOUND_NULL: ResponseCode.PULL_NOT_FOUND,
   NO_MATCHED_MESSAGE: ResponseCode.PULL_RETRY_IMMEDIATELY,
   MESSAGE_WAS_REMOVING: ResponseCode.PULL_RETRY_IMMEDIATELY,
+  DAMAGED: ResponseCode.SYSTEM_ERROR,
 };
 
 /**
@@ -119,17 +123,19 @@ export class PullProcessor {
       MAX_RESPONSE_BYTES,
       filter,
     );
-    const isOutsideSlaveLog = !this.deps.role.isMaster && isOutsideLog(result, pull);
+    const isDamaged = result.status === 'DAMAGED';
+    const isOutsideSlaveLog = !this.deps.role.isMaster && (isDamaged || isOutsideLog(result, pull));
     const code = isOutsideSlaveLog ? ResponseCode.PULL_RETRY_IMMEDIATELY : codeOf(result, pull);
     if (
-      (code === ResponseCode.PULL_NOT_FOUND || isOutsideSlaveLog) &&
+      (code === ResponseCode.PULL_NOT_FOUND || isOutsideSlaveLog || isDamaged) &&
       stage !== 'resumed' &&
       (pull.sysFlag & SUSPEND_FLAG) !== 0
     ) {
       const wait = this.deps.config.longPollingEnable
         ? this.deps.tenants.waitMs(pull.suspendTimeoutMillis)
         : this.deps.config.shortPollingTimeMills;
-      const deadlineMs = host.clock.monotonicMs() + (isOutsideSlaveLog ? Math.min(wait, SLAVE_BACKOFF_MS) : wait);
+      const limitMs = isDamaged ? REPAIR_WAIT_MS : isOutsideSlaveLog ? SLAVE_BACKOFF_MS : Infinity;
+      const deadlineMs = host.clock.monotonicMs() + Math.min(wait, limitMs);
       if (
         this.suspended.suspend(pull.topic, pull.queueId, {
           request,
@@ -142,6 +148,7 @@ export class PullProcessor {
       )
         return undefined;
     }
+    if (code === ResponseCode.SYSTEM_ERROR) throw new RequestRejected(code, damagedRemark(pull));
     if (code === ResponseCode.SUCCESS) {
       const { topic, consumerGroup, queueId } = pull;
       this.deps.traffic.pulled(topic, consumerGroup, result.count, result.bytes, queueId, result.nextBeginOffset);
@@ -245,6 +252,10 @@ function isOutsideLog(result: GetResult, pull: Pull): boolean {
   const { status, nextBeginOffset, hasGap } = result;
   if (hasGap || codeOf(result, pull) === ResponseCode.PULL_OFFSET_MOVED) return true;
   return status !== 'FOUND' && status !== 'NO_MATCHED_MESSAGE' && nextBeginOffset !== pull.queueOffset;
+}
+
+function damagedRemark({ topic, queueId, queueOffset }: Pull): string {
+  return `the message at offset ${queueOffset} of ${topic}:${queueId} is damaged on this broker and not repaired yet; see mqadmin doctor`;
 }
 
 /** Tells the client to retry from the same offset. */

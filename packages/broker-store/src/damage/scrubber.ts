@@ -1,75 +1,45 @@
-import { type Host, type OpenFile, textOf } from '@batonmq/host';
-import { FOUND, MAGIC_V1, MAGIC_V2, type RecordCheck, RecordHeader } from '@batonmq/message';
-import { Listeners } from '../dispatch/dispatcher';
-import type { CommitLog } from '../log/commit-log';
-import type { ResolvedOptions } from '../options';
+import { type OpenFile, textOf } from '@batonmq/host';
+import { FOUND, MAGIC_V1, MAGIC_V2, RecordHeader } from '@batonmq/message';
+import type { StoreComponents } from '../store/store-components';
 
 /** Bytes read at a time; a longer record gets a longer window. */
 const WINDOW_BYTES = 1 << 20;
 const TICKS_PER_SECOND = 4;
-const MAX_KEPT = 64;
 /** Initial delay, to avoid competing with startup. */
 const FIRST_MS = 60_000;
 
-/** A corrupt range `[from, to)` of the commit log, in physical offsets. */
-export interface DamagedRange {
-  readonly from: number;
-  readonly to: number;
-}
-
-/** Called for each corrupt range, once per scrub pass until it is repaired. */
-export type DamageListener = (range: DamagedRange) => void;
-
 /**
- * Periodically reads the synced log at a limited rate and verifies each record's framing, offset and CRC. Reports each
- * corrupt range once per pass. Read-only; uses the thread pool.
+ * Periodically reads the synced log at a limited rate and verifies each record's framing, offset and checksum. Reports
+ * each corrupt range once per pass, and adds missing checksums. Uses the thread pool.
  */
 export class Scrubber {
-  /** Up to 64 of the newest corrupt ranges found in the latest pass. */
-  readonly damaged: DamagedRange[] = [];
   checkedBytes = 0;
   /** Completed passes. */
   rounds = 0;
-  repairedRanges = 0;
-  private readonly listeners: Listeners<Parameters<DamageListener>>;
   private readonly header = new RecordHeader();
   private window: Buffer = Buffer.alloc(0);
   private position = -1;
   private nextRoundMs = 0;
   private running: Promise<void> | undefined;
   private stopped = false;
+  /** The log's `removals` when the window was requested. After a truncation the window is stale. */
+  private removals = 0;
+  /** The lowest truncation since the last window. Beyond it, `position` may be inside a record. */
+  private truncatedTo = Infinity;
 
   /** @param syncedEnd returns the offset at which a pass ends */
   constructor(
-    private readonly host: Pick<Host, 'files' | 'clock' | 'log' | 'timers'>,
-    private readonly log: CommitLog,
-    private readonly check: RecordCheck,
-    private readonly options: Pick<ResolvedOptions, 'scrubBytesPerSecond' | 'scrubInterval'>,
+    private readonly deps: StoreComponents,
     private readonly syncedEnd: () => number,
-  ) {
-    this.listeners = new Listeners(host.log);
-  }
-
-  /** @param listener also called immediately for ranges already known */
-  onDamage(listener: DamageListener): () => void {
-    for (const range of this.damaged) listener(range);
-    return this.listeners.add(listener);
-  }
-
-  markRepaired({ from, to }: DamagedRange): void {
-    const at = this.damaged.findIndex((range) => range.from === from && range.to === to);
-    if (at < 0) return;
-    this.damaged.splice(at, 1);
-    this.repairedRanges++;
-  }
+  ) {}
 
   /** @returns a function that cancels the timer */
   start(): () => void {
-    if (this.options.scrubBytesPerSecond <= 0) return () => {};
-    return this.host.timers.every(
+    if (this.deps.options.scrubBytesPerSecond <= 0) return () => {};
+    return this.deps.host.timers.every(
       1000 / TICKS_PER_SECOND,
       () => this.tick(),
-      Math.min(FIRST_MS, this.options.scrubInterval),
+      Math.min(FIRST_MS, this.deps.options.scrubInterval),
     );
   }
 
@@ -81,29 +51,36 @@ export class Scrubber {
 
   private tick(): void {
     if (this.stopped || this.running !== undefined) return;
-    this.running = this.step(Math.ceil(this.options.scrubBytesPerSecond / TICKS_PER_SECOND))
-      .catch((error: unknown) => this.host.log.warn({ error: textOf(error) }, 'scrubber failed to read the commit log'))
+    this.running = this.step(Math.ceil(this.deps.options.scrubBytesPerSecond / TICKS_PER_SECOND))
+      .catch((error: unknown) =>
+        this.deps.host.log.warn({ error: textOf(error) }, 'scrubber failed to read the commit log'),
+      )
       .finally(() => (this.running = undefined));
   }
 
   /** Verifies approximately the next `bytes` of the log. */
   async step(bytes: number): Promise<void> {
-    const { log, host } = this;
+    const { commitLog: log, host } = this.deps;
     const now = host.clock.monotonicMs();
     if (this.position < 0) {
       if (now < this.nextRoundMs || log.min < 0) return;
-      this.nextRoundMs = now + this.options.scrubInterval;
+      this.nextRoundMs = now + this.deps.options.scrubInterval;
       this.position = log.min;
-      this.damaged.length = 0;
     }
     const until = this.position + bytes;
     while (this.position >= 0 && this.position < until && !this.stopped) {
-      this.position = Math.max(this.position, log.min);
+      this.position = Math.max(Math.min(this.position, this.truncatedTo), log.min);
+      this.truncatedTo = Infinity;
       const end = Math.min(this.syncedEnd(), log.writtenEnd);
       if (this.position >= end) return this.endRound();
       if (!log.hasFile(this.position)) this.position += log.fileSize - (this.position % log.fileSize);
       else await this.checkSome(end);
     }
+  }
+
+  /** Called when the log is truncated to `offset`. */
+  truncateTo(offset: number): void {
+    this.truncatedTo = Math.min(this.truncatedTo, offset);
   }
 
   private endRound(): void {
@@ -113,7 +90,7 @@ export class Scrubber {
 
   /** Verifies one window within one segment. */
   private async checkSome(end: number): Promise<void> {
-    const { log, host } = this;
+    const { commitLog: log, host } = this.deps;
     const start = log.series.startOf(this.position);
     const limit = Math.min(end, start + log.fileSize);
     let file: OpenFile;
@@ -126,8 +103,9 @@ export class Scrubber {
     }
     try {
       const from = this.position;
+      this.removals = log.series.removals;
       const got = await this.load(file, from, start, limit, WINDOW_BYTES);
-      const verified = this.verifyWindow(from, got, limit);
+      const verified = this.verifyWindow(from, got);
       if (verified > 0) {
         this.position = from + verified;
         this.checkedBytes += verified;
@@ -145,19 +123,36 @@ export class Scrubber {
     return file.read([this.window.subarray(0, count)], from - start);
   }
 
-  /** @returns the length of the valid prefix of the window; a blank record extends it to `limit` */
-  private verifyWindow(from: number, got: number, limit: number): number {
+  /** @returns the length of the valid prefix of the window; a blank record extends it to the end of the file */
+  private verifyWindow(from: number, got: number): number {
     for (let at = 0; at < got;) {
       const found = this.at(at, got, from + at);
-      if (found === FOUND.blank) return limit - from;
+      if (found === FOUND.blank) return at + this.window.readInt32BE(at);
       if (found <= 0) return at;
+      this.accept(at);
       at += found;
     }
     return got;
   }
 
   private at(at: number, got: number, offset: number): number {
-    return this.check.size(this.header, this.window, at, got - at, offset);
+    const { header, window } = this;
+    const { checksums, commitLog: log } = this.deps;
+    const found = checksums.size(header, window, at, got - at, offset);
+    return found === FOUND.blank && window.readInt32BE(at) !== log.fileSize - (offset % log.fileSize)
+      ? FOUND.bad
+      : found;
+  }
+
+  /** Adds the checksum of the valid record at `window[at]`, if it is missing. */
+  private accept(at: number): void {
+    const { header } = this;
+    const { checksums, dispatcher } = this.deps;
+    if (this.isCurrent && header.physicalOffset < dispatcher.position) checksums.add(header, this.window, at);
+  }
+
+  private get isCurrent(): boolean {
+    return this.removals === this.deps.commitLog.series.removals;
   }
 
   /** Handles a first record that is larger than the window, only partly synced, or corrupt. */
@@ -174,17 +169,19 @@ export class Scrubber {
       got = await this.load(file, from, start, limit, header.size);
       const found = this.at(0, got, from);
       if (found > 0) {
+        this.accept(0);
         this.position = from + found;
         this.checkedBytes += found;
         return;
       }
-    } else if (limit < start + this.log.fileSize && header.read(this.window, 0, got) === FOUND.incomplete) {
-      // The record is only partly synced; the next pass verifies it.
-      this.position = limit;
-      return;
+    } else if (limit < start + this.deps.commitLog.fileSize && header.read(this.window, 0, got) === FOUND.incomplete) {
+      // The record is only partly synced, unless its size is damaged. The next pass verifies it.
+      if (this.isCurrent) this.deps.damage.checkRecord(from);
+      return this.endRound();
     }
     const to = await this.nextGood(file, from + 1, start, limit);
-    this.report({ from, to });
+    if (!this.isCurrent) return;
+    this.deps.damage.report({ from, to });
     this.position = to;
   }
 
@@ -201,13 +198,5 @@ export class Scrubber {
       from += got < WINDOW_BYTES ? got : got >> 1;
     }
     return limit;
-  }
-
-  /** Records a corrupt range and notifies the listeners. */
-  report(range: DamagedRange): void {
-    if (this.damaged.length >= MAX_KEPT) this.damaged.shift();
-    this.damaged.push(range);
-    this.host.log.error({ ...range }, 'corrupt range in the commit log; it may be repairable from another replica');
-    this.listeners.call(range);
   }
 }

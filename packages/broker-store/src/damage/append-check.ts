@@ -1,0 +1,70 @@
+import { BLANK_BYTES, FOUND, type RecordCheck, RecordHeader } from '@batonmq/message';
+import { StoreError } from '../errors';
+import type { CommitLog } from '../log/commit-log';
+
+/** Validates replicated bytes before they are appended, so that a slave acknowledges only records that it can read. */
+export class AppendCheck {
+  private readonly header = new RecordHeader();
+  /** Start of the first record that is not validated yet, provided that the log ends at `end`. */
+  private next = 0;
+  private end = -1;
+
+  /** @param endOfWholeRecords finds `next` after the log has changed in another way */
+  constructor(
+    private readonly log: CommitLog,
+    private readonly check: RecordCheck,
+    private readonly endOfWholeRecords: () => number,
+  ) {}
+
+  /**
+   * Validates the records that `bytes` complete.
+   * @param offset the end of the log
+   * @throws StoreError INVALID_RECORD; HostError
+   */
+  verify(offset: number, bytes: Buffer): void {
+    const { log, header } = this;
+    const end = offset + bytes.length;
+    let at = offset === this.end ? this.next : offset === log.min ? offset : this.endOfWholeRecords();
+    while (at + BLANK_BYTES <= end) {
+      const left = log.fileSize - (at % log.fileSize);
+      let [buffer, start] = at < offset ? [this.joined(at, BLANK_BYTES, offset, bytes), 0] : [bytes, at - offset];
+      const found = header.read(buffer, start, BLANK_BYTES);
+      const size = buffer.readInt32BE(start);
+      if (found === FOUND.blank ? size !== left : found === FOUND.bad || size + BLANK_BYTES > left)
+        throw invalid(at, `it has ${size} bytes, and ${left} are left in the file`);
+      if (found !== FOUND.blank) {
+        if (at + size > end) break;
+        if (at < offset) [buffer, start] = [this.joined(at, size, offset, bytes), 0];
+        if (this.check.size(header, buffer, start, size, at) !== size) throw invalid(at, 'its checks fail');
+      }
+      at += size;
+    }
+    this.next = at;
+    this.end = end;
+  }
+
+  /** Call after a truncation. */
+  reset(): void {
+    this.end = -1;
+  }
+
+  /** `size` bytes from `at`, which is in the log, on into `bytes`. */
+  private joined(at: number, size: number, offset: number, bytes: Buffer): Buffer {
+    const whole = Buffer.allocUnsafe(size);
+    const inLog = Math.min(size, offset - at);
+    for (let done = 0; done < inLog;) {
+      const part = this.log.borrow(at + done, inLog - done);
+      if (part === undefined) throw invalid(at, 'its start cannot be read back');
+      done += part.bytes.copy(whole, done);
+      part.release?.();
+    }
+    bytes.copy(whole, inLog);
+    return whole;
+  }
+}
+
+function invalid(offset: number, reason: string): StoreError {
+  return new StoreError('INVALID_RECORD', `the replicated record at ${offset} is invalid: ${reason}`, {
+    hint: "the master's log is damaged there, or its mappedFileSizeCommitLog differs",
+  });
+}

@@ -1,0 +1,117 @@
+import { decodeMessage } from '@batonmq/message';
+import { StoreError } from '../errors';
+import type { ReadService } from '../read/read-service';
+import { backUpRange } from '../recovery/tail-backup';
+import type { ReplicaLog } from '../replica-log';
+import type { StoreComponents } from '../store/store-components';
+import type { StoreState } from '../store/store-state';
+import type { TickScheduler } from '../store/tick-scheduler';
+import type { DamageListener, DamagedRange } from './log-damage';
+import { RangeRepair, type RecordSource } from './range-repair';
+
+/** The queue offsets `[from, to)` of the messages in a damaged range. */
+export interface DamagedMessages {
+  readonly topic: string;
+  readonly queueId: number;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The damage in the commit log and its repair, available as `MessageStore.damage` (docs/decisions/0034-damage.md). */
+export class StoreDamage {
+  private readonly rangeRepair: RangeRepair;
+
+  constructor(
+    private readonly deps: StoreComponents,
+    private readonly state: StoreState,
+    private readonly tickScheduler: TickScheduler,
+    private readonly reads: ReadService,
+    private readonly log: ReplicaLog,
+  ) {
+    this.rangeRepair = new RangeRepair(deps, {
+      mayWrite: () => this.mayWrite,
+      changed: () => {
+        reads.reset();
+        deps.dispatcher.resetCursor();
+      },
+    });
+  }
+
+  /** The corrupt ranges that recovery, reads or the scrubber have found since the start, and that are not repaired. */
+  get ranges(): readonly DamagedRange[] {
+    return this.deps.damage.ranges;
+  }
+
+  /** Subscribes to corrupt ranges, including those already known. @returns a function that unsubscribes */
+  subscribe(listener: DamageListener): () => void {
+    return this.deps.damage.subscribe(listener);
+  }
+
+  /** Whether the record that contains this trusted offset is damaged. If so, its repair begins. @throws HostError */
+  isAt(physicalOffset: number): boolean {
+    return this.deps.damage.checkAround(physicalOffset) !== undefined;
+  }
+
+  /** The dispatched messages of a range, except those of LMQs. Searches every queue. @throws HostError */
+  messagesIn(range: DamagedRange): DamagedMessages[] {
+    return [...this.deps.table.all()]
+      .map(({ topic, queueId }) => {
+        const [from = 0, to = 0] = [range.from, range.to].map((at) => this.reads.queueOffsetAt(topic, queueId, at));
+        return { topic, queueId, from, to };
+      })
+      .filter(({ from, to }) => from < to);
+  }
+
+  /**
+   * Repairs a range with records from another replica. Invalid replacements are rejected.
+   * @returns the offset up to which the range is now valid and synced
+   * @throws HostError
+   */
+  async repair(range: DamagedRange, source: RecordSource): Promise<number> {
+    const end = await this.rangeRepair.run(range, source);
+    if (end >= range.to && this.resolve(range)) this.deps.damage.repairedCount++;
+    return end;
+  }
+
+  /**
+   * Gives up the corrupt records of a range for good: consumers skip them, and dispatch and replication continue. Their
+   * bytes are first copied to `cut-tail/damaged/`.
+   * @throws StoreError STORE_FAILED; HostError
+   */
+  async giveUp(range: DamagedRange): Promise<void> {
+    const { host, options, commitLog, damage } = this.deps;
+    const path = backUpRange(host.files, options.storePathRootDir, commitLog, range);
+    const before = damage.finder.recordBefore(range.from);
+    const timestamp = before === undefined ? 0 : decodeMessage(before).storeTimestamp;
+    if (!(await this.rangeRepair.fill(range, timestamp)) || !this.resolve(range))
+      throw new StoreError('STORE_FAILED', `the range ${range.from} to ${range.to} cannot be rewritten now`, {
+        hint: 'try again when the store is running and writable',
+      });
+    host.log.warn({ ...range, path }, 'gave up a corrupt range of the commit log');
+  }
+
+  /** Called by the store after a truncation. */
+  truncated(): void {
+    this.rangeRepair.truncated();
+  }
+
+  /** Called by the store when it stops. */
+  whenIdle(): Promise<void> {
+    return this.rangeRepair.whenIdle();
+  }
+
+  private get mayWrite(): boolean {
+    return this.state.phase === 'started' && !this.state.truncating && this.deps.commitLog.failed === undefined;
+  }
+
+  /** @returns whether the range was known, and is no longer */
+  private resolve(range: DamagedRange): boolean {
+    const { damage, dispatcher } = this.deps;
+    if (!this.mayWrite || !damage.remove(range)) return false;
+    this.reads.invalidateReadCache();
+    dispatcher.resetCursor();
+    if (damage.hidesQueueOffsets) this.log.rebuildQueueOffsets();
+    this.tickScheduler.schedule();
+    return true;
+  }
+}

@@ -1,0 +1,52 @@
+import { FOUND } from '@batonmq/message';
+import type { BorrowedBytes, CommitLog } from '../log/commit-log';
+import type { LogDamage } from './log-damage';
+
+/** Sequential readers, such as slaves that catch up. One that is forgotten searches for a record's start again. */
+const MAX_READERS = 32;
+
+/** Reads byte ranges of the log for replication and uploads. What comes from disk is verified, and ends before damage. */
+export class VerifiedReads {
+  /** For the offset at which a read ended: the end of the record that contains it. Oldest first. */
+  private readonly verifiedTo = new Map<number, number>();
+
+  constructor(
+    private readonly log: CommitLog,
+    private readonly damage: LogDamage,
+  ) {}
+
+  /** See `CommitLog.borrow`. @returns undefined also at a damaged record @throws HostError */
+  borrow(offset: number, maxBytes: number): BorrowedBytes | undefined {
+    const { log, verifiedTo } = this;
+    const isOnDisk = offset < log.writtenEnd && log.hasFile(offset) && log.cached(offset) === undefined;
+    if (!isOnDisk) return log.borrow(offset, maxBytes);
+    const end = Math.min(offset + maxBytes, log.writtenEnd, log.series.startOf(offset) + log.fileSize);
+    const valid = this.verify(offset, end);
+    verifiedTo.delete(offset);
+    if (valid >= end) verifiedTo.set(end, valid);
+    const [oldest = 0] = verifiedTo.keys();
+    if (verifiedTo.size > MAX_READERS) verifiedTo.delete(oldest);
+    return log.borrow(offset, Math.min(end, valid) - offset);
+  }
+
+  /** Call after the log has changed. */
+  reset(): void {
+    this.verifiedTo.clear();
+  }
+
+  /** @returns the end of the valid records from `offset` on, as soon as it reaches `end` */
+  private verify(offset: number, end: number): number {
+    const { log, damage } = this;
+    const { finder } = damage;
+    finder.cursor.reset();
+    let at = this.verifiedTo.get(offset) ?? finder.startBefore(offset);
+    while (at < end) {
+      const size = finder.sizeAt(at);
+      if (size === FOUND.blank) return log.series.startOf(at) + log.fileSize;
+      const range = size > 0 ? undefined : damage.checkRecord(at);
+      if (size <= 0 && (range === undefined || range.to > offset)) return at;
+      at = range?.to ?? at + size;
+    }
+    return at;
+  }
+}

@@ -1,0 +1,96 @@
+import type { DispatchService } from '../dispatch/dispatch-service';
+import { recoverLmqs } from '../lmq/recover-lmqs';
+import type { PutService } from '../put/put-service';
+import type { QueueList } from '../queue/queue-list';
+import type { ReplicaLog } from '../replica-log';
+import type { DirectoryLock } from '../store/directory-lock';
+import type { Housekeeping } from '../store/housekeeping';
+import type { StoreComponents } from '../store/store-components';
+import type { WriteFailureRecovery } from '../store/write-failure-recovery';
+import { rejectUnsupportedStores } from '../unsupported-stores';
+import { rejectMissingLog } from './missing-log';
+import { recover } from './recover';
+
+/** The services of a `MessageStore` that take over the recovered state. */
+export interface StoreServices {
+  readonly directoryLock: DirectoryLock;
+  readonly failureRecovery: WriteFailureRecovery;
+  readonly queueList: QueueList;
+  readonly dispatchService: DispatchService;
+  readonly putService: PutService;
+  readonly housekeeping: Housekeeping;
+  readonly log: ReplicaLog;
+}
+
+/**
+ * Loads the files of a locked store and recovers it.
+ * @param applyDeletions called when the queues are loaded, before anything is dispatched
+ * @throws StoreError STORE_CORRUPT, STORE_UNSUPPORTED; HostError
+ */
+export async function loadStore(
+  deps: StoreComponents,
+  services: StoreServices,
+  applyDeletions: () => void,
+): Promise<void> {
+  const { host, options, commitLog, table, checkpoint, index } = deps;
+  const { directoryLock, failureRecovery } = services;
+  rejectUnsupportedStores(host.files, options.storePathRootDir, host.log);
+  rejectMissingLog(host, options);
+  const clean = directoryLock.wasCleanShutdown;
+  directoryLock.markRunning();
+  if (failureRecovery.unsyncedFrom() !== undefined) directoryLock.setWrittenMark(-1);
+  commitLog.series.load(clean, host.log, options.enableControllerMode);
+  table.load(clean);
+  applyDeletions();
+  checkpoint.load();
+  resetFutureCheckpoint(deps);
+  if (!directoryLock.wasOurs) await takeOver(deps, directoryLock);
+  index?.load(clean, checkpoint.indexTimestamp);
+  await recoverAll(deps, services, clean);
+}
+
+/** RocketMQ may have replaced records without updating our checksums and marks. */
+async function takeOver({ checksums, checkpoint }: StoreComponents, directoryLock: DirectoryLock): Promise<void> {
+  await checksums.truncate(0);
+  if (checkpoint.lowerDurableEnd(0)) await checkpoint.save();
+  directoryLock.markOurs();
+}
+
+/** If the clock has stepped back, checkpoint timestamps cannot be compared with those of newer records. */
+function resetFutureCheckpoint({ checkpoint, host }: StoreComponents): void {
+  const now = host.clock.wallMs();
+  if (!checkpoint.lowerTimestamps(now)) return;
+  host.log.warn({ now }, 'checkpoint timestamp is in the future; crash recovery will scan the entire log');
+  checkpoint.lowerTimestamps(0);
+}
+
+async function recoverAll(deps: StoreComponents, services: StoreServices, clean: boolean): Promise<void> {
+  const { commitLog: log, table, dispatcher, checkpoint, checksums, damage, index, appender, options } = deps;
+  const { directoryLock, queueList, dispatchService, putService, housekeeping } = services;
+  const { files, log: logger, clock } = deps.host;
+  const { storePathRootDir: root, enableControllerMode: hasReplicas, isLiteTopic } = options;
+  // Without replicas, recovery cuts the log at an invalid record. A wrong checksum alone must not cause that.
+  const check = hasReplicas ? checksums : deps.check;
+  const invalidateMark = (): void => directoryLock.setWrittenMark(-1);
+  const markLostTail = (): void => directoryLock.markLostTail();
+  const common = { log, queues: table, dispatcher, checkpoint, check, files, root, logger, clock };
+  const pieces = { ...common, damage, queueList, index, invalidateMark, markLostTail };
+  const recovered = await recover(pieces, clean, hasReplicas, directoryLock.writtenTo);
+  const { end, confirmOffset, lastTimestamp } = recovered;
+  await checksums.truncate(end);
+  for (const hole of log.series.holes) if (hole.to <= end) damage.report(hole);
+  await recoverLmqs({ ...common, isLiteTopic }, recovered.lmqFilesCompleteTo);
+  index?.truncateAbove(end);
+  dispatchService.beginAt(confirmOffset);
+  await dispatchService.lowerCheckpoint(confirmOffset, Infinity);
+  putService.flusher.flushed = end;
+  putService.notifiedEnd = end;
+  appender.lastTimestamp = Math.max(lastTimestamp, dispatcher.lastTimestamp);
+  await services.failureRecovery.afterRecovery();
+  table.flushAll();
+  table.correctMin(Math.max(0, log.min));
+  services.log.rebuildQueueOffsets();
+  index?.tick();
+  housekeeping.beginAt(recovered.queuesSyncedTo);
+  housekeeping.advanceWrittenMark(dispatcher.position);
+}

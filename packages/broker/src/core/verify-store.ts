@@ -1,0 +1,31 @@
+import { inspectStore, wasLastUsedByUs, type StoreProblem } from '@batonmq/broker-store';
+import { storePaths, type StoreConfig } from '@batonmq/config';
+import type { Host } from '@batonmq/host';
+import { changedFiles } from './metadata/sealed-file';
+
+/**
+ * Checks every record, queue unit and sealed metadata file of a stopped store. Changes nothing.
+ * @param onProgress called after each commit log file, with the numbers of checked and of all files
+ * @returns the problems; at most one per file or queue
+ * @throws HostError FILE_LOCKED while a broker uses the store; StoreError STORE_CORRUPT if there is no commit log
+ */
+export async function verifyStore(
+  host: Pick<Host, 'files' | 'checksums' | 'log'>,
+  config: StoreConfig,
+  onProgress: (done: number, total: number) => void,
+): Promise<StoreProblem[]> {
+  const paths = storePaths(config);
+  const wasOurs = wasLastUsedByUs(host.files, paths.root);
+  const lock = host.files.stat(paths.lock) === undefined ? undefined : await host.files.lock(paths.lock);
+  try {
+    const { problems } = inspectStore(host, paths.root, { logDirectories: paths.commitLogs, wasOurs, onProgress });
+    const changed = (wasOurs ? changedFiles(host, paths.config) : []).map((name) => ({
+      file: `config/${name}`,
+      what: 'it is not as the broker wrote it',
+      advice: 'the next start restores it from its copy; to keep an edit, run mqbroker importMetadata',
+    }));
+    return [...problems, ...changed];
+  } finally {
+    await lock?.release();
+  }
+}

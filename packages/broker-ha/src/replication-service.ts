@@ -168,7 +168,7 @@ export class ReplicationService implements ReplicaGroup {
 
   /** Makes `epochAt` work before `start`. @throws HostError */
   loadEpochs(): void {
-    this.epochs.load();
+    this.epochs.load(this.log.wasOurs?.());
   }
 
   /** The epoch of the master that wrote a commit log offset; 0 if it is unknown. */

@@ -1,4 +1,4 @@
-import { parentDirectory, type FileStat, type Files, type Logger, type OpenFile } from '@batonmq/host';
+import { codeOf, parentDirectory, type FileStat, type Files, type Logger, type OpenFile } from '@batonmq/host';
 import { StoreError } from './errors';
 import { fileName, startOffsetOf } from './format/file-name';
 import type { OpenFiles } from './open-files';
@@ -25,6 +25,8 @@ export class FileSeries {
   removals = 0;
   /** Ranges of files that were missing or short at load time and have been zero-filled. */
   readonly holes: { readonly from: number; readonly to: number }[] = [];
+  /** Set it if missing data can be fetched or rebuilt: a file that disappears is then logged and created again. */
+  repairLog: Logger | undefined;
   private unsyncedDirs: 'none' | 'file' | 'directory' = 'none';
 
   constructor(
@@ -74,6 +76,7 @@ export class FileSeries {
    * @throws StoreError STORE_CORRUPT
    */
   load(clean: boolean, log: Logger, isRepairable = false): void {
+    this.repairLog = isRepairable ? log : undefined;
     this.starts.length = 0;
     this.holes.length = 0;
     this.directoryByStart.clear();
@@ -190,7 +193,33 @@ export class FileSeries {
 
   /** Returns a cached handle, which the caller must not retain. @throws HostError */
   file(start: number): OpenFile {
-    return this.open.get(this.path(start));
+    try {
+      return this.open.get(this.path(start));
+    } catch (error) {
+      if (codeOf(error) !== 'FILE_NOT_FOUND' || !this.recreate(start)) throw error;
+      return this.open.get(this.path(start));
+    }
+  }
+
+  /**
+   * Replaces a file that someone else has deleted by zeros, which reads find as damage. Not if its directory is gone too.
+   * @returns whether it did
+   * @throws HostError
+   */
+  recreate(start: number): boolean {
+    const path = this.path(start);
+    if (this.repairLog === undefined || !this.has(start) || !this.files.stat(parentDirectory(path))) return false;
+    this.repairLog.error({ path }, 'a file is missing and must be restored');
+    this.open.forget(path);
+    const file = this.files.open(path, 'create');
+    try {
+      file.truncateSync(this.fileSize);
+    } finally {
+      file.close();
+    }
+    this.removals++;
+    if (this.unsyncedDirs === 'none') this.unsyncedDirs = 'file';
+    return true;
   }
 
   /** Reads from one file, which must exist, stopping at its end. @returns bytes read */
@@ -305,6 +334,7 @@ export class FileSeries {
   /** @throws HostError */
   async syncFile(start: number): Promise<void> {
     if (!this.has(start)) return;
+    if (this.files.stat(this.path(start)) === undefined) this.recreate(start);
     const file = this.files.open(this.path(start), 'write');
     try {
       await file.datasync();

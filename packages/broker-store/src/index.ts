@@ -37,3 +37,4 @@ export { fileName, startOffsetOf } from './format/file-name';
 export type { RetentionHold, RetentionHolds } from './cleaning/retention-holds';
 export type { QueueEnd } from './queue/queue-ends';
 export { DYNAMIC_STORE_OPTIONS } from './options';
+export { maskBadSectors } from './damage/bad-sectors';

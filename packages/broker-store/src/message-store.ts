@@ -11,10 +11,10 @@ import type { GetResult, MessageFilter } from './read/get-result';
 import type { KeyKind, KeyQueryResult } from './read/query-by-key';
 import { ReadService } from './read/read-service';
 import type { LmqCatalog } from './lmq/lmq-catalog';
-import { QueueList } from './queue/queue-list';
 import { backUpTail } from './recovery/tail-backup';
 import { loadStore } from './recovery/load-store';
 import { ReplicaLog } from './replica-log';
+import { IndexRepair } from './damage/index-repair';
 import { Scrubber } from './damage/scrubber';
 import { StoreDamage } from './damage/store-damage';
 import { DirectoryLock } from './store/directory-lock';
@@ -73,7 +73,7 @@ export class MessageStore implements Lifecycle {
   private readonly readService: ReadService;
   private readonly housekeeping: Housekeeping;
   private readonly failureRecovery: WriteFailureRecovery;
-  private readonly queueList: QueueList;
+  private readonly indexRepair: IndexRepair | undefined;
   private readonly scrubber: Scrubber;
   private stopScrubber = (): void => {};
   private readonly truncateListeners: Listeners<[offset: number]>;
@@ -95,7 +95,7 @@ export class MessageStore implements Lifecycle {
     this.retention = deps.cleaner.holds;
     this.truncateListeners = new Listeners(host.log);
     this.directoryLock = new DirectoryLock(host, this.options.storePathRootDir, this.options.flushDiskType);
-    this.queueList = new QueueList(host.files, host.log, this.options.storePathRootDir);
+    this.indexRepair = deps.index && new IndexRepair(deps, deps.index, () => state.truncating);
     this.putService = new PutService(deps, state, tickScheduler, () => {
       this.housekeeping.invalidateWrittenMark();
       this.failureRecovery.writeFailureMarker();
@@ -160,12 +160,12 @@ export class MessageStore implements Lifecycle {
    * @throws StoreError STORE_LOCKED, STORE_CORRUPT, STORE_UNSUPPORTED; HostError
    */
   async load(deletions: Iterable<readonly [topic: string, logEnd: number]> = []): Promise<void> {
-    const { state, directoryLock, failureRecovery, queueList, dispatchService, putService, housekeeping, log } = this;
+    const { state, directoryLock, failureRecovery, dispatchService, putService, housekeeping, log } = this;
     if (state.phase !== 'new')
       throw new StoreError('STORE_STOPPED', `a store can be loaded only once; this one is ${state.phase}`);
     await directoryLock.take();
     try {
-      const services = { directoryLock, failureRecovery, queueList, dispatchService, putService, housekeeping, log };
+      const services = { directoryLock, failureRecovery, dispatchService, putService, housekeeping, log };
       await loadStore(this.deps, services, () => {
         for (const [topic, logEnd] of deletions)
           if (!this.deleteLmq(topic, logEnd)) this.deps.table.topic(topic).ignoreBelow = logEnd;
@@ -187,6 +187,7 @@ export class MessageStore implements Lifecycle {
     this.putService.flusher.start();
     this.housekeeping.start(() => this.failureRecovery.tick());
     this.stopScrubber = this.scrubber.start();
+    this.indexRepair?.start();
     this.tickScheduler.schedule();
   }
 
@@ -201,6 +202,7 @@ export class MessageStore implements Lifecycle {
     state.phase = 'stopped';
     housekeeping.stop();
     this.stopScrubber();
+    this.indexRepair?.stop();
     const { commitLog, table, index, dispatcher } = this.deps;
     try {
       await this.scrubber.whenIdle();
@@ -215,7 +217,7 @@ export class MessageStore implements Lifecycle {
       await index?.close();
       await housekeeping.saveFinalCheckpoint();
       if (commitLog.failed === undefined && !housekeeping.queuesLost) {
-        this.queueList.save(table, commitLog.end);
+        await housekeeping.saveManifest();
         this.directoryLock.markClean(this.options.enableControllerMode);
       }
     } finally {
@@ -345,6 +347,8 @@ export class MessageStore implements Lifecycle {
       const written = Math.min(this.directoryLock.writtenTo, offset);
       this.directoryLock.setWrittenMark(-1);
       this.housekeeping.truncateTo(offset);
+      if (offset <= Math.max(this.dispatchedOffset() - 1, this.deps.index?.lastPhyOffset ?? 0))
+        this.deps.manifest.discard();
       await work();
       this.damage.truncated();
       this.scrubber.truncateTo(offset);
@@ -531,6 +535,7 @@ export class MessageStore implements Lifecycle {
    */
   deleteTopic(topic: string): void {
     if (this.deleteLmq(topic, this.deps.commitLog.end)) return;
+    this.deps.manifest.discard();
     this.deps.table.deleteTopic(topic, this.deps.commitLog.end);
     this.deps.extUnits.deleteTopic(topic);
   }
@@ -543,6 +548,7 @@ export class MessageStore implements Lifecycle {
   forgetTopic(topic: string, logEnd: number): void {
     if (this.deleteLmq(topic, logEnd)) return;
     this.hasDeletedQueues = true;
+    this.deps.manifest.discard();
     this.deps.table.forgetTopic(topic, logEnd);
   }
 

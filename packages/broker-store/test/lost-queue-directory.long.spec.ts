@@ -38,10 +38,10 @@ describe('after a clean stop', () => {
     await third.store.stop();
   });
 
-  it('a stale or malformed queue list is ignored', async () => {
+  it('a stale or malformed manifest is ignored', async () => {
     for (const text of ['{"logEnd":1,"queues":[["X",0,0,5]]}', 'x']) {
       const { root, bodies } = await filled();
-      writeFileSync(join(root, 'queuelist.json'), text);
+      writeFileSync(join(root, 'manifest.json'), text);
       const again = await Fixture.open(root, { mappedFileSizeConsumeQueue: 200 });
       expect(bodiesOf(again.store, 'T', 0)).toEqual(bodies);
       expect(again.store.maxOffsetInQueue('X', 0)).toBe(0);

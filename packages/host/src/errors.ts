@@ -20,6 +20,7 @@ export type HostErrorCode =
   | 'FILE_NOT_FOUND'
   | 'FILE_LOCKED'
   | 'FILE_IO'
+  | 'FILE_UNREADABLE'
   | 'DISK_FULL'
   | 'ADDRESS_IN_USE'
   | 'CHILD_FAILED'

@@ -140,7 +140,8 @@ export type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * File system access. Paths are absolute and use `/`. Synchronous methods block the event loop and are meant for
- * startup and page cache I/O. Failures throw HostError FILE_NOT_FOUND, DISK_FULL or FILE_IO.
+ * startup and page cache I/O. Failures throw HostError FILE_NOT_FOUND, DISK_FULL, FILE_UNREADABLE (a bad
+ * sector) or FILE_IO.
  */
 export interface Files {
   /** @throws HostError FILE_NOT_FOUND (`read`, `write`), DISK_FULL, FILE_IO */

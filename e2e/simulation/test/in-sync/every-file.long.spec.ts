@@ -1,139 +1,113 @@
-import type { Files } from '@batonmq/host';
-import { decodeMessages } from '@batonmq/message';
+import { decodeMessages, javaHash } from '@batonmq/message';
 import { RequestCode } from '@batonmq/remoting';
+import { Prng } from '@batonmq/simulator';
+import { DAMAGES, DAMAGE_LOGS, FILE_KINDS, damageFile, filesByKind } from '../../src/faults/damage';
+import type { Damage, FileKind } from '../../src/faults/damage';
 import { allowErrorLogs } from '../error-logs';
 import { settle } from '../raw-client';
-import { Group, type BrokerNode } from './group';
+import { COMPACTED, Group, type BrokerNode } from './group';
 
-/** A deeper run tries each kind with each damage in each situation; otherwise, one combination in ten. */
-const IS_DEEP = Number(process.env['BATONMQ_DEPTH'] ?? 1) > 1;
+/** A deeper run tries each kind with each damage in each situation; otherwise, one combination in twelve. */
+const DEPTH = Number(process.env['BATONMQ_DEPTH'] ?? 1);
 
 const KEYS = {
   allAckInSyncStateSet: 'false',
   fileReservedTime: '72',
   flushCommitLogThoroughInterval: '500',
   autoCreateTopicEnable: 'false',
+  enableLmq: 'true',
+  enableMultiDispatch: 'true',
+  enableConsumeQueueExt: 'true',
+  mappedFileSizeConsumeQueue: '200',
+  mapperFileSizeBatchConsumeQueue: '460',
+  maxIndexNum: '64',
+  messageDelayLevel: '6s',
+  scrubInterval: '3000',
 };
+const LMQ = '%LMQ%orders';
+const TAGS = ['TagB', 'TagC'];
+const INNER_BATCH = 0x80;
 
-/** Every kind of file in a broker's store. Of several files of a kind, the last in this order is damaged. */
-const KINDS: Readonly<Record<string, RegExp>> = {
-  'an old commit log file': /^commitlog\/0+$/,
-  'the newest commit log file': /^commitlog\/\d+$/,
-  'record checksums': /^checksums\/\d+$/,
-  'a consume queue': /^consumequeue\/Orders\/0\/\d+$/,
-  'the queue of metadata records': /^consumequeue\/(?!Orders).*\/\d+$/,
-  'the list of queues': /^queuelist\.json$/,
-  'the key index': /^index\/\d+$/,
-  'the checkpoint': /^checkpoint$/,
-  'the abort file': /^abort$/,
-  'the lock': /^lock$/,
-  'the epochs': /^epochFileCheckpoint$/,
-  'the copy of the epochs': /^epochFileCheckpoint\.bak$/,
-  'the identity': /^brokerIdentity$/,
-  'the copy of the identity': /^brokerIdentity\.bak$/,
-  'the topics': /^config\/topics\.json$/,
-  'the groups': /^config\/subscriptionGroup\.json$/,
-  'the consumer offsets': /^config\/consumerOffset\.json$/,
-  'the copy of a table': /^config\/.*\.bak$/,
-  'the seal of a table': /^config\/.*\.sum$/,
-  'the metadata journal': /^config\/tables-\d+\.journal$/,
-  'the metadata key': /^config\/metadata\.key$/,
-};
-/** Files that are only evidence, and those of capabilities, which this test does not load with work. */
-const OTHERS = /^(cut-tail\/|config\/.*\.(rejected|json)$|config\/timer|timer|lmqindex\/|compaction\/)/;
-
-type Damage = (files: Files, path: string, older: Buffer | undefined) => void;
-
-/** Changes the file in place, so that open handles see it. */
-const rewriting =
-  (change: (bytes: Buffer, used: number, older: Buffer | undefined) => Buffer): Damage =>
-  (files, path, older) => {
-    const before = Buffer.from(files.readAll(path)!);
-    const bytes = change(before, before.findLastIndex((byte) => byte !== 0) + 1, older);
-    const file = files.open(path, 'write');
-    file.writeSync(bytes, 0, bytes.length, 0);
-    file.truncateSync(bytes.length);
-    file.close();
-  };
-
-const DAMAGES: Readonly<Record<string, Damage>> = {
-  'a flipped bit': rewriting((bytes, used) => bytes.fill(bytes[used >> 1]! ^ 1, used >> 1, (used >> 1) + 1)),
-  'a zeroed block': rewriting((bytes, used) => bytes.fill(0, used >> 1, Math.min(bytes.length, (used >> 1) + 512))),
-  truncation: rewriting((bytes, used) => bytes.subarray(0, used >> 1)),
-  deletion: (files, path) => files.remove(path),
-  'an older version': rewriting((bytes, _used, older) => older ?? bytes),
-};
-
-const SITUATIONS = ['stopped master', 'running slave', 'stopped slave', 'running master'] as const;
+const SITUATIONS = ['stopped', 'killed', 'running'].flatMap((when) =>
+  ['master', 'slave'].map((role) => ({ when, role })),
+);
 type Situation = (typeof SITUATIONS)[number];
-
-function pathsIn(files: Files, directory = ''): string[] {
-  return files.list(`/store/${directory}`).flatMap((name) => {
-    const path = directory + name;
-    return files.stat(`/store/${path}`)?.kind === 'directory' ? pathsIn(files, `${path}/`) : [path];
-  });
-}
 
 /** Three replicas whose messages, topics, groups and offsets keep growing. */
 class Trial {
-  readonly unknown = new Set<string>();
-  private readonly bodies: string[] = [];
+  /** The bodies that each queue must have. Those of `Later` are delayed, and so in any order. */
+  private readonly sent: Record<string, string[]> = { Orders: [], Batches: [], Compacted: [], Later: [] };
   private readonly names: string[] = [];
   private committed = 0;
 
-  constructor(readonly group: Group) {}
+  constructor(
+    private readonly group: Group,
+    private readonly prng: Prng,
+  ) {}
 
-  async work(): Promise<void> {
-    const { group, bodies, names } = this;
-    const name = `name${names.length}`;
-    await group.createTopic(name);
-    await group.invoke(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, {}, JSON.stringify({ groupName: name }));
-    names.push(name);
-    for (let count = 0; count < 8; count++) {
-      bodies.push(`${bodies.length}:`.padEnd(1200, 'x'));
-      await group.send('Orders', 1, {}, { body: bodies.at(-1)! });
+  async setUp(): Promise<void> {
+    const attributes: Record<string, string> = { Batches: '+queue.type=BatchCQ', Compacted: COMPACTED };
+    for (const topic of Object.keys(this.sent)) await this.group.createTopic(topic, attributes[topic]);
+    await this.work();
+    // Some files are first written by a stop.
+    await this.group.cluster.world.run(7000);
+    for (const node of this.group.cluster.brokers) {
+      await settle(this.group.cluster, node.stop());
+      node.start();
+      await this.whenComplete();
     }
-    const commit = { consumerGroup: 'name0', topic: 'Orders', queueId: '0', commitOffset: String(++this.committed) };
-    await group.invoke(RequestCode.UPDATE_CONSUMER_OFFSET, commit);
+    await this.work();
   }
 
-  async run(kind: RegExp, damage: Damage, situation: Situation): Promise<void> {
-    const { group } = this;
+  /** @returns whether there was such a file */
+  async run(kind: FileKind, how: Damage, { when, role }: Situation): Promise<boolean> {
+    const { group, prng } = this;
     const { cluster } = group;
-    const victim = situation.endsWith('master') ? group.master : group.slave;
-    const before = victim.service!.core.host.files;
-    const older = new Map(
-      pathsIn(before)
-        .filter((path) => kind.test(path))
-        .map((path) => [path, Buffer.from(before.readAll(`/store/${path}`)!)]),
-    );
+    const victim = role === 'master' ? group.master : group.slave;
+    const running = victim.service!.core.host.files;
+    const older = new Map(filesByKind(running).get(kind)?.map((path) => [path, running.readAll(path)])); // prettier-ignore
     await this.work();
     // Long enough for the log to be synced and marked, and for the slaves to copy the offsets.
     await cluster.world.run(2500);
-    const apply = (files: Files): void => {
-      const paths = pathsIn(files);
-      const isKnown = (path: string): boolean => [OTHERS, ...Object.values(KINDS)].some((one) => one.test(path));
-      for (const path of paths) if (!isKnown(path)) this.unknown.add(path);
-      const path = paths.findLast((one) => kind.test(one));
-      if (path !== undefined) damage(files, `/store/${path}`, older.get(path));
-    };
-    if (situation.startsWith('running')) {
-      apply(before);
-      victim.kill();
-    } else {
+    if (when === 'stopped') {
       // The master stops last, so that no other replica can be elected.
-      const others = victim === group.master ? cluster.brokers.filter((one) => one !== victim) : [];
+      const others = role === 'master' ? cluster.brokers.filter((one) => one !== victim) : [];
       for (const node of [...others, victim]) {
         await settle(cluster, node.stop());
         await cluster.world.run(1000);
       }
-      apply(victim.machine.boot().files);
-      victim.kill();
     }
+    const files = when === 'running' ? running : victim.machine.boot().files;
+    const paths = filesByKind(files).get(kind) ?? [];
+    const path = how === 'an older version' ? (paths.findLast((one) => older.has(one)) ?? '') : prng.pick([...paths]);
+    if (path !== undefined) damageFile(victim.machine, files, path, how, older.get(path), prng);
+    if (when === 'running') await this.electAndCheck(victim);
+    victim.kill();
     for (const node of cluster.brokers) if (node.service === undefined) node.start();
-    await this.whenComplete();
-    await this.elect(victim);
-    await this.expectEverything();
+    await this.electAndCheck(victim);
+    return paths.length > 0;
+  }
+
+  private async work(): Promise<void> {
+    const { group, names } = this;
+    const name = `name${names.length}`;
+    await group.createTopic(name);
+    await group.invoke(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, {}, JSON.stringify({ groupName: name }));
+    names.push(name);
+    for (const TAG of [...TAGS, ...TAGS, ...TAGS]) await this.send('Orders', { TAGS: TAG, INNER_MULTI_DISPATCH: LMQ });
+    for (const tag of TAGS) await this.send('Batches', { TAGS: tag, INNER_NUM: '1' }, INNER_BATCH);
+    await this.send('Compacted', {});
+    await this.send('Later', { DELAY: '1' });
+    await this.send('Later', { TIMER_DELAY_SEC: '6' });
+    const commit = { consumerGroup: 'name0', topic: 'Orders', queueId: '0', commitOffset: String(++this.committed) };
+    await group.invoke(RequestCode.UPDATE_CONSUMER_OFFSET, commit);
+  }
+
+  private async send(topic: string, properties: Record<string, string>, sysFlag = 0): Promise<void> {
+    const key = `${topic}-${this.sent[topic]!.length}`;
+    const body = `${key}:`.padEnd(700, 'x');
+    await this.group.send(topic, 1, { ...properties, KEYS: key }, { body, sysFlag });
+    this.sent[topic]!.push(body);
   }
 
   private whenComplete(): Promise<void> {
@@ -144,50 +118,95 @@ class Trial {
     return cluster.until('all in sync', 60_000, () => cluster.master !== undefined && cluster.brokers.every(isMember));
   }
 
-  private async elect(node: BrokerNode): Promise<void> {
+  private async electAndCheck(node: BrokerNode): Promise<void> {
     const { cluster } = this.group;
-    await cluster.world.run(1500);
+    await this.whenComplete();
+    await cluster.world.run(1000);
     const brokerId = String(node.service!.core.role.replicaId);
     const header = { clusterName: 'DefaultCluster', brokerName: 'broker-a', brokerId, designateElect: 'true' };
     if (cluster.master !== node)
       await this.group.invoke(RequestCode.CONTROLLER_ELECT_MASTER, header, '', cluster.controllerAddress);
     await cluster.until('the election', 10_000, () => cluster.master === node);
     await this.whenComplete();
+    const delayed = this.sent['Later']!;
+    const hasDelivered = (): boolean => delayed.every((body) => read(node, 'Later').includes(body));
+    for (let seconds = 0; !hasDelivered(); seconds++) {
+      expect(seconds).toBeLessThan(15);
+      await cluster.world.run(1000);
+    }
+    // New messages must not get the offsets of lost units.
+    await this.send('Orders', { TAGS: TAGS[this.sent['Orders']!.length % 2]!, INNER_MULTI_DISPATCH: LMQ });
+    await this.send('Orders', { TAGS: TAGS[this.sent['Orders']!.length % 2]!, INNER_MULTI_DISPATCH: LMQ });
+    for (const one of cluster.brokers) await this.expectEverything(one);
   }
 
-  private async expectEverything(): Promise<void> {
-    const { cluster } = this.group;
-    for (const node of cluster.brokers) {
-      const { queues, topics, groups, offsets, store } = node.service!.core;
-      const got: string[] = [];
-      const readOn = (): boolean => {
-        const { messages } = queues.getMessages('Orders', 0, got.length, 32, 1 << 20);
-        got.push(...messages.flatMap(decodeMessages).map(({ body }) => String(body)));
-        return got.length === this.bodies.length || (messages.length > 0 && readOn());
-      };
-      await cluster.until(`${node.name} serves every message`, 1000, readOn);
-      expect(got).toEqual(this.bodies);
-      expect(this.names.filter((name) => topics.get(name) === undefined || groups.get(name) === undefined)).toEqual([]);
-      // A lower offset only causes duplicates.
-      expect(offsets.query('Orders', 'name0', 0) ?? 0).toBeLessThanOrEqual(this.committed);
-      await cluster.until(`${node.name} is repaired`, 1000, () => store.damage.ranges.length === 0);
+  private async expectEverything(node: BrokerNode): Promise<void> {
+    const { topics, groups, offsets, store } = node.service!.core;
+    const { Orders = [], Batches = [], Compacted = [] } = this.sent;
+    const found = (topic: string) => (body: string) =>
+      store.queryByKey(topic, body.slice(0, body.indexOf(':')), 8, 0, Infinity).records.length === 1;
+    await this.eventually(() => {
+      for (const [topic, bodies] of Object.entries({ Orders, Batches }))
+        for (const [at, tag] of TAGS.entries())
+          expect(keysOf(read(node, topic, tag))).toEqual(keysOf(bodies.filter((_, index) => index % 2 === at)));
+      for (const [topic, bodies] of Object.entries({ Orders, Batches, Compacted, [LMQ]: Orders }))
+        expect(keysOf(read(node, topic))).toEqual(keysOf(bodies));
+      expect(keysOf(Orders.filter(found('Orders')))).toEqual(keysOf(Orders));
+      expect(store.damage.ranges).toEqual([]);
+    });
+    expect(this.names.filter((name) => topics.get(name) === undefined || groups.get(name) === undefined)).toEqual([]);
+    // A lower offset only causes duplicates.
+    expect(offsets.query('Orders', 'name0', 0) ?? 0).toBeLessThanOrEqual(this.committed);
+    expect(offsets.query('Orders', 'name0', 0) ?? 0).toBeGreaterThanOrEqual(this.committed - 1);
+  }
+
+  private async eventually(check: () => void): Promise<void> {
+    for (let tries = 1; ; tries++) {
+      try {
+        return check();
+      } catch (error) {
+        if (tries === 20) throw error;
+        await this.group.cluster.world.run(250);
+      }
     }
   }
 }
 
-it.each(Object.keys(KINDS))('damage to %s on one replica loses nothing, and needs no operator', async (name) => {
-  allowErrorLogs(/corrupt|missing and must be restored|gap in consume queue|metadata file is damaged/);
-  const trial = new Trial(await Group.start(KEYS, { brokers: 3 }));
-  await trial.group.createTopic('Orders');
-  for (let round = 0; round < 2; round++) await trial.work();
-  const combinations = Object.keys(DAMAGES).flatMap((how) => SITUATIONS.map((situation) => ({ how, situation })));
-  const shift = 3 * Object.keys(KINDS).indexOf(name);
-  for (const { how, situation } of combinations.filter((_, at) => IS_DEEP || (at + shift) % 10 === 0)) {
-    // Deleting the identity is how an operator asks for a new one. Only an operator can replace the last member.
-    if (name === 'the identity' && how === 'deletion' && situation === 'stopped master') continue;
-    await trial.run(KINDS[name]!, DAMAGES[how]!, situation).catch((error: Error) => {
-      throw new Error(`${how} on a ${situation}: ${error.message}`, { cause: error });
-    });
+/** Shortens intact bodies, for readable failures. */
+const keysOf = (bodies: string[]): string[] =>
+  bodies.map((body) => (body.length === 700 ? body.replace(/x+$/, '') : body));
+
+/** What a consumer gets, as far as it gets at once. */
+function read({ service }: BrokerNode, topic: string, tag?: string): string[] {
+  const filter = tag === undefined ? undefined : { matchesTags: (code: number) => code === javaHash(tag) };
+  const got: string[] = [];
+  for (let at = 0; ;) {
+    const { messages, nextBeginOffset } = service!.core.queues.getMessages(topic, 0, at, 32, 1 << 20, filter);
+    // Clients filter again, by the tag itself.
+    const kept = messages.flatMap(decodeMessages).filter((one) => !tag || one.properties.get('TAGS') === tag);
+    got.push(...kept.map(({ body }) => String(body)));
+    if (nextBeginOffset <= at) return got;
+    at = nextBeginOffset;
   }
-  expect([...trial.unknown]).toEqual([]);
+}
+
+const KINDS = (Object.keys(FILE_KINDS) as FileKind[]).slice(1);
+
+it.each(KINDS)('damage to %s on one replica loses nothing, and needs no operator', async (kind) => {
+  allowErrorLogs(DAMAGE_LOGS);
+  const index = KINDS.indexOf(kind);
+  const trial = new Trial(await Group.start(KEYS, { brokers: 3 }), new Prng(DEPTH).split(kind));
+  await trial.setUp();
+  const combinations = DAMAGES.flatMap((how) => SITUATIONS.map((situation) => ({ how, situation })));
+  let wasFound = false;
+  for (const { how, situation } of combinations.filter((_, at) => DEPTH > 1 || (at + index) % 13 === 0)) {
+    const { when, role } = situation;
+    // Deleting the identity is how an operator asks for a new one. Only an operator can replace the last member.
+    if (kind === 'the identity' && how === 'deletion' && when === 'stopped' && role === 'master') continue;
+    const hasFile = await trial.run(kind, how, situation).catch((error: Error) => {
+      throw new Error(`${how} on a ${when} ${role}: ${error.message}`, { cause: error });
+    });
+    wasFound ||= hasFile;
+  }
+  expect(wasFound).toBe(true);
 });

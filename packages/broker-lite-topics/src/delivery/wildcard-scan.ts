@@ -50,7 +50,8 @@ export class WildcardScan {
       const queueId = this.nextQueue++ % length;
       const from = before[queueId] ?? 0;
       if (from >= store.maxOffsetInQueue(parent, queueId)) continue;
-      const { messages, nextBeginOffset, release } = store.scan(parent, queueId, from, READ_COUNT, READ_BYTES);
+      const { status, messages, nextBeginOffset, release } = store.scan(parent, queueId, from, READ_COUNT, READ_BYTES);
+      if (status === 'DAMAGED') continue;
       const names = messages
         .flatMap(decodeMessages)
         .flatMap(({ properties }) => properties.get(PROPERTY.liteTopic) ?? []);

@@ -67,7 +67,7 @@ export class Reviver {
     return read === 'more';
   }
 
-  /** @returns `stuck` if the store is rejecting writes */
+  /** @returns `stuck` if the store is rejecting writes, or the next record is damaged */
   private read(): 'all' | 'more' | 'stuck' {
     const { store } = this.deps;
     const { topic, queueId, tracker } = this;
@@ -81,7 +81,7 @@ export class Reviver {
         this.take(message);
         if (!this.reviveDue()) return 'stuck';
       }
-      if (next <= from) return 'all';
+      if (next <= from) return 'stuck';
       count += records.length;
       tracker.skipTo(next - 1);
     }

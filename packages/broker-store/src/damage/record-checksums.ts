@@ -5,10 +5,11 @@ import { OpenFiles } from '../open-files';
 
 /** The size of the smallest record, so that no two records start within one slot's range. */
 const LOG_BYTES_PER_SLOT = 91;
-const SLOT_BYTES = 4;
+const SLOT_BYTES = 5;
+const TAGS_AT = 4;
 const PAGE_SLOTS = 2048;
 const PAGE_LOG_BYTES = PAGE_SLOTS * LOG_BYTES_PER_SLOT;
-/** 1 MiB in total. */
+/** 1.25 MiB in total. */
 const MAX_PAGES = 128;
 const MAX_OPEN_FILES = 8;
 
@@ -24,13 +25,15 @@ interface Page {
  * `<root>/checksums/`: a checksum of each dispatched record, because RocketMQ's covers only the body. Each commit log file
  * has a file of the same name, in which the record at position p has the slot ⌊p / 91⌋.
  *
- *     0                              3                                  4
- *     | low 24 bits of the CRC-32    | XOR of these bytes and of 0xa5   |
+ *     0                              3                                  4                                       5
+ *     | low 24 bits of the CRC-32    | XOR of these bytes and of 0xa5   | XOR of the bytes of the tags code, too  |
  *
  * A slot that fails its own check, such as a zeroed one, is unknown: the record then gets RocketMQ's checks, and the
  * scrubber fills the slot. The files therefore need no syncs, except for truncations, and their I/O errors fail no read.
  */
 export class RecordChecksums extends RecordCheck {
+  /** The number of pages read from files. */
+  loads = 0;
   /** By `from`, least recently used first. */
   private readonly pages = new Map<number, Page>();
   private last: Page | undefined;
@@ -68,6 +71,18 @@ export class RecordChecksums extends RecordCheck {
   /** Like `set`, but keeps a known checksum, which is older evidence than the bytes. */
   add(header: RecordHeader, buffer: Buffer, at: number): void {
     if (!this.has(header.physicalOffset)) this.set(header, buffer, at);
+  }
+
+  /** Whether a unit's tags code is the one that its record had. If not, only the record can tell which is wrong. */
+  hasTagsCode(offset: number, tagsCode: number): boolean {
+    const page = this.pageOf(offset);
+    return (tagsCode | 0) === tagsCode && page.slots[positionIn(page, offset) + TAGS_AT] === tagsByteOf(tagsCode);
+  }
+
+  setTagsCode(offset: number, tagsCode: number): void {
+    const page = this.pageOf(offset);
+    page.slots[positionIn(page, offset) + TAGS_AT] = tagsByteOf(tagsCode);
+    page.isDirty = true;
   }
 
   /** Writes the changed pages, without syncing. */
@@ -140,6 +155,7 @@ export class RecordChecksums extends RecordCheck {
   private load(from: number): Page {
     const start = from - (from % this.logFileSize);
     const to = Math.min(from + PAGE_LOG_BYTES, start + this.logFileSize);
+    this.loads++;
     const slots = this.evict()?.fill(0) ?? Buffer.alloc(PAGE_SLOTS * SLOT_BYTES);
     try {
       this.open.get(this.pathOf(start)).readSync(slots, 0, slots.length, this.filePosition(from));
@@ -199,6 +215,10 @@ function positionIn(page: Page, offset: number): number {
 
 function checkByteOf(slot: number): number {
   return ((slot >>> 24) ^ (slot >>> 16) ^ (slot >>> 8) ^ 0xa5) & 0xff;
+}
+
+function tagsByteOf(tagsCode: number): number {
+  return checkByteOf(tagsCode) ^ (tagsCode & 0xff);
 }
 
 function isKnown(slot: number): boolean {

@@ -9,6 +9,8 @@ const MAX_BACK_BYTES = 8 << 20;
 /** The first bytes of both magic codes, and their position in a record. */
 const MAGIC_PREFIX = Buffer.from([0xda, 0xa3, 0x20]);
 const MAGIC_AT = 4;
+/** Work per event-loop tick. */
+const STEP_BYTES = 1 << 20;
 
 /** Verifies records of the written log, and finds their boundaries where damage hides them. All methods throw HostError. */
 export class RecordFinder {
@@ -30,6 +32,19 @@ export class RecordFinder {
     if (found <= 0) return found;
     const isValid = header.physicalOffset === offset && this.checksums.crcMatches(header, cursor.buffer, cursor.at);
     return isValid ? found : FOUND.bad;
+  }
+
+  /** Visits about 1 MiB of records below `limit`, and stops at an invalid one. @returns the offset after them */
+  run(from: number, limit: number, visit: (bytes: Buffer, header: RecordHeader) => void): number {
+    const { log } = this;
+    let at = from;
+    while (at < Math.min(limit, from + STEP_BYTES)) {
+      const size = this.sizeAt(at);
+      if (size > 0) visit(this.cursor.buffer, this.header);
+      else if (size !== FOUND.blank) break;
+      at = size > 0 ? at + size : log.series.startOf(at) + log.fileSize;
+    }
+    return at;
   }
 
   /** Whether the log ends inside the record at `offset`, as on a slave. Its inner lengths expose a damaged size. */

@@ -1,4 +1,4 @@
-import { type OpenFile, textOf } from '@batonmq/host';
+import { type OpenFile, codeOf, textOf } from '@batonmq/host';
 import { FOUND, MAGIC_V1, MAGIC_V2, RecordHeader } from '@batonmq/message';
 import type { StoreComponents } from '../store/store-components';
 
@@ -96,9 +96,11 @@ export class Scrubber {
     let file: OpenFile;
     try {
       file = host.files.open(log.series.path(start), 'read');
-    } catch {
-      // The file was deleted by retention.
-      this.position = start + log.fileSize;
+    } catch (error) {
+      if (codeOf(error) !== 'FILE_NOT_FOUND') throw error;
+      // The newest file is still written through its handle, and the next start restores it.
+      if (start === log.series.last || !log.series.recreate(start)) this.position = start + log.fileSize;
+      else this.position = start;
       return;
     }
     try {

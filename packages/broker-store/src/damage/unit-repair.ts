@@ -1,14 +1,17 @@
 import { type Steps, TaskScheduler, textOf } from '@batonmq/host';
-import { FOUND, type RecordHeader, takesQueueOffset } from '@batonmq/message';
+import { type RecordHeader, SCHEDULE_TOPIC, takesQueueOffset } from '@batonmq/message';
+import type { BatchUnit } from '../format/batch-unit';
+import { messagesIn } from '../format/message-count';
 import { isBlankUnit, isUnit, unitPhy, unitSize } from '../format/queue-unit';
+import type { BatchQueue } from '../queue/batch-queue';
 import { ConsumeQueue } from '../queue/consume-queue';
 import type { ReadableQueue } from '../queue/readable-queue';
 import { UnitView } from '../queue/unit-view';
+import type { RecordReader } from '../read/record-reader';
 import type { StoreComponents } from '../store/store-components';
 import { RecordFinder } from './record-finder';
 
 /** Work per event-loop tick. */
-const STEP_BYTES = 4 << 20;
 const STEP_UNITS = 1024;
 const MAX_ABSENT_RANGES = 64;
 
@@ -26,6 +29,8 @@ interface Unit {
   readonly size: number;
 }
 
+type BatchFields = Readonly<Omit<BatchUnit, 'read'>>;
+
 /** Queue offsets `[from, to)`, valid while the queue's files have had `removals` changes. */
 interface AbsentRange {
   readonly from: number;
@@ -39,7 +44,7 @@ export class UnitRepair {
   private readonly finder: RecordFinder;
   private readonly view = new UnitView();
   private readonly tasks: TaskScheduler;
-  private readonly running = new Set<ConsumeQueue>();
+  private readonly running = new Set<ConsumeQueue | BatchQueue>();
   private readonly absent = new WeakMap<ConsumeQueue, AbsentRange[]>();
 
   /** @param mayWrite false while the store is not running or is being truncated */
@@ -53,7 +58,7 @@ export class UnitRepair {
 
   /** @throws HostError */
   judge(queue: ReadableQueue, offset: number): Verdict {
-    const { damage, table, host } = this.deps;
+    const { damage } = this.deps;
     const unit = this.unitAt(queue, offset);
     if (unit !== undefined && damage.checkAround(unit.phy) !== undefined) return 'wait';
     // The units of an LMQ have checksums of their own.
@@ -61,19 +66,66 @@ export class UnitRepair {
     if (this.running.has(queue) || !this.mayWrite()) return 'wait';
     this.finder.cursor.reset();
     if (this.intactAt(queue, offset) !== undefined) return 'serve';
-    const steps = this.rebuild(queue, offset);
-    if (steps.next().done === true)
-      return this.isAbsent(queue, offset) ? 'skip' : this.intactAt(queue, offset) === undefined ? 'wait' : 'retry';
+    if (!this.start(queue, this.rebuild(queue, offset))) return 'wait';
+    return this.isAbsent(queue, offset) ? 'skip' : this.intactAt(queue, offset) === undefined ? 'wait' : 'retry';
+  }
+
+  /**
+   * Like `judge`, for the unit with this index in a batch queue. The one before it may be what misled the search for it.
+   * @throws HostError
+   */
+  judgeBatch(queue: BatchQueue, index: number): Verdict {
+    const { damage, commitLog } = this.deps;
+    const phy = queue.unitAt(index)?.phy;
+    if (phy !== undefined && damage.checkAround(phy) !== undefined) return 'wait';
+    if (this.running.has(queue) || !this.mayWrite()) return 'wait';
+    this.finder.cursor.reset();
+    const isExpired = index === queue.firstIndex || (queue.unitAt(index - 1)?.phy ?? Infinity) < commitLog.min;
+    const isIntact = (at: number): boolean => this.intactBatchAt(queue, at) !== undefined;
+    if (isIntact(index) && (isExpired || isIntact(index - 1))) return 'serve';
+    const { rebuiltCount } = this;
+    if (!this.start(queue, this.rebuildBatches(queue, index))) return 'wait';
+    if (this.rebuiltCount > rebuiltCount) return 'retry';
+    return isIntact(index) ? 'serve' : damage.ranges.length === 0 ? 'skip' : 'wait';
+  }
+
+  /**
+   * The tags code of the record that `reader` has found for a queue offset. Corrects the unit if it has another.
+   * @throws HostError
+   */
+  tagsCodeOf(queue: ReadableQueue, offset: number, { bytes, header }: RecordReader, inUnit: number): number {
+    const { dispatcher, checksums, table } = this.deps;
+    // These are delivery times, which depend on the configuration.
+    if (queue.topic === SCHEDULE_TOPIC) return inUnit;
+    const tagsCode = dispatcher.tagsCodeOf(bytes, header);
+    checksums.setTagsCode(header.physicalOffset, tagsCode);
+    if (tagsCode !== inUnit && queue instanceof ConsumeQueue && this.mayWrite()) {
+      queue.rewrite(offset, header.physicalOffset, header.size, tagsCode);
+      table.touch(queue);
+      this.report(queue, offset, offset + 1, 1);
+    }
+    return tagsCode;
+  }
+
+  /** Runs the first step at once, and the others in the background. @returns whether there was only one */
+  private start(queue: ConsumeQueue | BatchQueue, steps: Steps<void>): boolean {
+    if (steps.next().done === true) return true;
+    const { table, host } = this.deps;
     const { topic, queueId, series } = queue;
     const { removals } = series;
     const isWanted = (): boolean =>
-      this.mayWrite() && series.removals === removals && table.find(topic, queueId) === queue;
+      this.mayWrite() && series.removals === removals && table.bounds(topic, queueId) === queue;
     this.running.add(queue);
     void this.tasks
       .run(steps, isWanted)
       .catch((error: unknown) => host.log.error({ topic, queueId, error: textOf(error) }, 'failed to rebuild units'))
       .finally(() => this.running.delete(queue));
-    return 'wait';
+    return false;
+  }
+
+  private report({ topic, queueId }: ConsumeQueue | BatchQueue, from: number, to: number, count: number): void {
+    this.rebuiltCount += count;
+    this.deps.host.log.error({ topic, queueId, from, to }, 'corrupt queue units were rebuilt from the log');
   }
 
   private isAbsent(queue: ConsumeQueue, offset: number): boolean {
@@ -83,23 +135,22 @@ export class UnitRepair {
   }
 
   private *rebuild(queue: ConsumeQueue, offset: number): Steps<void> {
-    const { commitLog, dispatcher, table, host } = this.deps;
+    const { dispatcher, table, host } = this.deps;
     const { topic, queueId } = queue;
-    const [low, before] = yield* this.nearestIntact(queue, offset, -1);
-    const [high, after] = yield* this.nearestIntact(queue, offset, 1);
-    const from = Math.max(commitLog.min, table.topic(topic).ignoreBelow, (before?.phy ?? 0) + (before?.size ?? 0));
+    const intactAt = (at: number): Unit | undefined => this.intactAt(queue, at);
+    const [low, before] = yield* nearest(intactAt, offset, queue.minOffset - 1);
+    const [high, after] = yield* nearest(intactAt, offset, queue.maxOffset);
     // A later record replaces an earlier one, which belongs to a deleted topic of the same name.
     const found = new Map<number, Unit & { readonly tagsCode: number }>();
-    const isComplete = yield* this.scan(from, after?.phy ?? dispatcher.position, (bytes, header) => {
+    const isComplete = yield* this.scan(queue, before, after, (bytes, header) => {
       const { queueOffset, physicalOffset: phy, size } = header;
-      if (queueOffset > low && queueOffset < high && this.isOf(queue, bytes, header))
+      if (queueOffset > low && queueOffset < high)
         found.set(queueOffset, { phy, size, tagsCode: dispatcher.tagsCodeOf(bytes, header) });
     });
     for (const [at, { phy, size, tagsCode }] of found) queue.rewrite(at, phy, size, tagsCode);
     if (found.size > 0) {
       table.touch(queue);
-      this.rebuiltCount += found.size;
-      host.log.error({ topic, queueId, from: low + 1, to: high }, 'corrupt queue units were rebuilt from the log');
+      this.report(queue, low + 1, high, found.size);
     } else if (isComplete) {
       const range = { from: low + 1, to: high, removals: queue.series.removals };
       this.absent.set(queue, [...(this.absent.get(queue) ?? []), range].slice(-MAX_ABSENT_RANGES));
@@ -107,33 +158,56 @@ export class UnitRepair {
     }
   }
 
-  /** The nearest offset in one direction with an intact unit, or else the first one outside the queue. */
-  private *nearestIntact(queue: ConsumeQueue, offset: number, step: 1 | -1): Steps<[offset: number, unit?: Unit]> {
-    let at = offset + step;
-    for (; at >= queue.minOffset && at < queue.maxOffset; at += step) {
-      const unit = this.intactAt(queue, at);
-      if (unit !== undefined) return [at, unit];
-      if ((at - offset) % STEP_UNITS === 0) yield;
-    }
-    return [at];
+  /** Batch units are stored one per record, so the records between two intact ones give their positions too. */
+  private *rebuildBatches(queue: BatchQueue, index: number): Steps<void> {
+    const intactAt = (at: number): Unit | undefined => this.intactBatchAt(queue, at);
+    const [low, before] = yield* nearest(intactAt, Math.max(queue.firstIndex, index - 1), queue.firstIndex - 1);
+    const [high, after] = yield* nearest(intactAt, index, queue.endIndex);
+    const found: BatchFields[] = [];
+    if (!(yield* this.scan(queue, before, after, (bytes, header) => found.push(this.batchUnitOf(bytes, header)))))
+      return;
+    const units = found.slice(-(high - low - 1));
+    const wrong = [...units.entries()].filter(([at]) => intactAt(high - units.length + at) === undefined);
+    for (const [at, unit] of wrong) queue.rewrite(high - units.length + at, unit);
+    if (wrong.length > 0) this.report(queue, units[0]?.base ?? 0, (units.at(-1)?.base ?? 0) + 1, wrong.length);
   }
 
-  /** Visits the valid records. @returns false if there is damage between them */
-  private *scan(from: number, to: number, visit: (bytes: Buffer, header: RecordHeader) => void): Steps<boolean> {
+  /** Visits the queue's valid records between two units. @returns false if there is damage between them */
+  private *scan(
+    queue: ConsumeQueue | BatchQueue,
+    before: Unit | undefined,
+    after: Unit | undefined,
+    visit: (bytes: Buffer, header: RecordHeader) => void,
+  ): Steps<boolean> {
     const { finder } = this;
-    const { commitLog: log, damage } = this.deps;
+    const { commitLog: log, damage, dispatcher, table } = this.deps;
+    const to = after?.phy ?? dispatcher.position;
     let isComplete = true;
-    for (let at = from, pause = from + STEP_BYTES; at < to;) {
-      const size = finder.sizeAt(at);
-      if (size > 0) visit(finder.cursor.buffer, finder.header);
-      else if (size !== FOUND.blank) isComplete = false;
-      at = size > 0 ? at + size : (damage.checkRecord(at)?.to ?? log.series.startOf(at) + log.fileSize);
-      if (at < pause) continue;
-      pause = at + STEP_BYTES;
-      yield;
+    let at = Math.max(log.min, table.topic(queue.topic).ignoreBelow, (before?.phy ?? 0) + (before?.size ?? 0));
+    while (at < to) {
       finder.cursor.reset();
+      const end = finder.run(at, to, (bytes, header) => this.isOf(queue, bytes, header) && visit(bytes, header));
+      isComplete &&= end > at;
+      at = end > at ? end : (damage.checkRecord(at)?.to ?? log.series.startOf(at) + log.fileSize);
+      if (at < to) yield;
     }
     return isComplete;
+  }
+
+  private batchUnitOf(bytes: Buffer, header: RecordHeader): BatchFields {
+    const { physicalOffset: phy, size, storeTimestamp, queueOffset: base } = header;
+    const tagsCode = this.deps.dispatcher.tagsCodeOf(bytes, header);
+    return { phy, size, tagsCode, storeTimestamp, base, count: messagesIn(bytes, header) };
+  }
+
+  private intactBatchAt(queue: BatchQueue, index: number): Unit | undefined {
+    const { finder } = this;
+    const unit = queue.unitAt(index);
+    if (unit === undefined || !this.deps.commitLog.hasFile(unit.phy) || finder.sizeAt(unit.phy) <= 0) return undefined;
+    const { buffer } = finder.cursor;
+    const expected = this.batchUnitOf(buffer, finder.header);
+    const isEqual = (['size', 'tagsCode', 'base', 'count'] as const).every((key) => unit[key] === expected[key]);
+    return isEqual && this.isOf(queue, buffer, finder.header) ? expected : undefined;
   }
 
   private unitAt(queue: ReadableQueue, offset: number): Unit | undefined {
@@ -156,8 +230,19 @@ export class UnitRepair {
     return before !== undefined && after !== undefined && before < unit.phy && unit.phy < after ? unit : undefined;
   }
 
-  private isOf({ topic, queueId }: ConsumeQueue, bytes: Buffer, header: RecordHeader): boolean {
+  private isOf({ topic, queueId }: ConsumeQueue | BatchQueue, bytes: Buffer, header: RecordHeader): boolean {
     if (header.queueId !== queueId || !takesQueueOffset(header.sysFlag)) return false;
     return bytes.toString('utf8', header.topicStart, header.topicEnd) === topic;
   }
+}
+
+/** The first position after `from`, in the direction of `limit`, that has an intact unit; otherwise `limit`. */
+function* nearest(intactAt: (at: number) => Unit | undefined, from: number, limit: number): Steps<[number, Unit?]> {
+  const step = Math.sign(limit - from);
+  for (let at = from + step; at !== limit; at += step) {
+    const unit = intactAt(at);
+    if (unit !== undefined) return [at, unit];
+    if ((at - from) % STEP_UNITS === 0) yield;
+  }
+  return [limit];
 }

@@ -173,6 +173,7 @@ export class Dispatcher {
     if (physicalOffset < topic.ignoreBelow || this.queues.lmq.owns(topic.name, queueId)) return;
     if (!this.isQueueable(topic, header)) return;
     const tagsCode = this.tagsCode(topic, bytes, header);
+    this.checksums.setTagsCode(physicalOffset, tagsCode);
     if (this.queues.isBatch(topic, isInnerBatch(header))) {
       this.addBatchUnit(topic, bytes, header, tagsCode);
       return;

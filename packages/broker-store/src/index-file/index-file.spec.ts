@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { nodeHost, silentLog, type Files } from '@batonmq/host';
+import { nodeChecksums, nodeHost, silentLog, type Files } from '@batonmq/host';
 import { IndexFile } from './index-file';
 
 let directory: string;
@@ -23,7 +23,7 @@ function slowFiles(): { files: Files; endSync: () => void } {
 /** Found by the crash simulation (seed 1001606). */
 it('a truncation during a slot sync is preserved when the sync completes', async () => {
   const { files, endSync } = slowFiles();
-  const file = new IndexFile(files, join(directory, '20260101000000000'), 1, 10);
+  const file = new IndexFile({ files, checksums: nodeChecksums }, join(directory, '20260101000000000'), 1, 10);
   const found = (hash: number): number[] => {
     const places: number[] = [];
     file.query(hash, 0, 2 ** 50, (phy) => places.push(phy) > 0);

@@ -1,4 +1,4 @@
-import type { Files, OpenFile } from '@batonmq/host';
+import type { Host, OpenFile, Steps } from '@batonmq/host';
 import { readInt64, writeInt64 } from '@batonmq/message';
 import { LastMessage } from './last-message';
 
@@ -12,6 +12,9 @@ const MAX_PENDING = 4096;
 const READ_ENTRIES = 8192;
 /** Maximum hash chain length followed per file, which bounds queries for very common keys. */
 const MAX_CHAIN = 100_000;
+
+export type EntrySum = readonly [count: number, crc: number];
+const NO_SUM: EntrySum = [1, 0];
 
 /**
  * An on-disk hash table from message keys to physical offsets. The active file keeps its slots in memory and writes
@@ -36,15 +39,18 @@ export class IndexFile {
   private readonly pending = Buffer.allocUnsafeSlow(MAX_PENDING * ENTRY_BYTES);
   private pendingFrom = 1;
   private headerChanged = false;
-  /** A sync of the slots has started, and they have not changed since. */
   /** The record whose entries were dropped together with the lost ones after it; -1 if none. */
   droppedPhy = -1;
+  /** CRC-32 of the entries below a number. It follows the writes once it has reached them. */
+  sum: EntrySum = NO_SUM;
+  /** A sync of the slots has started, and they have not changed since. */
   private sealing = false;
+  private truncations = 0;
   private file: OpenFile | undefined;
   private readonly scratch = Buffer.alloc(HEADER_BYTES);
 
   constructor(
-    private readonly files: Files,
+    private readonly host: Pick<Host, 'files' | 'checksums'>,
     readonly path: string,
     private readonly slotCount: number,
     private readonly maxEntries: number,
@@ -59,12 +65,12 @@ export class IndexFile {
   }
 
   private opened(): OpenFile {
-    return (this.file ??= this.files.open(this.path, 'write'));
+    return (this.file ??= this.host.files.open(this.path, 'write'));
   }
 
   /** Creates the file, starting from the end values of the previous file. */
   create(endTimestamp: number, endPhy: number): void {
-    this.file = this.files.open(this.path, 'create');
+    this.file = this.host.files.open(this.path, 'create');
     this.file.truncateSync(this.bytes);
     this.beginTimestamp = this.endTimestamp = endTimestamp;
     this.beginPhy = this.endPhy = endPhy;
@@ -108,15 +114,17 @@ export class IndexFile {
    */
   prepare(trusted: boolean): void {
     if (this.slots !== undefined) return;
-    const slots = new Int32Array(this.slotCount);
-    if (trusted) {
-      const bytes = bytesOf(slots);
-      this.opened().readSync(bytes, 0, bytes.length, HEADER_BYTES);
-      swapByteOrder(bytes);
-    } else {
-      this.rebuildSlots(slots);
-    }
+    const slots = trusted ? this.readSlots() : new Int32Array(this.slotCount);
+    if (!trusted) this.rebuildSlots(slots);
     this.slots = slots;
+  }
+
+  private readSlots(): Int32Array {
+    const slots = new Int32Array(this.slotCount);
+    const bytes = bytesOf(slots);
+    this.opened().readSync(bytes, 0, bytes.length, HEADER_BYTES);
+    swapByteOrder(bytes);
+    return slots;
   }
 
   /**
@@ -199,7 +207,41 @@ export class IndexFile {
     const entries = this.count - this.pendingFrom;
     if (entries === 0) return;
     this.opened().writeSync(this.pending, 0, entries * ENTRY_BYTES, this.entryPosition(this.pendingFrom));
+    const [count, crc] = this.sum;
+    if (count === this.pendingFrom)
+      this.sum = [this.count, this.host.checksums.crc32(this.pending.subarray(0, entries * ENTRY_BYTES), crc)];
     this.pendingFrom = this.count;
+  }
+
+  /**
+   * Reads the written entries, and compares them with `sum`, the header and the slots. Extends `sum` to all of them.
+   * @returns false if the file is damaged; undefined if it was truncated meanwhile
+   */
+  *verify(): Steps<boolean | undefined> {
+    const { truncations, sum: expected } = this;
+    const slots = new Int32Array(this.slotCount);
+    const words = new Int32Array(READ_ENTRIES * ENTRY_WORDS);
+    let [number, crc, phy] = [1, 0, this.endPhy];
+    for (this.writeEntries(); number < this.count; this.writeEntries()) {
+      const end = Math.min(number + READ_ENTRIES, this.count, number < expected[0] ? expected[0] : Infinity);
+      const bytes = bytesOf(words).subarray(0, (end - number) * ENTRY_BYTES);
+      if (this.opened().readSync(bytes, 0, bytes.length, this.entryPosition(number)) < bytes.length) return false;
+      crc = this.host.checksums.crc32(bytes, crc);
+      phy = readInt64(bytes, bytes.length - ENTRY_BYTES + 4);
+      if (end === expected[0] && crc !== expected[1]) return false;
+      swapByteOrder(bytes);
+      for (let at = 0; number < end; at += ENTRY_WORDS) {
+        const slot = this.slotIndex(words[at] as number);
+        if (words[at + 4] !== slots[slot]) return false;
+        slots[slot] = number++;
+      }
+      // The last step must leave nothing, however fast entries are added.
+      if (this.count - number > READ_ENTRIES) yield;
+      if (truncations !== this.truncations) return undefined;
+    }
+    if (number < expected[0] || phy !== this.endPhy) return false;
+    this.sum = [number, crc];
+    return bytesOf(slots).equals(bytesOf(this.slots ?? this.readSlots()));
   }
 
   writeHeader(): void {
@@ -266,6 +308,8 @@ export class IndexFile {
       if (previous === 0) this.usedSlots--;
       this.count--;
     }
+    this.truncations++;
+    if (this.count < this.sum[0]) this.sum = NO_SUM;
     if (this.count <= 1) this.endPhy = Math.min(this.beginPhy, phy);
     this.pendingFrom = this.count;
     this.headerChanged = true;

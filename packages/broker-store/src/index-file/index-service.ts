@@ -1,12 +1,15 @@
-import { type Host, parentDirectory, textOf } from '@batonmq/host';
+import { type Host, type Steps, parentDirectory, textOf } from '@batonmq/host';
 import { indexHash, javaHashOfBytes, type PropertyOffsets, type RecordHeader, SYS_FLAG } from '@batonmq/message';
 import type { RecordIndexer } from '../dispatch/dispatcher';
 import type { Topic } from '../queue/queue-table';
-import { IndexFile } from './index-file';
+import { type EntrySum, IndexFile } from './index-file';
 import { nextIndexName } from './index-name';
 
 const SPACE = 0x20;
 const YEAR_MS = 365 * 24 * 3_600_000;
+
+/** An index file in the manifest. Its name is left out, because a file that recovery rebuilds gets a new one. */
+export type IndexRow = readonly [beginPhy: number, endPhy: number, beginMs: number, endMs: number, sum: EntrySum];
 
 /**
  * Manages the index files, oldest first; the last one is active. An index write error does not affect the rest of the
@@ -16,14 +19,20 @@ const YEAR_MS = 365 * 24 * 3_600_000;
 export class IndexService implements RecordIndexer {
   /** storeTimestamp of the last message of a full, synced file. */
   savedTimestamp = 0;
+  /** During a rebuild, the commit log offset of the next record to index. Later ones are ignored. */
+  rebuildAt = Infinity;
+  /** The rows of the files that a rebuild replaces. While the manifest has them, a restart begins the rebuild again. */
+  private replaced: readonly IndexRow[] = [];
   private readonly list: IndexFile[] = [];
+  /** Files that could not be loaded. A rebuild deletes them. */
+  private readonly ignored: string[] = [];
   private trusted = true;
   private broken = false;
   /** Settles when the full files are synced. */
   private sealing: Promise<unknown> = Promise.resolve();
 
   constructor(
-    private readonly host: Pick<Host, 'files' | 'clock' | 'log'>,
+    private readonly host: Pick<Host, 'files' | 'checksums' | 'clock' | 'log'>,
     private readonly directory: string,
     private readonly slotCount: number,
     private readonly maxEntries: number,
@@ -43,18 +52,20 @@ export class IndexService implements RecordIndexer {
         log.warn({ path }, 'ignoring unrecognized file in index directory');
         continue;
       }
-      const file = new IndexFile(files, path, this.slotCount, this.maxEntries);
+      const file = new IndexFile(this.host, path, this.slotCount, this.maxEntries);
       if (files.stat(path)?.bytes !== file.bytes) {
         log.warn(
           { path, expected: file.bytes },
           'ignoring index file of unexpected size (maxHashSlotNum or maxIndexNum changed)',
         );
+        this.ignored.push(path);
         continue;
       }
       file.loadHeader();
       if (!file.isPlausible(this.host.clock.wallMs() + YEAR_MS)) {
-        log.error({ path }, 'ignoring index file with a corrupt header; queries will miss its keys');
+        log.error({ path }, 'ignoring index file with a corrupt header');
         file.close();
+        this.ignored.push(path);
         continue;
       }
       const previous = this.list.at(-1);
@@ -83,6 +94,67 @@ export class IndexService implements RecordIndexer {
     }
   }
 
+  /** What the manifest keeps of the files. */
+  rows(): IndexRow[] {
+    const rows = this.list.filter(({ count }) => count > 1).map(rowOf);
+    const [first] = this.replaced;
+    return [...rows.filter(([beginPhy]) => beginPhy < (first?.[0] ?? Infinity)), ...this.replaced];
+  }
+
+  /** After recovery: begins a rebuild if a file of the manifest is missing or short. @throws HostError */
+  compareWith(rows: readonly IndexRow[], logStart: number): void {
+    const left = this.list.filter(({ count }) => count > 1);
+    for (const [at, [beginPhy, endPhy, beginMs, endMs, sum]] of rows.entries()) {
+      const found = left.findIndex((one) => one.beginPhy === beginPhy);
+      const [file] = found < 0 ? [] : left.splice(found, 1);
+      if (endPhy < logStart) continue;
+      const isComplete = file !== undefined && file.count >= sum[0] && file.endPhy >= endPhy;
+      if (!isComplete || file.beginTimestamp !== beginMs || file.endTimestamp < endMs)
+        return this.beginRebuild(rows.slice(at));
+      if (file.sum[0] <= 1) file.sum = sum;
+    }
+  }
+
+  /** Reads all files, newest first, and begins a rebuild if one is damaged. @throws HostError */
+  *verify(): Steps<void> {
+    for (const file of this.list.toReversed()) {
+      if (this.list.includes(file) && this.host.files.stat(file.path)?.bytes !== file.bytes)
+        return this.rebuildFrom(file);
+      const steps = file.verify();
+      let step: IteratorResult<undefined, boolean | undefined> | undefined;
+      while (this.list.includes(file) && !this.broken && (step = steps.next()).done !== true) yield;
+      if (step?.value === false) return this.rebuildFrom(file);
+      yield;
+    }
+  }
+
+  get isRebuilding(): boolean {
+    return this.rebuildAt !== Infinity;
+  }
+
+  private rebuildFrom(file: IndexFile): void {
+    this.beginRebuild(this.list.slice(this.list.indexOf(file)).map(rowOf));
+  }
+
+  /** @param rows of the first damaged file and those after it */
+  private beginRebuild(rows: readonly IndexRow[]): void {
+    const from = rows[0]?.[0] ?? 0;
+    this.host.log.error({ from }, 'the key index is corrupt; rebuilding it from the log');
+    while (this.list.some(({ endPhy }) => endPhy > from) || this.list.at(-1)?.beginPhy === from)
+      this.remove(this.list.length - 1);
+    for (const path of this.ignored.splice(0)) this.host.files.remove(path);
+    // The keys of one message can span two files.
+    this.truncateAbove(from);
+    this.savedTimestamp = Math.min(this.savedTimestamp, this.lastTimestamp);
+    this.rebuildAt = (this.list.at(-1)?.count ?? 1) > 1 ? this.lastPhyOffset : 0;
+    this.replaced = rows;
+  }
+
+  finishRebuild(): void {
+    this.rebuildAt = Infinity;
+    this.replaced = [];
+  }
+
   get lastTimestamp(): number {
     return this.list.at(-1)?.endTimestamp ?? 0;
   }
@@ -96,7 +168,7 @@ export class IndexService implements RecordIndexer {
     if (this.broken || (header.sysFlag & SYS_FLAG.transactionMask) === SYS_FLAG.transactionRollback) return;
     const { uniqueKeyStart, uniqueKeyEnd, keysStart, keysEnd, tagsStart, tagsEnd } = properties;
     if (uniqueKeyStart === 0 && keysStart === 0 && tagsStart === 0) return;
-    if (this.isIndexed(header.physicalOffset)) return;
+    if (header.physicalOffset > this.rebuildAt || this.isIndexed(header.physicalOffset)) return;
     try {
       if (uniqueKeyStart > 0) this.put(topic.keyHash, bytes, uniqueKeyStart, uniqueKeyEnd, header);
       for (let start = keysStart; start > 0 && start < keysEnd;) {
@@ -137,7 +209,7 @@ export class IndexService implements RecordIndexer {
     files.makeDirs(this.directory);
     const lastName = last?.path.slice(this.directory.length + 1);
     const path = `${this.directory}/${nextIndexName(clock.wallMs(), lastName)}`;
-    const file = new IndexFile(files, path, this.slotCount, this.maxEntries);
+    const file = new IndexFile(this.host, path, this.slotCount, this.maxEntries);
     file.create(last?.endTimestamp ?? 0, last?.endPhy ?? 0);
     this.list.push(file);
     return file;
@@ -205,6 +277,7 @@ export class IndexService implements RecordIndexer {
 
   /** Called after the log is truncated to `phy`. */
   truncateAbove(phy: number): void {
+    if (this.isRebuilding) this.rebuildAt = Math.min(this.rebuildAt, phy);
     try {
       for (let last = this.list.at(-1); last !== undefined && last.endPhy >= phy; last = this.list.at(-1)) {
         last.prepare(this.trusted);
@@ -247,4 +320,8 @@ export class IndexService implements RecordIndexer {
   closeFiles(): void {
     for (const file of this.list) file.close();
   }
+}
+
+function rowOf({ beginPhy, endPhy, beginTimestamp, endTimestamp, sum }: IndexFile): IndexRow {
+  return [beginPhy, endPhy, beginTimestamp, endTimestamp, sum];
 }

@@ -24,6 +24,11 @@ export class LmqQueue implements ReadableQueue {
     this.maxOffset = this.head.maxOffset;
   }
 
+  /** The commit log offsets of its first and last records. The first may have expired. */
+  get records(): { readonly first: number; readonly last: number } {
+    return { first: this.head.minPhy, last: this.head.lastPhy };
+  }
+
   /** Computed on use, so that deleting a log file costs nothing per queue. */
   get minOffset(): number {
     const { table, id, head, logStart } = this;

@@ -35,7 +35,7 @@ export class UnitChains {
     const reason = `the unit at ${position} is corrupt`;
     journal.invalidate(reason);
     throw new StoreError('STORE_CORRUPT', `${journal.directory}: ${reason}`, {
-      hint: 'restart the broker to rebuild the LMQ index from the commit log',
+      hint: 'messages are served from the commit log, and the next start rebuilds the LMQ index',
     });
   }
 

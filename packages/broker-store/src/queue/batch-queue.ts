@@ -75,16 +75,40 @@ export class BatchQueue {
     return 'appended';
   }
 
-  /** First queue offset in the oldest file. */
-  get firstStored(): number {
-    return this.at(this.first)?.base ?? this.maxOffset;
-  }
-
   /** Empties the queue before it is rebuilt from the log. */
   resetToEmpty(): void {
     this.series.truncate(0, false);
     this.end = this.minOffset = this.maxOffset = this.nextOffset = 0;
     this.lastPhy = this.maxPhysic = -1;
+  }
+
+  /** Units are numbered by their place in the files. */
+  get firstIndex(): number {
+    return this.first / BATCH_UNIT_BYTES;
+  }
+
+  get endIndex(): number {
+    return this.end / BATCH_UNIT_BYTES;
+  }
+
+  /** Index of the unit that holds a queue offset, if the units are intact. */
+  indexOf(offset: number): number {
+    return this.search(({ base, count }) => base + count > offset) / BATCH_UNIT_BYTES;
+  }
+
+  /** Undefined if the unit is missing or invalid. Valid until the next call. */
+  unitAt(index: number): BatchUnit | undefined {
+    return this.at(index * BATCH_UNIT_BYTES);
+  }
+
+  /** Replaces a damaged unit, and creates its file if that is missing. Does not sync. @throws HostError */
+  rewrite(index: number, unit: Readonly<Omit<BatchUnit, 'read'>>): void {
+    const { series, one } = this;
+    const position = index * BATCH_UNIT_BYTES;
+    if (!series.has(series.startOf(position))) series.fillGaps([series.startOf(position)]);
+    writeBatchUnit(one, unit);
+    series.write(one, 0, BATCH_UNIT_BYTES, position);
+    this.unsyncedFrom = Math.min(this.unsyncedFrom, position);
   }
 
   /** The unit at a position; valid until the next call. */
@@ -107,18 +131,17 @@ export class BatchQueue {
     return low * BATCH_UNIT_BYTES;
   }
 
-  /** Visits units from the one that holds `offset` on, until `visit` returns false or there are no more. */
-  from(offset: number, visit: (unit: BatchUnit) => boolean): void {
+  /** Visits units from an index on, until `visit` returns false or one is invalid. @returns the index of that one */
+  from(index: number, visit: (unit: BatchUnit) => boolean): number {
     const { series, unit, view } = this;
-    let position = this.search(({ base, count }) => base + count > offset);
+    let position = index * BATCH_UNIT_BYTES;
     while (position < this.end && series.has(series.startOf(position))) {
       const length = series.read(view, 0, Math.min(view.length, this.end - position), position);
-      if (length < BATCH_UNIT_BYTES) return;
-      for (let at = 0; at + BATCH_UNIT_BYTES <= length; at += BATCH_UNIT_BYTES) {
-        if (!unit.read(view, at) || !visit(unit)) return;
-      }
-      position += length - (length % BATCH_UNIT_BYTES);
+      if (length < BATCH_UNIT_BYTES) break;
+      for (let at = 0; at + BATCH_UNIT_BYTES <= length; at += BATCH_UNIT_BYTES, position += BATCH_UNIT_BYTES)
+        if (!unit.read(view, at) || !visit(unit)) return position / BATCH_UNIT_BYTES;
     }
+    return position / BATCH_UNIT_BYTES;
   }
 
   /** LOWER: offset of the first record stored at or after the time; UPPER: of the last at or before it. */
@@ -134,17 +157,13 @@ export class BatchQueue {
 
   /** Commit log offset of the record that holds `offset`; Infinity at the end of the queue. */
   logOffsetOf(offset: number): number {
-    return this.at(this.search(({ base, count }) => base + count > offset))?.phy ?? Infinity;
+    return this.unitAt(this.indexOf(offset))?.phy ?? Infinity;
   }
 
   /** storeTimestamp of the record that holds `offset`; -1 without one. */
   timeAt(offset: number): number {
-    let time = -1;
-    this.from(offset, (unit) => {
-      if (unit.base <= offset) time = unit.storeTimestamp;
-      return false;
-    });
-    return time;
+    const unit = this.unitAt(this.indexOf(offset));
+    return unit !== undefined && unit.base <= offset ? unit.storeTimestamp : -1;
   }
 
   /** Scans the newest files to find the end of the queue. */
@@ -204,7 +223,11 @@ export class BatchQueue {
 
   /** Sets minOffset to the first record that is not below the log's beginning. */
   correctMin(minPhy: number): void {
-    this.minOffset = this.at(this.search((unit) => unit.phy >= minPhy))?.base ?? this.maxOffset;
+    const position = this.search((unit) => unit.phy >= minPhy);
+    // A damaged unit must not hide the messages before it.
+    const isExpired = (at: number): boolean => at < this.first || (this.at(at)?.phy ?? Infinity) < minPhy;
+    if (isExpired(position - BATCH_UNIT_BYTES) && isExpired(position - 2 * BATCH_UNIT_BYTES))
+      this.minOffset = this.at(position)?.base ?? this.maxOffset;
   }
 
   /** Removes oldest files (never the newest) whose last record is below the log's beginning. @returns files removed */

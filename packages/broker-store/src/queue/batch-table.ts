@@ -49,6 +49,7 @@ export class BatchTable {
     if (queue === undefined) {
       const directory = `${this.directory}/${topic}/${queueId}`;
       queue = new BatchQueue(this.files, this.open, topic, queueId, directory, this.fileSize);
+      queue.series.repairLog = this.log;
       queues.set(queueId, queue);
     }
     return queue;
@@ -60,7 +61,7 @@ export class BatchTable {
       if (this.files.stat(`${this.directory}/${name}`)?.kind !== 'directory') continue;
       for (const id of this.files.list(`${this.directory}/${name}`)) {
         if (/^\d{1,9}$/.test(id) && this.files.stat(`${this.directory}/${name}/${id}`)?.kind === 'directory')
-          this.queue(name, Number(id)).series.load(clean, this.log);
+          this.queue(name, Number(id)).series.load(clean, this.log, true);
       }
     }
   }

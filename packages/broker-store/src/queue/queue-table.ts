@@ -144,6 +144,7 @@ export class QueueTable {
       const directory = `${this.directory}/${topic.name}/${queueId}`;
       const ext = this.extUnits.queue(topic.name, queueId);
       queue = new ConsumeQueue(this.files, this.open, topic.name, queueId, directory, this.fileSize, ext);
+      queue.series.repairLog = this.log;
       topic.queues.set(queueId, queue);
     }
     return queue;

@@ -1,3 +1,6 @@
+import type { UnitRepair } from '../damage/unit-repair';
+import type { BatchUnit } from '../format/batch-unit';
+import { messagesIn } from '../format/message-count';
 import type { BatchQueue } from '../queue/batch-queue';
 import type { StoreComponents } from '../store/store-components';
 import type { TransferLimits } from './get-messages';
@@ -14,8 +17,9 @@ const MAX_UNITS = 800;
  * @source DefaultMessageStore.getMessage, BatchConsumeQueue
  */
 export function getBatches(
-  { commitLog: log, damage }: Pick<StoreComponents, 'commitLog' | 'damage'>,
+  { commitLog: log, checksums }: Pick<StoreComponents, 'commitLog' | 'checksums'>,
   reader: RecordReader,
+  repair: UnitRepair,
   limits: TransferLimits,
   queue: BatchQueue,
   offset: number,
@@ -33,32 +37,41 @@ export function getBatches(
   if (status === undefined) {
     status = 'NO_MATCHED_MESSAGE';
     const byteLimit = Math.max(LEAST_BYTES, maxBytes);
-    queue.from(offset, (unit) => {
-      if (units++ >= MAX_UNITS || (count > 0 && (count + unit.count > maxCount || bytes + unit.size > byteLimit)))
-        return false;
+    let isFull = false;
+    /** @param isChecked the unit is known to be intact @returns false if the read is full, or the unit is in doubt */
+    const take = (unit: BatchUnit, isChecked: boolean): boolean => {
       const near = log.writtenEnd - unit.phy <= limits.memoryBytes;
       const most = near ? limits.maxTransferBytesOnMessageInMemory : limits.maxTransferBytesOnMessageInDisk;
-      if (count > 0 && bytes + unit.size > most) return false;
-      const matches = filter?.matchesTags?.(unit.tagsCode) !== false;
-      const isRecord = matches && reader.seekRecord(unit.phy, unit.size);
-      isDamaged = matches && !isRecord && damage.checkAround(unit.phy) !== undefined;
-      if (isDamaged) return false;
+      isFull = count > 0 && (count + unit.count > maxCount || bytes + unit.size > Math.min(byteLimit, most));
+      if ((isFull ||= units++ >= MAX_UNITS)) return false;
+      const follows = next === offset ? unit.base <= next && next < unit.base + unit.count : unit.base === next;
+      if (!isChecked && !follows) return false;
+      if (filter?.matchesTags?.(unit.tagsCode) === false) {
+        if (!isChecked && !(log.hasFile(unit.phy) && checksums.hasTagsCode(unit.phy, unit.tagsCode))) return false;
+      } else if (!reader.seekRecord(unit.phy, unit.size) || !describes(unit, reader)) return false;
+      else if (filter?.matchesMessage?.(reader.bytes, reader.start) !== false) {
+        reader.take(unit.size);
+        count += unit.count;
+        bytes += unit.size;
+      }
       next = unit.base + unit.count;
       lastPhy = unit.phy;
-      if (!matches) return true;
-      if (!isRecord) {
-        hasGap = true;
-        if (count === 0) status = 'MESSAGE_WAS_REMOVING';
-        return true;
-      }
-      if (filter?.matchesMessage !== undefined && !filter.matchesMessage(reader.bytes, reader.start)) return true;
-      reader.take(unit.size);
-      count += unit.count;
-      bytes += unit.size;
       return true;
-    });
+    };
+    for (let index = queue.indexOf(offset); next < maxOffset && !isDamaged && units < MAX_UNITS; units++) {
+      index = queue.from(index, (unit) => take(unit, false));
+      if (isFull || next >= maxOffset) break;
+      index = Math.min(index, queue.endIndex - 1);
+      const verdict = repair.judgeBatch(queue, index);
+      const unit = queue.unitAt(index++);
+      if (verdict === 'retry') index = queue.indexOf(next);
+      else if (verdict === 'serve') isDamaged = unit === undefined || (!take(unit, true) && !isFull);
+      else if (verdict === 'wait') isDamaged = true;
+      else
+        [hasGap, status, next] = [true, 'MESSAGE_WAS_REMOVING', Math.max(next, queue.unitAt(index)?.base ?? maxOffset)];
+    }
     if (count > 0) status = 'FOUND';
-    else if (next === offset) status = isDamaged ? 'DAMAGED' : 'OFFSET_FOUND_NULL';
+    else if (next === offset) status = 'DAMAGED';
   }
   const messages = reader.finish();
   const suggestPullingFromSlave = count > 0 && log.writtenEnd - lastPhy > limits.memoryBytes;
@@ -73,6 +86,10 @@ export function getBatches(
     bytes,
     suggestPullingFromSlave,
   };
+}
+
+function describes({ base, count }: BatchUnit, { bytes, header }: RecordReader): boolean {
+  return header.queueOffset === base && messagesIn(bytes, header) === count;
 }
 
 function outside({ minOffset, maxOffset }: BatchQueue, offset: number): GetStatus | undefined {

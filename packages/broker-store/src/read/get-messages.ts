@@ -1,4 +1,5 @@
 import type { UnitRepair, Verdict } from '../damage/unit-repair';
+import type { RecordChecksums } from '../damage/record-checksums';
 import { extTagsCode } from '../format/ext-unit';
 import { BLANK_UNIT_SIZE, UNIT_BYTES, unitExtPosition, unitPhy, unitSize, unitTagsCode } from '../format/queue-unit';
 import type { CommitLog } from '../log/commit-log';
@@ -34,6 +35,8 @@ export const NO_TRANSFER_LIMITS: TransferLimits = {
 type Step = 'more' | 'full' | Extract<Verdict, 'retry' | 'wait'>;
 
 const MAX_BYTES = 128 << 20;
+/** Bounds the disk reads of a filter that skips units of scattered records. */
+const MAX_CHECKSUM_PAGES = 64;
 const LEAST_BYTES = 100;
 
 /**
@@ -49,6 +52,9 @@ export class MessageGetter {
   private lastPhy = 0;
   private skipped: GetStatus = 'NO_MATCHED_MESSAGE';
   private hasGap = false;
+  private lastLoad = 0;
+  /** The tags code of the current unit, if the filter rejects it but its record must confirm that. */
+  private doubtedTagsCode: number | undefined;
   private limits = NO_TRANSFER_LIMITS;
   /** The name of the topic that the records must have; undefined for an LMQ. */
   private topic: Buffer | undefined;
@@ -58,6 +64,7 @@ export class MessageGetter {
     private readonly reader: RecordReader,
     private readonly extUnits: ExtUnits,
     private readonly unitRepair: UnitRepair,
+    private readonly checksums: RecordChecksums,
   ) {}
 
   get(
@@ -74,6 +81,8 @@ export class MessageGetter {
     this.reader.begin();
     this.count = this.bytes = this.lastPhy = 0;
     this.hasGap = false;
+    this.doubtedTagsCode = undefined;
+    this.lastLoad = this.checksums.loads + MAX_CHECKSUM_PAGES;
     if (queue === undefined) return this.result('NO_MATCHED_LOGIC_QUEUE', 0, 0, 0);
     const { minOffset, maxOffset } = queue;
     if (maxOffset === 0) return this.result('NO_MESSAGE_IN_QUEUE', 0, minOffset, maxOffset);
@@ -120,14 +129,16 @@ export class MessageGetter {
       if (this.count > 0 && this.isFull(phy, size, maxCount, byteLimit)) return 'full';
       this.lastPhy = phy;
       const isUnit = size > 0 && size !== BLANK_UNIT_SIZE;
-      if (isUnit && filter !== undefined && !this.matchesUnit(queue, units, at, filter)) {
+      if (isUnit && filter !== undefined && this.rejectsUnit(queue, units, at, filter)) {
         this.skipped = 'NO_MATCHED_MESSAGE';
-        continue;
+        if (this.checksums.loads <= this.lastLoad) continue;
+        this.next++;
+        return 'full';
       }
       const isRecord = isUnit && this.reader.seekRecord(phy, size);
       const verdict = isRecord && this.isOwn(queue) ? 'serve' : this.unitRepair.judge(queue, this.next);
       if (verdict === 'skip') this.skip();
-      else if (verdict === 'serve' && isRecord) this.add(size, filter);
+      else if (verdict === 'serve' && isRecord) this.add(queue, size, filter);
       else return verdict === 'serve' ? this.atStaleCache() : verdict;
     }
     return 'more';
@@ -161,13 +172,19 @@ export class MessageGetter {
     return sameBytes(this.topic, bytes, header.topicStart, header.topicEnd);
   }
 
-  private matchesUnit(queue: ReadableQueue, units: Buffer, at: number, filter: MessageFilter): boolean {
+  /** Whether the filter rejects the unit by a tags code that can be trusted. Otherwise its record decides. */
+  private rejectsUnit(queue: ReadableQueue, units: Buffer, at: number, filter: MessageFilter): boolean {
     const { extUnits } = this;
-    if (filter.matchesTags === undefined) return true;
+    this.doubtedTagsCode = undefined;
+    if (filter.matchesTags === undefined) return false;
     const position = unitExtPosition(units, at);
-    if (position < 0) return filter.matchesTags(unitTagsCode(units, at));
-    if (!extUnits.find(queue.topic, queue.queueId, position)) return true;
-    return filter.matchesTags(extTagsCode(extUnits.bytes, extUnits.at));
+    if (position >= 0 && !extUnits.find(queue.topic, queue.queueId, position)) return false;
+    const tagsCode = position < 0 ? unitTagsCode(units, at) : extTagsCode(extUnits.bytes, extUnits.at);
+    if (filter.matchesTags(tagsCode)) return false;
+    const phy = unitPhy(units, at);
+    if (this.topic === undefined || (this.log.hasFile(phy) && this.checksums.hasTagsCode(phy, tagsCode))) return true;
+    this.doubtedTagsCode = tagsCode;
+    return false;
   }
 
   private isFull(phy: number, size: number, maxCount: number, byteLimit: number): boolean {
@@ -180,9 +197,12 @@ export class MessageGetter {
     return bytes > limits.maxTransferBytesOnMessageInDisk || this.count >= limits.maxTransferCountOnMessageInDisk;
   }
 
-  private add(size: number, filter?: MessageFilter): void {
-    const { reader } = this;
-    if (filter?.matchesMessage !== undefined && !filter.matchesMessage(reader.bytes, reader.start)) {
+  private add(queue: ReadableQueue, size: number, filter?: MessageFilter): void {
+    const { reader, doubtedTagsCode } = this;
+    const tagsCode =
+      doubtedTagsCode === undefined ? undefined : this.unitRepair.tagsCodeOf(queue, this.next, reader, doubtedTagsCode);
+    const isRejected = tagsCode !== undefined && filter?.matchesTags?.(tagsCode) === false;
+    if (isRejected || filter?.matchesMessage?.(reader.bytes, reader.start) === false) {
       this.skipped = 'NO_MATCHED_MESSAGE';
       return;
     }

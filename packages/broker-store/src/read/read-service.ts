@@ -1,4 +1,6 @@
+import { codeOf } from '@batonmq/host';
 import { BLANK_BYTES, MAGIC_BLANK, PROPERTY, decodeMessage, propertyOf } from '@batonmq/message';
+import { LmqRepair } from '../damage/lmq-repair';
 import { UnitRepair } from '../damage/unit-repair';
 import { StoreError } from '../errors';
 import type { StoreComponents } from '../store/store-components';
@@ -11,6 +13,7 @@ import { RecordReader } from './record-reader';
 import { TimeSearch } from './time-search';
 import { UnindexedKeys } from './unindexed-keys';
 import { isBlankUnit, unitPhy } from '../format/queue-unit';
+import { LmqQueue } from '../lmq/lmq-queue';
 import { BatchQueue } from '../queue/batch-queue';
 import { ConsumeQueue } from '../queue/consume-queue';
 
@@ -21,6 +24,7 @@ export class ReadService {
   getMessageCount = 0;
   getBytes = 0;
   readonly unitRepair: UnitRepair;
+  private readonly lmqRepair: LmqRepair;
   private readonly reader: RecordReader;
   private readonly getter: MessageGetter;
   private readonly limits: TransferLimits;
@@ -33,9 +37,11 @@ export class ReadService {
   ) {
     const { commitLog } = deps;
     this.reader = new RecordReader(commitLog, deps.checksums, deps.host.clock);
-    this.unitRepair = new UnitRepair(deps, () => state.phase !== 'stopped' && !state.truncating);
+    const isRunning = (): boolean => state.phase !== 'stopped' && !state.truncating;
+    this.unitRepair = new UnitRepair(deps, isRunning);
+    this.lmqRepair = new LmqRepair(deps, isRunning);
     this.limits = limitsOf(deps);
-    this.getter = new MessageGetter(commitLog, this.reader, deps.extUnits, this.unitRepair);
+    this.getter = new MessageGetter(commitLog, this.reader, deps.extUnits, this.unitRepair, deps.checksums);
     this.timeSearch = new TimeSearch(commitLog);
     this.unindexedKeys = new UnindexedKeys(commitLog);
   }
@@ -62,10 +68,19 @@ export class ReadService {
     const queue = table.readable(topic, queueId);
     const name = queue instanceof ConsumeQueue ? table.topic(topic).bytes : undefined;
     const batch = queue === undefined ? table.batch.find(topic, queueId) : undefined;
-    const result =
-      batch === undefined
-        ? this.getter.get(limits, queue, name, offset, maxCount, maxBytes, filter)
-        : getBatches(this.deps, this.reader, limits, batch, offset, maxCount, maxBytes, filter);
+    let result: GetResult;
+    try {
+      result =
+        batch === undefined
+          ? this.getter.get(limits, queue, name, offset, maxCount, maxBytes, filter)
+          : getBatches(this.deps, this.reader, this.unitRepair, limits, batch, offset, maxCount, maxBytes, filter);
+    } catch (error) {
+      if (codeOf(error) !== 'STORE_CORRUPT' || !(queue instanceof LmqQueue)) throw error;
+      const standIn = this.lmqRepair.standInAt(queue, offset);
+      const found = this.getter.get(limits, standIn, undefined, offset, maxCount, maxBytes, filter);
+      const waiting = standIn === undefined && { status: 'DAMAGED' as const, nextBeginOffset: offset };
+      result = { ...found, ...waiting, maxOffset: queue.maxOffset };
+    }
     this.getCount++;
     if (result.count > 0) {
       this.getFoundCount++;
@@ -163,6 +178,10 @@ export class ReadService {
   queryByKey(topic: string, key: string, maxNum: number, begin: number, end: number, kind?: KeyKind): KeyQueryResult {
     const { index, options, dispatcher } = this.deps;
     const limit = Math.min(maxNum, options.maxMsgsNumBatch);
+    if (index?.isRebuilding === true)
+      throw new StoreError('RECORD_DAMAGED', `the key index is being rebuilt, and has reached ${index.rebuildAt}`, {
+        hint: 'try again later, or ask another replica',
+      });
     return queryByKey(
       index,
       { recordAt: (offset) => this.recordAt(offset, false) },

@@ -1,7 +1,6 @@
 import type { DispatchService } from '../dispatch/dispatch-service';
 import { recoverLmqs } from '../lmq/recover-lmqs';
 import type { PutService } from '../put/put-service';
-import type { QueueList } from '../queue/queue-list';
 import type { ReplicaLog } from '../replica-log';
 import type { DirectoryLock } from '../store/directory-lock';
 import type { Housekeeping } from '../store/housekeeping';
@@ -15,7 +14,6 @@ import { recover } from './recover';
 export interface StoreServices {
   readonly directoryLock: DirectoryLock;
   readonly failureRecovery: WriteFailureRecovery;
-  readonly queueList: QueueList;
   readonly dispatchService: DispatchService;
   readonly putService: PutService;
   readonly housekeeping: Housekeeping;
@@ -50,7 +48,11 @@ export async function loadStore(
 }
 
 /** RocketMQ may have replaced records without updating our checksums and marks. */
-async function takeOver({ checksums, checkpoint }: StoreComponents, directoryLock: DirectoryLock): Promise<void> {
+async function takeOver(
+  { checksums, checkpoint, manifest }: StoreComponents,
+  directoryLock: DirectoryLock,
+): Promise<void> {
+  manifest.discard();
   await checksums.truncate(0);
   if (checkpoint.lowerDurableEnd(0)) await checkpoint.save();
   directoryLock.markOurs();
@@ -66,15 +68,16 @@ function resetFutureCheckpoint({ checkpoint, host }: StoreComponents): void {
 
 async function recoverAll(deps: StoreComponents, services: StoreServices, clean: boolean): Promise<void> {
   const { commitLog: log, table, dispatcher, checkpoint, checksums, damage, index, appender, options } = deps;
-  const { directoryLock, queueList, dispatchService, putService, housekeeping } = services;
+  const { directoryLock, dispatchService, putService, housekeeping } = services;
   const { files, log: logger, clock } = deps.host;
   const { storePathRootDir: root, enableControllerMode: hasReplicas, isLiteTopic } = options;
   // Without replicas, recovery cuts the log at an invalid record. A wrong checksum alone must not cause that.
   const check = hasReplicas ? checksums : deps.check;
   const invalidateMark = (): void => directoryLock.setWrittenMark(-1);
   const markLostTail = (): void => directoryLock.markLostTail();
+  const listed = deps.manifest.read();
   const common = { log, queues: table, dispatcher, checkpoint, check, files, root, logger, clock };
-  const pieces = { ...common, damage, queueList, index, invalidateMark, markLostTail };
+  const pieces = { ...common, damage, listed, index, invalidateMark, markLostTail };
   const recovered = await recover(pieces, clean, hasReplicas, directoryLock.writtenTo);
   const { end, confirmOffset, lastTimestamp } = recovered;
   await checksums.truncate(end);
@@ -90,6 +93,8 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   table.flushAll();
   table.correctMin(Math.max(0, log.min));
   services.log.rebuildQueueOffsets();
+  if (listed !== undefined && listed.position <= dispatcher.position) index?.compareWith(listed.index, log.min);
+  else deps.manifest.discard();
   index?.tick();
   housekeeping.beginAt(recovered.queuesSyncedTo);
   housekeeping.advanceWrittenMark(dispatcher.position);

@@ -6,8 +6,9 @@ import { StoreError } from '../errors';
 import type { Dispatcher } from '../dispatch/dispatcher';
 import type { IndexService } from '../index-file/index-service';
 import type { CommitLog } from '../log/commit-log';
-import type { QueueList } from '../queue/queue-list';
 import type { QueueTable } from '../queue/queue-table';
+import { incompleteQueues } from './incomplete-queues';
+import type { Contents } from './manifest';
 import { backUpTail } from './tail-backup';
 import { ProgressLogger } from './progress-logger';
 import { rebuildQueues } from './rebuild-queues';
@@ -33,7 +34,8 @@ export interface RecoveryDeps {
   readonly root: string;
   readonly logger: Logger;
   readonly clock: Pick<Clock, 'monotonicMs'>;
-  readonly queueList: QueueList;
+  /** The manifest that the previous process left. */
+  readonly listed: Contents | undefined;
   readonly index: IndexService | undefined;
   /** Invalidates the written mark, so that the next start does not trust it. @throws HostError */
   readonly invalidateMark: () => void;
@@ -90,7 +92,7 @@ interface ReplayPlan {
  * - In controller mode, an invalid record below the durable end mark is damage. It is kept for repair, because other
  *   replicas would follow a truncation. If it has no unit, dispatch waits there.
  * - Dispatch resumes at the last dispatched record, inclusive (`dispatch-off-by-one`).
- * - Queues that changed since a clean shutdown are rebuilt from the entire log.
+ * - Queues that lack what the manifest lists are rebuilt from the entire log.
  * - After a process crash the page cache is intact, so records below `mark` are not replayed.
  * - In controller mode, dispatch stops at the confirm offset or the previously dispatched offset, whichever is higher.
  *
@@ -130,7 +132,8 @@ export async function recover(
   await truncateAfterRecovery(deps, start, end);
   const seen = Math.min(end, Math.max(dispatched, checkpoint.confirmOffset));
   dispatcher.position = controllerMode ? dispatched : end;
-  const damaged = way === 'stopped' ? deps.queueList.damaged(queues, end) : new Set<string>();
+  const { listed } = deps;
+  const damaged = listed ? incompleteQueues(deps, scanner, listed, dispatcher.position) : new Set<string>();
   if (damaged.size > 0) rebuildQueues(deps, scanner, damaged, dispatcher.position);
   // Rebuilt units are still in memory, where a sync does not reach them.
   queues.flushAll();

@@ -108,7 +108,10 @@ export class Housekeeping {
     const due =
       now - this.lastQueueSyncMs >= options.flushConsumeQueueThoroughInterval ||
       round.position - this.lastQueueSyncAt >= SYNC_QUEUES_AFTER_BYTES;
-    if (!due || state.phase !== 'started') return;
+    if (state.phase !== 'started') return;
+    if (!due && this.deps.manifest.isDue)
+      this.syncing ??= this.saveManifest().finally(() => (this.syncing = undefined));
+    if (!due) return;
     this.lastQueueSyncMs = now;
     this.syncing ??= this.syncQueues(round).finally(() => (this.syncing = undefined));
   }
@@ -156,12 +159,25 @@ export class Housekeeping {
       if (this.queuesLost) return;
       checkpoint.queuesTimestamp = timestamp;
       this.queuesSyncedTo = position;
+      await this.saveManifest();
     } catch (error) {
       this.invalidateWrittenMark();
       host.log.error(
         { error: textOf(error) },
         'syncing consume queues failed; recovery will rebuild them from the log',
       );
+    }
+  }
+
+  /** Never throws: without a manifest, a start only checks less. */
+  async saveManifest(): Promise<void> {
+    const { manifest, index, host } = this.deps;
+    if (this.state.truncating) return;
+    try {
+      index?.tick();
+      await manifest.save();
+    } catch (error) {
+      host.log.warn({ error: textOf(error) }, 'writing the manifest failed');
     }
   }
 
@@ -227,6 +243,7 @@ export class Housekeeping {
     if (this.state.phase !== 'started') return;
     if (!cleaner.run(this.neededFrom(), atAnyHour)) return;
     this.readService.invalidateReadCache();
+    this.deps.manifest.isDue = true;
     damage.limitToLog();
     try {
       checksums.removeBelow(commitLog.min);

@@ -16,6 +16,7 @@ import { Appender } from '../put/appender';
 import { BatchTable } from '../queue/batch-table';
 import { ExtUnits } from '../queue/ext-units';
 import { QueueTable } from '../queue/queue-table';
+import { Manifest } from '../recovery/manifest';
 
 /** Files of the LMQ journal have 64 MiB by default. */
 const LMQ_FILES_PER_LOG_FILE = 16;
@@ -38,6 +39,7 @@ export interface StoreComponents {
   readonly dispatcher: Dispatcher;
   readonly appender: Appender;
   readonly cleaner: Cleaner;
+  readonly manifest: Manifest;
 }
 
 export function createComponents(host: Host, options: ResolvedOptions): StoreComponents {
@@ -74,6 +76,12 @@ export function createComponents(host: Host, options: ResolvedOptions): StoreCom
   const appender = new Appender(clock, host.checksums, commitLog, table, lmq, o);
   const check = new RecordCheck(host.checksums, o.forceVerifyPropCRC);
   const cleaner = new Cleaner(host, o, commitLog, table, index, checkpoint);
+  const manifest = new Manifest(host, root, () => ({
+    logStart: Math.max(0, commitLog.min),
+    position: dispatcher.position,
+    queues: Array.from(table.all(), (queue) => [queue.topic, queue.queueId, queue.minOffset, queue.maxOffset]),
+    index: index?.rows() ?? [],
+  }));
   return {
     host,
     options,
@@ -89,6 +97,7 @@ export function createComponents(host: Host, options: ResolvedOptions): StoreCom
     dispatcher,
     appender,
     cleaner,
+    manifest,
   };
 }
 

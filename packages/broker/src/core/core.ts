@@ -1,6 +1,6 @@
 import type { Publishers } from '@batonmq/auth';
 import type { ReplicaGroup, ReplicationService } from '@batonmq/broker-ha';
-import { MessageStore } from '@batonmq/broker-store';
+import { MessageStore, maskBadSectors } from '@batonmq/broker-store';
 import {
   brokerAddresses,
   defaultsOf,
@@ -63,6 +63,7 @@ export type BrokerSettings = BrokerConfig &
  * they register with. A component belongs here if at least two capabilities need it.
  */
 export class BrokerCore implements Lifecycle {
+  readonly host: Host;
   /** The live configuration, updated in place. Read values on use. */
   readonly config: BrokerSettings;
   readonly store: MessageStore;
@@ -135,7 +136,7 @@ export class BrokerCore implements Lifecycle {
 
   /** @throws BrokerError BAD_CONFIG; StoreError BAD_OPTION */
   constructor(
-    readonly host: Host,
+    given: Host,
     config: BrokerSettings,
     /** The standard requests and those that the capabilities declare. */
     readonly catalog: RequestCatalog = standardRequests,
@@ -144,6 +145,8 @@ export class BrokerCore implements Lifecycle {
   ) {
     this.requests.declare(catalog.values());
     this.config = { ...config };
+    const files = config.enableControllerMode ? maskBadSectors(given.files, given.log) : given.files;
+    const host = (this.host = { ...given, files });
     const { clock } = host;
     const tables = (this.tables = new Tables(host, storePaths(config).config));
     this.offsets = config.enableLmq
@@ -262,7 +265,7 @@ export class BrokerCore implements Lifecycle {
     this.tables.start();
     this.store.fence(true);
     await this.store.start();
-    if (this.metadata.isForeign) await this.state.importFiles();
+    if (!this.store.wasOurs || this.metadata.isForeign) await this.state.importFiles();
     this.cancelStoreHost = await trackStoreHost(this.host, this.store, this.config.brokerIP1);
     this.cancelExpiry = this.host.timers.every(EXPIRE_CLIENTS_MS, () => {
       this.clients.expire();

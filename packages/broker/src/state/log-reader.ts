@@ -1,4 +1,4 @@
-import type { MessageStore } from '@batonmq/broker-store';
+import { StoreError, type MessageStore } from '@batonmq/broker-store';
 import { decodeMessage, type StoredMessage } from '@batonmq/message';
 
 const BATCH = 64;
@@ -64,7 +64,7 @@ export class LogReader {
   /**
    * Passes the next record to `use`, and moves on unless that throws.
    * @returns false if there is none
-   * @throws HostError; Error if a queue cannot be read
+   * @throws HostError; StoreError RECORD_DAMAGED
    */
   take(use: (record: StoredMessage) => void): boolean {
     let first: Cursor | undefined;
@@ -85,7 +85,8 @@ export class LogReader {
     const { store } = this;
     while (cursor.records.length === 0 && cursor.next < store.maxOffsetInQueue(cursor.topic, 0)) {
       const { records, next } = readQueue(store, cursor.topic, 0, cursor.next);
-      if (next <= cursor.next) throw new Error(`offset ${cursor.next} of ${cursor.topic} cannot be read`);
+      if (next <= cursor.next)
+        throw new StoreError('RECORD_DAMAGED', `offset ${cursor.next} of ${cursor.topic} is damaged`);
       cursor.records = records.reverse();
       cursor.next = next;
     }

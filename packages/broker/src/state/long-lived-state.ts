@@ -1,5 +1,5 @@
 import type { MessageStore, RetentionHold } from '@batonmq/broker-store';
-import type { Logger } from '@batonmq/host';
+import { codeOf, textOf, type Cancel, type Logger, type Timers } from '@batonmq/host';
 import type { StoredMessage } from '@batonmq/message';
 import { isSystemRecord } from '../core/record-marks';
 import { LogReader, endOf } from './log-reader';
@@ -38,13 +38,16 @@ export interface OrderedInput {
   applied?(): void;
 }
 
+const REPAIR_POLL_MS = 100;
+
 /** Reads the input of a long-lived state. */
 export class InputReader {
   /** The end of the last record that was read, valid or not. */
   private readTo = 0;
+  private cancelRetry: Cancel = () => {};
 
   constructor(
-    private readonly deps: { readonly store: MessageStore; readonly log: Logger },
+    private readonly deps: { readonly store: MessageStore; readonly log: Logger; readonly timers: Timers },
     private readonly input: OrderedInput,
   ) {}
 
@@ -53,7 +56,7 @@ export class InputReader {
     return this.open()?.nextOffset ?? Infinity;
   }
 
-  /** Applies all dispatched records. @throws HostError; what `apply` throws */
+  /** Applies all dispatched records; those from a damaged one on, once that is repaired. @throws HostError; what `apply` throws */
   catchUp(): void {
     const { input, readTo } = this;
     const from = this.from();
@@ -64,8 +67,26 @@ export class InputReader {
       else this.deps.log.warn({ topic, offset }, 'ignoring a record that a client wrote to a system topic');
       this.readTo = endOf(record);
     };
-    for (const reader = this.open(); reader?.take(apply) === true;);
+    this.cancelRetry();
+    try {
+      for (const reader = this.open(); reader?.take(apply) === true;);
+    } catch (error) {
+      if (codeOf(error) !== 'RECORD_DAMAGED') throw error;
+      this.cancelRetry = this.deps.timers.after(REPAIR_POLL_MS, () => this.retry());
+    }
     if (this.readTo > readTo) input.applied?.();
+  }
+
+  stop(): void {
+    this.cancelRetry();
+  }
+
+  private retry(): void {
+    try {
+      this.catchUp();
+    } catch (error) {
+      this.deps.log.error({ topic: this.input.topic, error: textOf(error) }, 'failed to apply a record');
+    }
   }
 
   /** Makes the next `catchUp` start at `OrderedInput.from`. */

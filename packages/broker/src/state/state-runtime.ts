@@ -85,7 +85,7 @@ export class StateRuntime implements Lifecycle {
     this.checkName(state.name);
     this.longLived.set(state.name, state);
     const name = state.name.replaceAll('-', ' ');
-    const reader = input && new InputReader({ store, log: host.log }, input);
+    const reader = input && new InputReader({ store, log: host.log, timers: host.timers }, input);
     if (input !== undefined) this.listen(input.topic, () => reader?.catchUp());
     if (reader !== undefined) this.readers.push(reader);
     const rewind = (offset: number): void => {
@@ -138,6 +138,7 @@ export class StateRuntime implements Lifecycle {
       const dispatched = store.log.sync().then(() => store.whenDispatched(store.log.confirmedEnd()));
       void dispatched.then(resolve, () => resolve()).finally(cancel);
     });
+    for (const reader of this.readers) reader.stop();
     await Promise.all([...this.states.values()].map((state) => state.stop()));
   }
 

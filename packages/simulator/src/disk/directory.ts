@@ -6,6 +6,8 @@ export class FileNode {
   readonly content = new Content();
   /** Completion time of the latest sync. Syncs of one file complete in order. */
   syncedAtMs = 0;
+  /** The start of a page that cannot be read, or written in part; -1 if there is none. */
+  badPage = -1;
   constructor(public modifiedMs: number) {}
 }
 

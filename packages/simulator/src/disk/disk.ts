@@ -1,7 +1,7 @@
 import { HostError, type FileLock } from '@batonmq/host';
 import type { Prng } from '../prng';
 import type { ProcessResource, SimProcess } from '../process';
-import { DirectoryNode, Tree, type FileNode } from './directory';
+import { DirectoryNode, FileNode, Tree } from './directory';
 
 /** The latency of a simulated disk. */
 export interface DiskSpeed {
@@ -13,6 +13,7 @@ export interface DiskSpeed {
 type PathFilter = (path: string) => boolean;
 /** Granularity of a partial write. */
 const WORD_BYTES = 8;
+export const BAD_PAGE_BYTES = 4096;
 const ALL_PATHS: PathFilter = () => true;
 
 /** A simulated disk that persists across process restarts. Injected faults last until `heal`. */
@@ -37,6 +38,12 @@ export class SimDisk {
   /** Makes syncs fail. The affected data is not persisted even if a later sync succeeds. */
   failSyncs(matchesPath: PathFilter = ALL_PATHS): void {
     this.syncFault = matchesPath;
+  }
+
+  /** Makes the 4 KiB page at a position of a file unreadable until all of it is overwritten. `heal` does not undo it. */
+  breakSector(path: string, position: number): void {
+    const node = this.tree.find(path);
+    if (node instanceof FileNode) node.badPage = position - (position % BAD_PAGE_BYTES);
   }
 
   /** Adds latency to syncs and asynchronous reads. */

@@ -1,7 +1,7 @@
 import { HostError, type OpenFile, type OpenMode } from '@batonmq/host';
 import type { SimProcess } from '../process';
 import type { FileNode } from './directory';
-import type { SimDisk } from './disk';
+import { BAD_PAGE_BYTES, type SimDisk } from './disk';
 
 // Cached because a global lookup costs about a microsecond inside the Jest sandbox.
 const { max } = Math;
@@ -40,6 +40,7 @@ export class SimOpenFile implements OpenFile {
   readSync(target: Buffer, targetStart: number, length: number, position: number): number {
     this.check('read');
     checkRange(target, targetStart, length);
+    this.checkReadable(position, length);
     return this.node.content.read(target, targetStart, length, position);
   }
 
@@ -48,7 +49,10 @@ export class SimOpenFile implements OpenFile {
     this.check('read');
     await this.wait(this.user.loop.now() + this.user.disk.delay());
     let done = 0;
-    for (const target of targets) done += this.node.content.read(target, 0, target.length, position + done);
+    for (const target of targets) {
+      this.checkReadable(position + done, target.length);
+      done += this.node.content.read(target, 0, target.length, position + done);
+    }
     return done;
   }
 
@@ -56,7 +60,10 @@ export class SimOpenFile implements OpenFile {
     this.checkWritable('write');
     checkRange(source, sourceStart, length);
     const { disk } = this.user;
-    const { content } = this.node;
+    const { content, badPage } = this.node;
+    if (position <= badPage && position + length >= badPage + BAD_PAGE_BYTES) this.node.badPage = -1;
+    if (this.touchesBadPage(position, length))
+      throw new HostError('FILE_IO', `cannot write ${this.path}: i/o error`, { hint: 'simulated' });
     if (disk.prng.chance(disk.writeBackRate)) content.writeBack(disk.prng);
     const failure = disk.failingWrite(this.path, length);
     const count = failure === undefined ? length : failure.written;
@@ -70,6 +77,7 @@ export class SimOpenFile implements OpenFile {
     const failure = this.user.disk.failingWrite(this.path, 1);
     if (failure !== undefined) throw failure.error;
     this.node.content.truncate(bytes);
+    if (bytes <= this.node.badPage) this.node.badPage = -1;
     this.node.modifiedMs = this.user.wallMs();
   }
 
@@ -107,6 +115,16 @@ export class SimOpenFile implements OpenFile {
   private check(what: string): void {
     if (!this.user.process.alive) throw new HostError('FILE_IO', `cannot ${what} ${this.path}: the process is dead`);
     if (this.closed) throw new HostError('FILE_IO', `cannot ${what} ${this.path}: it was closed`);
+  }
+
+  private touchesBadPage(position: number, length: number): boolean {
+    const { badPage } = this.node;
+    return badPage >= 0 && position < badPage + BAD_PAGE_BYTES && position + length > badPage;
+  }
+
+  private checkReadable(position: number, length: number): void {
+    if (this.touchesBadPage(position, length))
+      throw new HostError('FILE_UNREADABLE', `cannot read ${this.path}: i/o error`, { hint: 'simulated' });
   }
 
   private checkWritable(what: string): void {

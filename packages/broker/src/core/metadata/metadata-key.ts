@@ -1,5 +1,6 @@
-import { textOf, type Host } from '@batonmq/host';
+import type { Host } from '@batonmq/host';
 import { BrokerError } from '../../errors';
+import { SealedFile } from './sealed-file';
 
 const SECRET_BYTES = 32;
 
@@ -25,35 +26,23 @@ export function parseKey(json: unknown): MetadataKey {
 
 /** config/metadata.key, readable only by its owner. Every change is durable on return. */
 export class KeyFile {
-  private readonly path: string;
+  private readonly file: SealedFile;
 
-  constructor(
-    private readonly host: Pick<Host, 'files' | 'log'>,
-    private readonly directory: string,
-  ) {
-    this.path = `${directory}/metadata.key`;
+  constructor(host: Pick<Host, 'files' | 'checksums' | 'log'>, directory: string) {
+    this.file = new SealedFile(host, `${directory}/metadata.key`, { secret: true });
   }
 
+  /** @throws BrokerError METADATA_UNREADABLE; HostError */
   read(): MetadataKey | undefined {
-    const bytes = this.host.files.readAll(this.path);
-    if (bytes === undefined) return undefined;
-    try {
-      const [secret, mode] = bytes.toString('latin1').trim().split(' ');
-      return parseKey({ secret, isRestricted: mode === 'restricted' });
-    } catch (error) {
-      this.host.log.error({ path: this.path, error: textOf(error) }, 'metadata key is corrupt; it will be replaced');
-      return undefined;
-    }
+    const json = this.file.read();
+    return json?.['secret'] === undefined ? undefined : parseKey(json);
   }
 
-  write({ secret, isRestricted }: MetadataKey): void {
-    this.host.files.replace(this.path, `${secret} ${isRestricted ? 'restricted' : 'open'}\n`, { secret: true });
+  write(key: MetadataKey): void {
+    this.file.write(key);
   }
 
   remove(): void {
-    const { files } = this.host;
-    if (files.stat(this.path) === undefined) return;
-    files.remove(this.path);
-    files.syncDir(this.directory);
+    if (this.read() !== undefined) this.file.write({});
   }
 }

@@ -128,7 +128,7 @@ export class SealedFile {
     try {
       return this.host.files.readAll(path);
     } catch (error) {
-      if (codeOf(error) !== 'FILE_IO') throw error;
+      if (codeOf(error) !== 'FILE_UNREADABLE') throw error;
       this.host.log.warn({ path, error: textOf(error) }, 'metadata file cannot be read');
       return undefined;
     }

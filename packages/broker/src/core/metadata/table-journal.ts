@@ -2,7 +2,7 @@ import { type Host, type OpenFile } from '@batonmq/host';
 import { LineChain, type JournalEntry, type Fingerprint } from './journal-lines';
 import { joined } from './patch';
 
-const NAME = /^tables-(\d+)\.journal$/;
+const NAME = /^tables-(\d+)\.journal(\.bak)?$/;
 
 /** The journal's contents for one file. */
 export interface Journaled {
@@ -14,10 +14,11 @@ export interface Journaled {
 
 /**
  * Write-ahead journal of metadata changes, in segments named `config/tables-<n>.journal`. An entry survives a process
- * crash once `append` returns, and a power loss once `synced` resolves. Each process starts a new segment.
+ * crash once `append` returns, and a power loss once `synced` resolves. Each process starts a new segment. Each
+ * segment has an equal copy in `.bak`, because a damaged line cannot be told from a torn one.
  */
 export class TableJournal {
-  private segment: { readonly file: OpenFile; readonly lines: LineChain } | undefined;
+  private segment: { readonly files: readonly OpenFile[]; readonly lines: LineChain } | undefined;
   private length = 0;
   /** Checksum of the last line across all segments. */
   private last = 0;
@@ -49,7 +50,7 @@ export class TableJournal {
   /** Segment numbers, oldest first. */
   segments(): number[] {
     const numbers = this.host.files.list(this.directory).map((name) => Number(NAME.exec(name)?.[1]));
-    return numbers.filter((number) => !Number.isNaN(number)).sort((one, other) => one - other);
+    return [...new Set(numbers)].filter((number) => !Number.isNaN(number)).sort((one, other) => one - other);
   }
 
   /**
@@ -72,33 +73,40 @@ export class TableJournal {
 
   /** Returns the entries of all valid segments. */
   private entries(): JournalEntry[] {
-    const { files, checksums } = this.host;
     let counted: JournalEntry[] = [];
     this.last = 0;
     for (const number of this.segments()) {
-      const path = this.pathOf(number);
-      const file = files.open(path, 'write');
-      file.datasyncSync();
-      file.close();
-      const lines = new LineChain(checksums);
-      const entries = [...lines.decode(files.readAll(path) ?? Buffer.alloc(0))];
+      const { entries, last } = this.pathsOf(number)
+        .map((path) => this.readCopy(path))
+        .reduce((one, other) => (other.entries.length > one.entries.length ? other : one));
       const [head] = entries;
       if (entries.some((entry) => entry.whole)) counted = [];
       else if (head === undefined || (counted.length > 0 && head.after !== this.last)) continue;
       counted.push(...entries);
-      this.last = lines.last;
+      this.last = last;
     }
     return counted;
+  }
+
+  private readCopy(path: string): { readonly entries: JournalEntry[]; readonly last: number } {
+    const { files, checksums } = this.host;
+    const lines = new LineChain(checksums);
+    const bytes = files.readAll(path);
+    if (bytes === undefined) return { entries: [], last: 0 };
+    const file = files.open(path, 'write');
+    file.datasyncSync();
+    file.close();
+    return { entries: [...lines.decode(bytes)], last: lines.last };
   }
 
   /** Starts a new segment and returns its number. Earlier segments can be removed after a checkpoint. */
   begin(head: JournalEntry): number {
     const { files, checksums } = this.host;
     const number = (this.segments().at(-1) ?? 0) + 1;
-    const file = files.open(this.pathOf(number), 'create');
+    const copies = this.pathsOf(number).map((path) => files.open(path, 'create'));
     files.syncDir(this.directory);
     this.closeSegment();
-    this.segment = { file, lines: new LineChain(checksums) };
+    this.segment = { files: copies, lines: new LineChain(checksums) };
     this.length = 0;
     this.append({ ...head, after: this.last });
     return number;
@@ -107,14 +115,14 @@ export class TableJournal {
   /** @throws HostError, in which case the entry is not appended */
   append(entry: JournalEntry): void {
     if (this.segment === undefined) throw new Error('the journal has no open segment');
-    const { file, lines } = this.segment;
+    const { files, lines } = this.segment;
     const line = lines.encode(entry);
-    file.writeSync(line, 0, line.length, this.length);
+    for (const file of files) file.writeSync(line, 0, line.length, this.length);
     lines.take(line);
     this.last = lines.last;
     this.length += line.length;
     this.appended += 1;
-    this.unsynced.add(file);
+    for (const file of files) this.unsynced.add(file);
   }
 
   /**
@@ -133,7 +141,7 @@ export class TableJournal {
   async removeBefore(number: number): Promise<void> {
     this.append({ whole: true });
     await this.synced();
-    for (const one of this.segments()) if (one < number) this.host.files.remove(this.pathOf(one));
+    for (const one of this.segments()) if (one < number) this.remove(one);
   }
 
   /** Deletes the journal. All changes must be durable in the JSON files. */
@@ -144,7 +152,7 @@ export class TableJournal {
     // Delete durably, oldest first: replaying an old segment alone would undo later changes.
     for (const number of this.segments()) {
       files.syncDir(this.directory);
-      files.remove(this.pathOf(number));
+      this.remove(number);
     }
     files.syncDir(this.directory);
   }
@@ -157,17 +165,22 @@ export class TableJournal {
       await Promise.all(files.map((file) => file.datasync()));
     } finally {
       this.safe = Math.max(this.safe, wanted);
-      for (const file of files) if (file !== this.segment?.file && !this.unsynced.has(file)) file.close();
+      for (const file of files)
+        if (this.segment?.files.includes(file) !== true && !this.unsynced.has(file)) file.close();
     }
   }
 
   /** A segment with a pending flush is closed after that flush. */
   private closeSegment(): void {
-    const file = this.segment?.file;
-    if (file !== undefined && !this.unsynced.has(file) && this.syncing === undefined) file.close();
+    for (const file of this.segment?.files ?? [])
+      if (!this.unsynced.has(file) && this.syncing === undefined) file.close();
   }
 
-  private pathOf(number: number): string {
-    return `${this.directory}/tables-${number}.journal`;
+  private remove(number: number): void {
+    for (const path of this.pathsOf(number)) this.host.files.remove(path);
+  }
+
+  private pathsOf(number: number): string[] {
+    return ['', '.bak'].map((end) => `${this.directory}/tables-${number}.journal${end}`);
   }
 }

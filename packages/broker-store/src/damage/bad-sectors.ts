@@ -1,0 +1,155 @@
+import { type Files, type Logger, type OpenFile, codeOf, textOf } from '@batonmq/host';
+
+const PAGE_BYTES = 4096;
+/** More unreadable pages in a row, or any in a second file, mean that the whole disk has failed. */
+const MAX_BAD_PAGES = 256;
+const ZEROS = Buffer.alloc(PAGE_BYTES);
+
+/**
+ * Makes the unreadable pages of a disk read as zeros, so that the checks of each file find them as damage and repair them.
+ * Only for a store with replicas. Reads still fail if nothing else can be read.
+ */
+export function maskBadSectors(files: Files, log: Logger): Files {
+  const sectors = new BadSectors(log);
+  const open: Files['open'] = (path, mode) => new MaskedFile(files.open(path, mode), sectors);
+  const readAll: Files['readAll'] = (path) => {
+    try {
+      const bytes = files.readAll(path);
+      if (bytes !== undefined) sectors.inARow = 0;
+      return bytes;
+    } catch (error) {
+      if (codeOf(error) !== 'FILE_UNREADABLE') throw error;
+      const file = open(path, 'read');
+      try {
+        const bytes = Buffer.alloc(file.bytes());
+        return bytes.subarray(0, file.readSync(bytes, 0, bytes.length, 0));
+      } finally {
+        file.close();
+      }
+    }
+  };
+  return {
+    open,
+    readAll,
+    stat: (path) => files.stat(path),
+    list: (path) => files.list(path),
+    makeDirs: (path) => files.makeDirs(path),
+    remove: (path) => files.remove(path),
+    removeTree: (path) => files.removeTree(path),
+    rename: (from, to) => files.rename(from, to),
+    syncDir: (path) => files.syncDir(path),
+    syncDirs: (paths) => files.syncDirs(paths),
+    replace: (path, content, options) => files.replace(path, content, options),
+    lock: (path) => files.lock(path),
+    diskUsage: (path) => files.diskUsage(path),
+  };
+}
+
+class BadSectors {
+  /** Unreadable pages since the last successful read. */
+  inARow = 0;
+  private path = '';
+
+  constructor(private readonly log: Logger) {}
+
+  /** @throws `error`, unless it can be taken for a bad sector */
+  admit(path: string, error: unknown): void {
+    const isElsewhere = path !== this.path;
+    if (codeOf(error) !== 'FILE_UNREADABLE' || this.inARow >= (isElsewhere ? 1 : MAX_BAD_PAGES)) throw error;
+    if (isElsewhere) this.log.error({ path, error: textOf(error) }, 'the disk has an unreadable sector; replace it');
+    this.path = path;
+    this.inARow++;
+  }
+}
+
+class MaskedFile implements OpenFile {
+  readonly path: string;
+
+  constructor(
+    private readonly file: OpenFile,
+    private readonly sectors: BadSectors,
+  ) {
+    this.path = file.path;
+  }
+
+  readSync(target: Buffer, targetStart: number, length: number, position: number): number {
+    try {
+      const count = this.file.readSync(target, targetStart, length, position);
+      this.sectors.inARow = 0;
+      return count;
+    } catch (error) {
+      if (codeOf(error) !== 'FILE_UNREADABLE') throw error;
+      return this.readByPage(target.subarray(targetStart, targetStart + length), position);
+    }
+  }
+
+  async read(targets: readonly Buffer[], position: number): Promise<number> {
+    try {
+      return await this.file.read(targets, position);
+    } catch (error) {
+      if (codeOf(error) !== 'FILE_UNREADABLE') throw error;
+      return targets.reduce((done, target) => done + this.readByPage(target, position + done), 0);
+    }
+  }
+
+  /** The kernel must read a page to change a part of it, but writing all of it makes the disk replace the sector. */
+  writeSync(source: Buffer, sourceStart: number, length: number, position: number): void {
+    try {
+      this.file.writeSync(source, sourceStart, length, position);
+    } catch (error) {
+      const cleared = [position, position + length - 1].filter((at) => this.clearIfBad(at - (at % PAGE_BYTES)));
+      if (cleared.length === 0) throw error;
+      this.file.writeSync(source, sourceStart, length, position);
+    }
+  }
+
+  bytes(): number {
+    return this.file.bytes();
+  }
+
+  truncateSync(bytes: number): void {
+    this.file.truncateSync(bytes);
+  }
+
+  datasync(): Promise<void> {
+    return this.file.datasync();
+  }
+
+  datasyncSync(): void {
+    this.file.datasyncSync();
+  }
+
+  close(): void {
+    this.file.close();
+  }
+
+  private readByPage(target: Buffer, position: number): number {
+    const length = Math.max(0, Math.min(target.length, this.file.bytes() - position));
+    for (let done = 0, count; done < length; done += count) {
+      count = Math.min(length - done, PAGE_BYTES - ((position + done) % PAGE_BYTES));
+      try {
+        this.file.readSync(target, done, count, position + done);
+        this.sectors.inARow = 0;
+      } catch (error) {
+        this.sectors.admit(this.path, error);
+        target.fill(0, done, done + count);
+      }
+    }
+    return length;
+  }
+
+  private clearIfBad(page: number): boolean {
+    const { file } = this;
+    try {
+      file.readSync(Buffer.alloc(1), 0, 1, page);
+      return false;
+    } catch (error) {
+      if (codeOf(error) !== 'FILE_UNREADABLE') return false;
+      this.sectors.admit(this.path, error);
+    }
+    const bytes = file.bytes();
+    file.writeSync(ZEROS, 0, PAGE_BYTES, page);
+    if (bytes < page + PAGE_BYTES) file.truncateSync(bytes);
+    return true;
+  }
+}

@@ -1,0 +1,67 @@
+import { type Steps, textOf } from '@batonmq/host';
+import type { IndexService } from '../index-file/index-service';
+import type { StoreComponents } from '../store/store-components';
+import { RecordFinder } from './record-finder';
+
+/** A step reads about this much. */
+const STEP_BYTES = 160 << 10;
+const RETRY_MS = 1000;
+
+/**
+ * Verifies the key index in the background, after each start and once per `scrubInterval`, and rebuilds it from the log
+ * from its first damaged file on.
+ */
+export class IndexRepair {
+  private readonly finder: RecordFinder;
+  private cancel = (): void => {};
+
+  constructor(
+    private readonly deps: StoreComponents,
+    private readonly index: IndexService,
+    private readonly isTruncating: () => boolean,
+  ) {
+    this.finder = new RecordFinder(deps.commitLog, deps.checksums);
+  }
+
+  start(): void {
+    this.continueAfter(0, this.check());
+  }
+
+  stop(): void {
+    this.cancel();
+  }
+
+  private continueAfter(delayMs: number, steps: Steps<void>): void {
+    const { host, options } = this.deps;
+    const bytesPerSecond = Math.max(options.scrubBytesPerSecond, STEP_BYTES);
+    this.cancel = host.timers.after(delayMs, () => {
+      try {
+        if (!this.isTruncating() && steps.next().done === true) this.continueAfter(options.scrubInterval, this.check());
+        else this.continueAfter(this.index.isRebuilding ? 1 : Math.ceil((1000 * STEP_BYTES) / bytesPerSecond), steps);
+      } catch (error) {
+        host.log.error({ error: textOf(error) }, 'failed to verify the key index');
+        this.continueAfter(RETRY_MS, this.check());
+      }
+    });
+  }
+
+  private *check(): Steps<void> {
+    const { index, finder } = this;
+    const { commitLog: log, dispatcher, host, options } = this.deps;
+    if (!index.isRebuilding && options.scrubBytesPerSecond > 0) yield* index.verify();
+    if (!index.isRebuilding) return;
+    for (let from = index.rebuildAt; from < dispatcher.position; from = index.rebuildAt) {
+      finder.cursor.reset();
+      const at = Math.max(from, log.min);
+      // Stops at a damaged record until that is repaired.
+      index.rebuildAt = finder.run(at, dispatcher.position, (bytes, header) => {
+        index.rebuildAt = header.physicalOffset;
+        dispatcher.reindex(bytes, header);
+      });
+      if (index.rebuildAt === at) this.deps.damage.checkRecord(at);
+      if (index.rebuildAt < dispatcher.position) yield;
+    }
+    index.finishRebuild();
+    host.log.warn({}, 'the key index was rebuilt from the log');
+  }
+}

@@ -1,0 +1,82 @@
+import { type Steps, TaskScheduler, textOf } from '@batonmq/host';
+import type { LmqQueue } from '../lmq/lmq-queue';
+import type { StoreComponents } from '../store/store-components';
+import { LmqStandIn } from './lmq-stand-in';
+import { RecordFinder } from './record-finder';
+
+const MAX_STAND_INS = 256;
+
+interface Entry {
+  /** The start of the LMQ's first record, which changes if it is deleted and created again. */
+  readonly firstPhy: number;
+  /** Of the commit log. */
+  readonly removals: number;
+  isReady: boolean;
+  readonly standIn: LmqStandIn;
+}
+
+/** Serves the LMQs that have a corrupt unit from the log. Their units are linked, so one cannot be replaced in place. */
+export class LmqRepair {
+  /** By name, oldest first. */
+  private readonly entries = new Map<string, Entry>();
+  private readonly finder: RecordFinder;
+  private readonly tasks: TaskScheduler;
+
+  /** @param isRunning false while the store is stopped or being truncated */
+  constructor(
+    private readonly deps: StoreComponents,
+    private readonly isRunning: () => boolean,
+  ) {
+    this.finder = new RecordFinder(deps.commitLog, deps.checksums);
+    this.tasks = new TaskScheduler(deps.host.timers);
+  }
+
+  /** @returns undefined while the log is being searched */
+  standInAt(queue: LmqQueue, offset: number): LmqStandIn | undefined {
+    const { topic, maxOffset, records } = queue;
+    const { commitLog, host } = this.deps;
+    const { removals } = commitLog.series;
+    const known = this.entries.get(topic);
+    if (known?.removals === removals && known.firstPhy === records.first) {
+      if (!known.isReady) return undefined;
+      if (known.standIn.covers(offset)) return known.standIn;
+    }
+    if (offset < 0 || offset >= maxOffset) return undefined;
+    const entry = {
+      firstPhy: records.first,
+      removals,
+      isReady: false,
+      standIn: new LmqStandIn(topic, offset, maxOffset),
+    };
+    this.entries.delete(topic);
+    this.entries.set(topic, entry);
+    const [oldest = ''] = this.entries.keys();
+    if (this.entries.size > MAX_STAND_INS) this.entries.delete(oldest);
+    const isWanted = (): boolean =>
+      this.isRunning() && this.entries.get(topic) === entry && commitLog.series.removals === removals;
+    void this.tasks
+      .run(this.search(entry, records.last), isWanted)
+      .catch((error: unknown) => host.log.error({ topic, error: textOf(error) }, 'failed to rebuild units'))
+      .finally(() => entry.isReady || this.entries.get(topic) !== entry || this.entries.delete(topic));
+    return undefined;
+  }
+
+  /** Gives up at a damaged record, which may be one of this LMQ. The next read tries again. */
+  private *search(entry: Entry, lastPhy: number): Steps<void> {
+    const { commitLog, dispatcher, damage } = this.deps;
+    const { standIn } = entry;
+    for (let at = Math.max(entry.firstPhy, commitLog.min); at <= lastPhy; yield) {
+      this.finder.cursor.reset();
+      const end = this.finder.run(at, lastPhy + 1, (bytes, header) =>
+        dispatcher.lmqUnitsOf(bytes, header, (name, offset) => {
+          if (name === standIn.topic)
+            standIn.add(offset, header.physicalOffset, header.size, dispatcher.tagsCodeOf(bytes, header));
+        }),
+      );
+      if (end === at) return void damage.checkRecord(at);
+      at = end;
+    }
+    standIn.minOffset = Math.min(standIn.minOffset, standIn.maxOffset);
+    entry.isReady = true;
+  }
+}

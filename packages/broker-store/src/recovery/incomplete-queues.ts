@@ -1,0 +1,41 @@
+import { takesQueueOffset } from '@batonmq/message';
+import type { LogDamage } from '../damage/log-damage';
+import type { CommitLog } from '../log/commit-log';
+import type { QueueTable } from '../queue/queue-table';
+import type { Contents } from './manifest';
+import type { LogScanner } from './scan-log';
+
+/**
+ * Finds the queues that lack messages at their start or end, where no read would notice it: by the manifest, and by the
+ * records that were dispatched after it.
+ * @param dispatched the commit log offset up to which the queues should be complete
+ * @returns their names, as `topic/id`
+ */
+export function incompleteQueues(
+  { log, queues, damage }: { readonly log: CommitLog; readonly queues: QueueTable; readonly damage: LogDamage },
+  scanner: LogScanner,
+  { logStart, position, queues: rows }: Contents,
+  dispatched: number,
+): Set<string> {
+  const names = new Set<string>();
+  if (position > dispatched || position < log.min) return names;
+  const expect = (topic: string, queueId: number, min: number, max: number): void => {
+    const queue = queues.bounds(topic, queueId);
+    if (queue === undefined || queue.minOffset > min || queue.maxOffset < max) names.add(`${topic}/${queueId}`);
+  };
+  queues.correctMin(log.min);
+  for (const [topic, queueId, min, max] of rows)
+    if (max > 0 && queues.topic(topic).ignoreBelow <= position)
+      expect(topic, queueId, logStart === log.min ? min : Infinity, max);
+  const visit = (): void => {
+    const { queueId, queueOffset, physicalOffset, sysFlag, topicStart, topicEnd } = scanner.header;
+    const { name, usable, ignoreBelow } = queues.topicOfBytes(scanner.cursor.buffer, topicStart, topicEnd);
+    const isQueued = takesQueueOffset(sysFlag) && usable && queueId >= 0 && queueOffset >= 0;
+    if (isQueued && physicalOffset >= ignoreBelow && !queues.lmq.owns(name, queueId))
+      expect(name, queueId, queueOffset, queueOffset + 1);
+  };
+  scanner.cursor.reset();
+  for (let at = position; at < dispatched;)
+    at = damage.checkRecord(scanner.run(at, dispatched, visit))?.to ?? dispatched;
+  return names;
+}

@@ -1,0 +1,77 @@
+import type { Host } from '@batonmq/host';
+import type { IndexRow } from '../index-file/index-service';
+
+export type QueueRow = readonly [topic: string, queueId: number, minOffset: number, maxOffset: number];
+
+/** What the queues and the key index contained when the commit log offsets `[logStart, position)` were dispatched. */
+export interface Contents {
+  readonly logStart: number;
+  readonly position: number;
+  readonly queues: readonly QueueRow[];
+  readonly index: readonly IndexRow[];
+}
+
+/**
+ * `<root>/manifest.json`: the `Contents` at the last sync of the queues, and their CRC-32. With it, a start tells a lost or
+ * short file from a deleted topic or an idle queue. Without it, the files are taken as they are. Methods throw HostError.
+ */
+export class Manifest {
+  /** Whether the file is missing, or no longer says where the queues begin. */
+  isDue = true;
+  private readonly path: string;
+  private savedPosition = -1;
+  /** Changes with each `discard`, which abandons a save in progress. */
+  private generation = 0;
+
+  constructor(
+    private readonly host: Pick<Host, 'files' | 'checksums' | 'log'>,
+    private readonly root: string,
+    private readonly contents: () => Contents,
+  ) {
+    this.path = `${root}/manifest.json`;
+  }
+
+  read(): Contents | undefined {
+    const text = this.host.files.readAll(this.path)?.toString('utf8');
+    if (text === undefined) return undefined;
+    const json = text.slice(text.indexOf(',') + 1, -1);
+    if (text === this.sealed(json)) return JSON.parse(json) as Contents;
+    this.host.log.warn({ path: this.path }, 'ignoring a damaged manifest');
+    return undefined;
+  }
+
+  /** Calls must not overlap. The rename is not synced, because the previous version is still true. */
+  async save(): Promise<void> {
+    const { files } = this.host;
+    const { generation } = this;
+    const contents = this.contents();
+    if (!this.isDue && contents.position === this.savedPosition) return;
+    this.isDue = false;
+    const bytes = Buffer.from(this.sealed(JSON.stringify(contents)));
+    const file = files.open(`${this.path}.new`, 'create');
+    try {
+      file.truncateSync(0);
+      file.writeSync(bytes, 0, bytes.length, 0);
+      await file.datasync();
+    } finally {
+      file.close();
+    }
+    if (generation !== this.generation) return;
+    files.rename(`${this.path}.new`, this.path);
+    this.savedPosition = contents.position;
+  }
+
+  /** Call before queues shrink on purpose. Durable on return. */
+  discard(): void {
+    const { files } = this.host;
+    this.generation++;
+    this.isDue = true;
+    if (files.stat(this.path) === undefined) return;
+    files.remove(this.path);
+    files.syncDir(this.root);
+  }
+
+  private sealed(json: string): string {
+    return `[${this.host.checksums.crc32(Buffer.from(json))},${json}]`;
+  }
+}

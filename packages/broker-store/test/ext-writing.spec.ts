@@ -113,7 +113,7 @@ describe('enableConsumeQueueExt', () => {
     for (let i = 0; i < 40; i++) await writer.put(tagged('red'));
     await writer.store.stop();
     const one = await Fixture.open(root, options);
-    await (one.store as unknown as { housekeeping: { clean(): Promise<void> } }).housekeeping.clean();
+    await (one.store['services'] as unknown as { housekeeping: { clean(): Promise<void> } }).housekeeping.clean();
     const first = one.store.minOffsetInQueue('T', 0);
     expect(first).toBeGreaterThan(20);
     expect(bodies(one.store, 'red')).toHaveLength(40 - first);

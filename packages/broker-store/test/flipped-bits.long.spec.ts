@@ -18,7 +18,7 @@ async function filled(how: StopMode): Promise<EdgeWorld> {
   );
   if (how === 'kill') {
     // Simulate the periodic flush, so the units are in the files before the kill.
-    const { table } = (world.fixture.store as unknown as { deps: { table: { flushAll(): void } } }).deps;
+    const { table } = (world.fixture.store['services'] as unknown as { deps: { table: { flushAll(): void } } }).deps;
     table.flushAll();
   }
   await world.leave(how);

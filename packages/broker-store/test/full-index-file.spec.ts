@@ -19,7 +19,7 @@ it('keys that filled an index file after a clean stop are found after a kill', a
   const second = await Fixture.open(root, options);
   await put(second, 5, 10);
   // Simulate the periodic header write.
-  (second.store as unknown as { deps: { index: { tick(): void } } }).deps.index.tick();
+  (second.store['services'] as unknown as { deps: { index: { tick(): void } } }).deps.index.tick();
   await second.kill();
   const third = await Fixture.open(root, options);
   await put(third, 10, 12);
@@ -36,7 +36,7 @@ it('keys in the newer of two index files are found after a kill during truncatio
   for (let i = 0; i < 16; i++)
     ends.push(await first.put(message('T', 0, `m${i}`, { properties: `KEYS\u0001k${i}\u0002` })));
   await first.store.whenDispatched(first.store.log.maxOffset());
-  (first.store as unknown as { deps: { index: { tick(): void } } }).deps.index.tick();
+  (first.store['services'] as unknown as { deps: { index: { tick(): void } } }).deps.index.tick();
   await first.kill();
   // Only the log has been truncated so far.
   const log = join(root, 'commitlog', '0'.repeat(20));

@@ -195,7 +195,7 @@ describe('known losses', () => {
       await f.put(message('Quiet', 0, 'a'), message('Quiet', 0, 'b'));
       for (let i = 0; i < 100; i++) await f.put(message('Busy', 0, `m${i}`));
       disk.touch(LOG0, 0);
-      await (f.store as unknown as { housekeeping: { clean(): Promise<void> } }).housekeeping.clean();
+      await (f.store['services'] as unknown as { housekeeping: { clean(): Promise<void> } }).housekeeping.clean();
       expect(f.store.log.minOffset()).toBe(2048);
       expect(f.store.minOffsetInQueue('Quiet', 0)).toBe(2);
       expect(f.store.getMessages('Quiet', 0, 0, 32, 1000)).toMatchObject({

@@ -29,7 +29,9 @@ function damage(root: string, from: string, to: string): void {
 async function damaged(f: Fixture): Promise<DamagedRange[]> {
   const found: DamagedRange[] = [];
   f.store.damage.subscribe((range) => found.push(range));
-  const { scrubber } = f.store as unknown as { scrubber: { rounds: number; step(bytes: number): Promise<void> } };
+  const { scrubber } = f.store['services'] as unknown as {
+    scrubber: { rounds: number; step(bytes: number): Promise<void> };
+  };
   while (scrubber.rounds === 0) await scrubber.step(1 << 20);
   return found;
 }

@@ -56,7 +56,7 @@ class Damaged {
 
   /** Runs a full scrub pass. @returns the corrupt ranges */
   async walk(): Promise<DamagedRange[]> {
-    const { scrubber } = this.f.store as unknown as { scrubber: ScrubberInternals };
+    const { scrubber } = this.f.store['services'] as unknown as { scrubber: ScrubberInternals };
     this.found.length = 0;
     for (const before = scrubber.rounds; scrubber.rounds === before;) await scrubber.step(1 << 20);
     return [...this.found];

@@ -175,7 +175,7 @@ it('an idle store schedules no work', async () => {
   const { syncs } = disk;
   for (let i = 0; i < 50; i++) await new Promise((resolve) => setImmediate(resolve));
   expect([disk.syncs, turns]).toEqual([syncs, 0]);
-  expect((f.store as unknown as { tickScheduler: { pending: boolean } }).tickScheduler.pending).toBe(false);
+  expect((f.store['services'] as unknown as { tickScheduler: { pending: boolean } }).tickScheduler.pending).toBe(false);
   await f.store.stop();
 });
 

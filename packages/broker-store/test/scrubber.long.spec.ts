@@ -23,7 +23,7 @@ async function filled(): Promise<{ f: Fixture; ends: number[]; walk: ScrubberInt
   for (let i = 0; i < 200; i++) ends.push(await f.put(message('T', 0, `${i}:${'x'.repeat(i)}`)));
   const found: DamagedRange[] = [];
   f.store.damage.subscribe((range) => found.push(range));
-  return { f, ends, walk: (f.store as unknown as { scrubber: ScrubberInternals }).scrubber, found };
+  return { f, ends, walk: (f.store['services'] as unknown as { scrubber: ScrubberInternals }).scrubber, found };
 }
 
 function flip(root: string, offset: number): void {

@@ -18,7 +18,7 @@ export const FILE_KINDS = {
   'the manifest': /^manifest\.json$/,
   'the key index': /^index\/\d+$/,
   'the checkpoint': /^checkpoint$/,
-  'a mark of how the last process ended': /^(abort|unsynced|epochFileCheckpoint\.declined)$/,
+  'a mark of how the last process ended': /^(abort|unsynced|index\.rebuilding|epochFileCheckpoint\.declined)$/,
   'the lock': /^lock$/,
   'the epochs': /^epochFileCheckpoint$/,
   'the copy of the epochs': /^epochFileCheckpoint\.bak$/,
@@ -52,7 +52,7 @@ export type Damage = (typeof DAMAGES)[number];
 
 /** The error-level lines with which a broker reports damage. */
 export const DAMAGE_LOGS =
-  /corrupt|is damaged|unreadable|missing and must be restored|gap in consume queue|key index is being rebuilt|timer log does not have/;
+  /corrupt|is damaged|unreadable|missing and must be restored|gap in consume queue|key index is being rebuilt|timer log does not have|LMQ index is incomplete/;
 
 /** The files of a store by kind. @throws Error if a kind is unknown, so that no new file escapes the tests */
 export function filesByKind(files: Files): Map<FileKind, string[]> {

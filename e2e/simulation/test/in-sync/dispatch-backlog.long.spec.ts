@@ -15,7 +15,7 @@ async function start(keys: Record<string, string> = {}): Promise<Group> {
 function suspendDispatch(node: BrokerNode): () => void {
   let isSuspended = true;
   const suspend = ({ store }: Broker): void => {
-    const service = store['dispatchService'] as { run(): void };
+    const service = store['services'].dispatchService as { run(): void };
     const run = service.run.bind(service);
     service.run = () => isSuspended || run();
   };

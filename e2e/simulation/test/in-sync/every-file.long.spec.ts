@@ -80,6 +80,7 @@ class Trial {
     const files = when === 'running' ? running : victim.machine.boot().files;
     const paths = filesByKind(files).get(kind) ?? [];
     const path = how === 'an older version' ? (paths.findLast((one) => older.has(one)) ?? '') : prng.pick([...paths]);
+    cluster.world.note(`damage: ${how} in ${path} of the ${when} ${role} ${victim.name}`);
     if (path !== undefined) damageFile(victim.machine, files, path, how, older.get(path), prng);
     if (when === 'running') await this.electAndCheck(victim);
     victim.kill();
@@ -204,6 +205,8 @@ it.each(KINDS)('damage to %s on one replica loses nothing, and needs no operator
     // Deleting the identity is how an operator asks for a new one. Only an operator can replace the last member.
     if (kind === 'the identity' && how === 'deletion' && when === 'stopped' && role === 'master') continue;
     const hasFile = await trial.run(kind, how, situation).catch((error: Error) => {
+      if (process.env['DBG'])
+        require('fs').writeFileSync(`/tmp/ef-${index}.log`, (trial as any).group.cluster.world.trace.join('\n')); //DBG
       throw new Error(`${how} on a ${when} ${role}: ${error.message}`, { cause: error });
     });
     wasFound ||= hasFile;

@@ -13,6 +13,7 @@ interface Deletion {
 
 /** Crash recovery restores mostly what was deleted last, so these records are replayed before the broker serves. */
 const REPLAYED_AT_START = 200;
+const RETRY_MS = 5000;
 
 /**
  * Replicates the deletion of LMQs through the commit log. Every replica applies a record when the store dispatches it, in
@@ -24,6 +25,7 @@ export class DeletionLog {
   /** The log end when this broker became master. Below it there may be records that are not applied yet. */
   private inheritedEnd = 0;
   private isRunning = false;
+  private cancelRetry = (): void => {};
   /** Later records are applied as they are dispatched. */
   private replayedBelow = 0;
 
@@ -46,18 +48,26 @@ export class DeletionLog {
 
   /** Replays the retained records, newest first: recovery, or a rebuild of the index, may have restored their LMQs. */
   start(): void {
-    const { host, store } = this.core;
     this.isRunning = true;
-    this.replayedBelow = store.dispatchedOffset();
+    this.replayedBelow = this.core.store.dispatchedOffset();
+    void this.replayAll();
+  }
+
+  private async replayAll(): Promise<void> {
+    const { host, store } = this.core;
     const steps = this.replay(store.maxOffsetInQueue(DELETION_TOPIC, 0));
-    for (let count = 0; count < REPLAYED_AT_START; count++) if (steps.next().done) return;
-    new TaskScheduler(host.timers)
-      .run(steps, () => this.isRunning)
-      .catch((error: unknown) => host.log.warn({ error: textOf(error) }, 'failed to replay deletions of lite topics'));
+    try {
+      for (let count = 0; count < REPLAYED_AT_START; count++) if (steps.next().done) return;
+      await new TaskScheduler(host.timers).run(steps, () => this.isRunning);
+    } catch (error) {
+      host.log.warn({ error: textOf(error) }, 'failed to replay deletions of lite topics; retrying');
+      this.cancelRetry = host.timers.after(RETRY_MS, () => void this.replayAll());
+    }
   }
 
   stop(): void {
     this.isRunning = false;
+    this.cancelRetry();
   }
 
   lead(scope: Scope): void {

@@ -13,6 +13,7 @@ const RETRY_MS = 1000;
  */
 export class IndexRepair {
   private readonly finder: RecordFinder;
+  private finishing: Promise<void> | undefined;
   private cancel = (): void => {};
 
   constructor(
@@ -27,8 +28,13 @@ export class IndexRepair {
     this.continueAfter(0, this.check());
   }
 
-  stop(): void {
+  async stop(): Promise<void> {
     this.cancel();
+    await this.finishing;
+  }
+
+  private report(error: unknown): void {
+    this.deps.host.log.error({ error: textOf(error) }, 'failed to verify or rebuild the key index');
   }
 
   private continueAfter(delayMs: number, steps: Steps<void>): void {
@@ -39,7 +45,7 @@ export class IndexRepair {
         if (!this.isTruncating() && steps.next().done === true) this.continueAfter(options.scrubInterval, this.check());
         else this.continueAfter(this.index.isRebuilding ? 1 : Math.ceil((1000 * STEP_BYTES) / bytesPerSecond), steps);
       } catch (error) {
-        host.log.error({ error: textOf(error) }, 'failed to verify the key index');
+        this.report(error);
         this.continueAfter(RETRY_MS, this.check());
       }
     });
@@ -61,7 +67,7 @@ export class IndexRepair {
       if (index.rebuildAt === at) this.deps.damage.checkRecord(at);
       if (index.rebuildAt < dispatcher.position) yield;
     }
-    index.finishRebuild();
     host.log.warn({}, 'the key index was rebuilt from the log');
+    this.finishing = index.finishRebuild().catch((error: unknown) => this.report(error));
   }
 }

@@ -166,6 +166,8 @@ export class UnitRepair {
     const found: BatchFields[] = [];
     if (!(yield* this.scan(queue, before, after, (bytes, header) => found.push(this.batchUnitOf(bytes, header)))))
       return;
+    // The unit of a record that was given up has no counterpart.
+    if (before !== undefined && found.length !== high - low - 1) return;
     const units = found.slice(-(high - low - 1));
     const wrong = [...units.entries()].filter(([at]) => intactAt(high - units.length + at) === undefined);
     for (const [at, unit] of wrong) queue.rewrite(high - units.length + at, unit);

@@ -21,8 +21,6 @@ export class IndexService implements RecordIndexer {
   savedTimestamp = 0;
   /** During a rebuild, the commit log offset of the next record to index. Later ones are ignored. */
   rebuildAt = Infinity;
-  /** The rows of the files that a rebuild replaces. While the manifest has them, a restart begins the rebuild again. */
-  private replaced: readonly IndexRow[] = [];
   private readonly list: IndexFile[] = [];
   /** Files that could not be loaded. A rebuild deletes them. */
   private readonly ignored: string[] = [];
@@ -96,21 +94,22 @@ export class IndexService implements RecordIndexer {
 
   /** What the manifest keeps of the files. */
   rows(): IndexRow[] {
-    const rows = this.list.filter(({ count }) => count > 1).map(rowOf);
-    const [first] = this.replaced;
-    return [...rows.filter(([beginPhy]) => beginPhy < (first?.[0] ?? Infinity)), ...this.replaced];
+    return this.list.filter(({ count }) => count > 1).map(rowOf);
   }
 
-  /** After recovery: begins a rebuild if a file of the manifest is missing or short. @throws HostError */
+  /** After recovery: begins a rebuild if one was interrupted, or a file of the manifest is missing or short. @throws HostError */
   compareWith(rows: readonly IndexRow[], logStart: number): void {
+    const [, from, again] = /^(\d+) (\d+)$/.exec(String(this.host.files.readAll(this.markerPath))) ?? [];
+    if (this.host.files.stat(this.markerPath) !== undefined)
+      return this.beginRebuild(from === again ? Number(from ?? 0) : 0);
     const left = this.list.filter(({ count }) => count > 1);
-    for (const [at, [beginPhy, endPhy, beginMs, endMs, sum]] of rows.entries()) {
+    for (const [beginPhy, endPhy, beginMs, endMs, sum] of rows) {
       const found = left.findIndex((one) => one.beginPhy === beginPhy);
       const [file] = found < 0 ? [] : left.splice(found, 1);
       if (endPhy < logStart) continue;
       const isComplete = file !== undefined && file.count >= sum[0] && file.endPhy >= endPhy;
       if (!isComplete || file.beginTimestamp !== beginMs || file.endTimestamp < endMs)
-        return this.beginRebuild(rows.slice(at));
+        return this.beginRebuild(beginPhy);
       if (file.sum[0] <= 1) file.sum = sum;
     }
   }
@@ -119,11 +118,11 @@ export class IndexService implements RecordIndexer {
   *verify(): Steps<void> {
     for (const file of this.list.toReversed()) {
       if (this.list.includes(file) && this.host.files.stat(file.path)?.bytes !== file.bytes)
-        return this.rebuildFrom(file);
+        return this.beginRebuild(file.beginPhy);
       const steps = file.verify();
       let step: IteratorResult<undefined, boolean | undefined> | undefined;
       while (this.list.includes(file) && !this.broken && (step = steps.next()).done !== true) yield;
-      if (step?.value === false) return this.rebuildFrom(file);
+      if (step?.value === false) return this.beginRebuild(file.beginPhy);
       yield;
     }
   }
@@ -132,13 +131,14 @@ export class IndexService implements RecordIndexer {
     return this.rebuildAt !== Infinity;
   }
 
-  private rebuildFrom(file: IndexFile): void {
-    this.beginRebuild(this.list.slice(this.list.indexOf(file)).map(rowOf));
+  /** Exists during a rebuild, and has the commit log offset at which that began, twice. */
+  private get markerPath(): string {
+    return `${this.directory}.rebuilding`;
   }
 
-  /** @param rows of the first damaged file and those after it */
-  private beginRebuild(rows: readonly IndexRow[]): void {
-    const from = rows[0]?.[0] ?? 0;
+  /** @param from where the first damaged file begins in the commit log */
+  private beginRebuild(from: number): void {
+    this.host.files.replace(this.markerPath, `${from} ${from}`);
     this.host.log.error({ from }, 'the key index is corrupt; rebuilding it from the log');
     while (this.list.some(({ endPhy }) => endPhy > from) || this.list.at(-1)?.beginPhy === from)
       this.remove(this.list.length - 1);
@@ -147,12 +147,13 @@ export class IndexService implements RecordIndexer {
     this.truncateAbove(from);
     this.savedTimestamp = Math.min(this.savedTimestamp, this.lastTimestamp);
     this.rebuildAt = (this.list.at(-1)?.count ?? 1) > 1 ? this.lastPhyOffset : 0;
-    this.replaced = rows;
   }
 
-  finishRebuild(): void {
+  /** Call when `rebuildAt` has reached the dispatched offset. @throws HostError */
+  async finishRebuild(): Promise<void> {
     this.rebuildAt = Infinity;
-    this.replaced = [];
+    await this.sync();
+    if (!this.broken && !this.isRebuilding) this.host.files.remove(this.markerPath);
   }
 
   get lastTimestamp(): number {

@@ -87,7 +87,7 @@ export class LmqJournal {
   invalidate(reason: string): void {
     if (this.isInvalid) return;
     this.isInvalid = true;
-    const fields = { path: this.directory, reason, hint: 'restart the broker to rebuild the index' };
+    const fields = { path: this.directory, reason, hint: 'the next start rebuilds it' };
     this.host.log.error(fields, 'the LMQ index is incomplete');
     try {
       this.checkpoint.remove();

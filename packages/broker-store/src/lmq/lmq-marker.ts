@@ -20,7 +20,8 @@ export class LmqMarker {
   load(): void {
     const text = this.files.readAll(this.path)?.toString('latin1');
     // The offset is written twice, so that corruption cannot raise it.
-    this.offset = text === undefined ? Infinity : Number(/^(\d+) \1\n$/.exec(text)?.[1] ?? 0);
+    this.offset = Number(/^(\d+) \1\n$/.exec(text ?? '')?.[1] ?? Infinity);
+    if (text !== undefined && this.offset === Infinity) this.lowerTo(0);
   }
 
   /** Durable on return. @throws HostError */

@@ -1,5 +1,6 @@
 import { type Clock, codeOf, type Files, type Logger } from '@batonmq/host';
 import { FOUND, LITE_PREFIX, RecordHeader } from '@batonmq/message';
+import type { LogDamage } from '../damage/log-damage';
 import type { Dispatcher } from '../dispatch/dispatcher';
 import type { CommitLog } from '../log/commit-log';
 import { LogCursor } from '../log/log-cursor';
@@ -15,6 +16,9 @@ export interface LmqRecoveryDeps {
   readonly log: CommitLog;
   readonly queues: QueueTable;
   readonly dispatcher: Dispatcher;
+  readonly damage: LogDamage;
+  /** Whether damage can be repaired from other replicas. */
+  readonly hasReplicas: boolean;
   readonly logger: Logger;
   readonly clock: Clock;
   readonly files: Files;
@@ -117,24 +121,25 @@ async function loadIndex(deps: LmqRecoveryDeps): Promise<'loaded' | 'missing' | 
 }
 
 /** A broker that does not know the index, such as RocketMQ, may have truncated the log and written other records. */
-function matchesLog({ log, queues, dispatcher }: LmqRecoveryDeps): boolean {
+function matchesLog({ log, queues, dispatcher, damage }: LmqRecoveryDeps): boolean {
   const { heads, journal } = queues.lmq.table;
   const cursor = new LogCursor(log, WINDOW_BYTES, true);
   const header = new RecordHeader();
   const isRecord = (phy: number): boolean => cursor.record(phy, header, log.end) > 0 && header.physicalOffset === phy;
+  const isDamaged = (phy: number): boolean => damage.checkAround(phy) !== undefined;
   const { logEnd } = journal;
   const isBehind = logEnd > log.min && logEnd < dispatcher.position;
-  if (isBehind && !isRecord(logEnd) && cursor.record(logEnd, header, log.end) !== FOUND.blank) return false;
+  if (isBehind && !isRecord(logEnd) && cursor.record(logEnd, header, log.end) !== FOUND.blank && !isDamaged(logEnd))
+    return false;
   let newest: number | undefined;
   for (const id of heads.reaching(log.min))
     if (newest === undefined || heads.get(id).lastPhy > heads.get(newest).lastPhy) newest = id;
   if (newest === undefined) return true;
   const { lastPhy, lastStoreTimestamp } = heads.get(newest);
-  const isInHole = log.series.holes.some(({ from, to }) => lastPhy >= from && lastPhy < to);
-  return isInHole || (isRecord(lastPhy) && header.storeTimestamp <= lastStoreTimestamp);
+  return (isRecord(lastPhy) && header.storeTimestamp <= lastStoreTimestamp) || isDamaged(lastPhy);
 }
 
-function catchUp({ log, queues, dispatcher, clock, logger }: LmqRecoveryDeps): void {
+function catchUp({ log, queues, dispatcher, hasReplicas, clock, logger }: LmqRecoveryDeps): void {
   const { journal } = queues.lmq.table;
   const end = dispatcher.position;
   dispatcher.position = Math.max(journal.logEnd, log.min);
@@ -143,6 +148,8 @@ function catchUp({ log, queues, dispatcher, clock, logger }: LmqRecoveryDeps): v
     const isPaused = dispatcher.runForLmqs(end, STEP_BYTES);
     progress.at(dispatcher.position);
     if (isPaused || dispatcher.position >= end) continue;
+    // Dispatch continues here after the repair, and skips what the other queues have.
+    if (hasReplicas) return;
     journal.invalidate(`the commit log is unreadable at ${dispatcher.position} and must be repaired first`);
     dispatcher.position = log.series.startOf(dispatcher.position) + log.fileSize;
   }

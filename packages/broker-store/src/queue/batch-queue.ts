@@ -23,6 +23,8 @@ export class BatchQueue {
   maxPhysic = -1;
   /** Position of the first unsynced byte; Infinity if fully synced. */
   unsyncedFrom = Infinity;
+  /** Whether an append has left out offsets, as it does after units were lost. */
+  hasGap = false;
   readonly series: FileSeries;
   /** Byte position after the last unit. */
   private end = 0;
@@ -62,6 +64,7 @@ export class BatchQueue {
       this.series.truncate(0, false);
       this.end = 0;
     }
+    this.hasGap ||= unit.base > this.maxOffset && !this.isEmpty;
     const start = this.series.startOf(this.end);
     if (this.series.last !== start) this.series.create(start);
     writeBatchUnit(this.one, unit);

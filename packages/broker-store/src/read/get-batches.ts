@@ -17,7 +17,7 @@ const MAX_UNITS = 800;
  * @source DefaultMessageStore.getMessage, BatchConsumeQueue
  */
 export function getBatches(
-  { commitLog: log, checksums }: Pick<StoreComponents, 'commitLog' | 'checksums'>,
+  { commitLog: log, dispatcher }: Pick<StoreComponents, 'commitLog' | 'dispatcher'>,
   reader: RecordReader,
   repair: UnitRepair,
   limits: TransferLimits,
@@ -45,11 +45,11 @@ export function getBatches(
       isFull = count > 0 && (count + unit.count > maxCount || bytes + unit.size > Math.min(byteLimit, most));
       if ((isFull ||= units++ >= MAX_UNITS)) return false;
       const follows = next === offset ? unit.base <= next && next < unit.base + unit.count : unit.base === next;
-      if (!isChecked && !follows) return false;
-      if (filter?.matchesTags?.(unit.tagsCode) === false) {
-        if (!isChecked && !(log.hasFile(unit.phy) && checksums.hasTagsCode(unit.phy, unit.tagsCode))) return false;
-      } else if (!reader.seekRecord(unit.phy, unit.size) || !describes(unit, reader)) return false;
-      else if (filter?.matchesMessage?.(reader.bytes, reader.start) !== false) {
+      if (!follows && !(isChecked && unit.base > next)) return false;
+      // Even a unit that the filter rejects is checked, because its count decides where the read continues.
+      if (!reader.seekRecord(unit.phy, unit.size) || !describes(unit, reader)) return false;
+      const isMatch = filter?.matchesTags?.(dispatcher.tagsCodeOf(reader.bytes, reader.header)) !== false;
+      if (isMatch && filter?.matchesMessage?.(reader.bytes, reader.start) !== false) {
         reader.take(unit.size);
         count += unit.count;
         bytes += unit.size;

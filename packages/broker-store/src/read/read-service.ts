@@ -115,6 +115,7 @@ export class ReadService {
     if (queue === undefined) return Infinity;
     const from = Math.max(offset, queue.minOffset);
     if (queue instanceof BatchQueue) return queue.logOffsetOf(from);
+    if (queue instanceof LmqQueue && from === queue.maxOffset - 1) return queue.records.last;
     const view = table.unitView;
     for (let at = from; queue.view(at, 1, view) === 1; at++)
       if (!isBlankUnit(view.units, view.at)) return unitPhy(view.units, view.at);

@@ -1,6 +1,8 @@
 import { takesQueueOffset } from '@batonmq/message';
 import type { LogDamage } from '../damage/log-damage';
+import { messagesIn } from '../format/message-count';
 import type { CommitLog } from '../log/commit-log';
+import { BatchQueue } from '../queue/batch-queue';
 import type { QueueTable } from '../queue/queue-table';
 import type { Contents } from './manifest';
 import type { LogScanner } from './scan-log';
@@ -18,6 +20,13 @@ export function incompleteQueues(
   dispatched: number,
 ): Set<string> {
   const names = new Set<string>();
+  // The last unit decides which records the queue accepts next, and in a batch queue their offsets.
+  for (const queue of queues.all())
+    if (
+      queue.maxPhysic > log.end ||
+      (queue instanceof BatchQueue && (queue.hasGap || !endsWithItsRecord(queue, log, scanner)))
+    )
+      names.add(`${queue.topic}/${queue.queueId}`);
   if (position > dispatched || position < log.min) return names;
   const expect = (topic: string, queueId: number, min: number, max: number): void => {
     const queue = queues.bounds(topic, queueId);
@@ -38,4 +47,10 @@ export function incompleteQueues(
   for (let at = position; at < dispatched;)
     at = damage.checkRecord(scanner.run(at, dispatched, visit))?.to ?? dispatched;
   return names;
+}
+
+function endsWithItsRecord({ lastPhy, maxOffset }: BatchQueue, log: CommitLog, scanner: LogScanner): boolean {
+  if (lastPhy < log.min) return true;
+  const { header, cursor } = scanner;
+  return scanner.at(lastPhy, log.end) > 0 && header.queueOffset + messagesIn(cursor.buffer, header) === maxOffset;
 }

@@ -1,35 +1,18 @@
-import type { DispatchService } from '../dispatch/dispatch-service';
 import { recoverLmqs } from '../lmq/recover-lmqs';
-import type { PutService } from '../put/put-service';
-import type { ReplicaLog } from '../replica-log';
 import type { DirectoryLock } from '../store/directory-lock';
-import type { Housekeeping } from '../store/housekeeping';
 import type { StoreComponents } from '../store/store-components';
-import type { WriteFailureRecovery } from '../store/write-failure-recovery';
+import type { StoreServices } from '../store/store-services';
 import { rejectUnsupportedStores } from '../unsupported-stores';
 import { rejectMissingLog } from './missing-log';
 import { recover } from './recover';
-
-/** The services of a `MessageStore` that take over the recovered state. */
-export interface StoreServices {
-  readonly directoryLock: DirectoryLock;
-  readonly failureRecovery: WriteFailureRecovery;
-  readonly dispatchService: DispatchService;
-  readonly putService: PutService;
-  readonly housekeeping: Housekeeping;
-  readonly log: ReplicaLog;
-}
 
 /**
  * Loads the files of a locked store and recovers it.
  * @param applyDeletions called when the queues are loaded, before anything is dispatched
  * @throws StoreError STORE_CORRUPT, STORE_UNSUPPORTED; HostError
  */
-export async function loadStore(
-  deps: StoreComponents,
-  services: StoreServices,
-  applyDeletions: () => void,
-): Promise<void> {
+export async function loadStore(services: StoreServices, applyDeletions: () => void): Promise<void> {
+  const { deps } = services;
   const { host, options, commitLog, table, checkpoint, index } = deps;
   const { directoryLock, failureRecovery } = services;
   rejectUnsupportedStores(host.files, options.storePathRootDir, host.log);
@@ -82,7 +65,7 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   const { end, confirmOffset, lastTimestamp } = recovered;
   await checksums.truncate(end);
   for (const hole of log.series.holes) if (hole.to <= end) damage.report(hole);
-  await recoverLmqs({ ...common, isLiteTopic }, recovered.lmqFilesCompleteTo);
+  await recoverLmqs({ ...common, damage, hasReplicas, isLiteTopic }, recovered.lmqFilesCompleteTo);
   index?.truncateAbove(end);
   dispatchService.beginAt(confirmOffset);
   await dispatchService.lowerCheckpoint(confirmOffset, Infinity);
@@ -93,9 +76,10 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   table.flushAll();
   table.correctMin(Math.max(0, log.min));
   services.log.rebuildQueueOffsets();
-  if (listed !== undefined && listed.position <= dispatcher.position) index?.compareWith(listed.index, log.min);
-  else deps.manifest.discard();
+  const isListed = listed !== undefined && listed.position <= dispatcher.position;
+  if (!isListed) deps.manifest.discard();
+  index?.compareWith(isListed ? listed.index : [], log.min);
   index?.tick();
-  housekeeping.beginAt(recovered.queuesSyncedTo);
+  housekeeping.beginAt(Math.min(recovered.queuesSyncedTo, dispatcher.position));
   housekeeping.advanceWrittenMark(dispatcher.position);
 }

@@ -120,6 +120,7 @@ export async function recover(
   const known = knownEnd(deps, way, mark);
   const replay = prepareReplay(deps, scanner, start, mark);
   if (way === 'lost') rewindIndex(deps, scanner, from);
+  else completeIndex(deps, scanner, replay.readFrom);
   const intactEnd = controllerMode ? durableEnd(deps, scanner, way) : 0;
   const { end, dispatched, lastTimestamp } = readPastDamage(deps, scanner, start, replay, intactEnd);
   replay.settle();
@@ -225,6 +226,13 @@ function rewindIndex({ log, index, dispatcher }: RecoveryDeps, scanner: LogScann
   index?.truncateAbove(from);
   if (dropped < from && scanner.at(dropped, log.writtenEnd) > 0)
     dispatcher.reindex(scanner.cursor.buffer, scanner.header);
+}
+
+/** Restores the end of the index, which the manifest does not cover. Normally there is nothing to read. */
+function completeIndex({ log, index, dispatcher, listed }: RecoveryDeps, scanner: LogScanner, end: number): void {
+  if (index === undefined || listed === undefined || listed.position < log.min) return;
+  const from = Math.max(listed.position, index.lastPhyOffset);
+  scanner.run(from, end, () => dispatcher.reindex(scanner.cursor.buffer, scanner.header));
 }
 
 /**

@@ -7,7 +7,7 @@ import { EdgeWorld, STOP_MODES, LOG_FILE, logFile, numbered } from './edge-world
 
 const ALL_HOURS = Array.from({ length: 24 }, (_, hour) => hour).join(';');
 const clean = ({ store }: Fixture): Promise<void> =>
-  (store as unknown as { housekeeping: { clean(): Promise<void> } }).housekeeping.clean();
+  (store['services'] as unknown as { housekeeping: { clean(): Promise<void> } }).housekeeping.clean();
 
 describe('20.11 offsets by time', () => {
   it.each(STOP_MODES)(

@@ -37,7 +37,7 @@ export function assignedOffsets({ store, history }: Harness, names: readonly str
   const offsets: Record<string, number> = {};
   for (const name of names) {
     // The record is not written yet, so no public method reveals them.
-    const offset = (offsets[name] = store['deps'].table.lmq.nextOffset(name) - 1);
+    const offset = (offsets[name] = store['services'].deps.table.lmq.nextOffset(name) - 1);
     const due = nextLmqOffset(history, name);
     // A deleted LMQ may continue after its restored messages.
     if (offset !== due && (due > 0 || history.lmqDeletions.get(name)?.mayReturn !== true))

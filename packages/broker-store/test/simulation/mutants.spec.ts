@@ -151,14 +151,14 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'the index is not truncated with the log',
-    file: 'message-store.ts',
+    file: 'store/store-services.ts',
     find: '      this.deps.index?.truncateAbove(offset);',
     replace: '',
     caughtBy: /index/,
   },
   {
     name: 'times may go back under a new master',
-    file: 'message-store.ts',
+    file: 'store/store-services.ts',
     find: 'deps.appender.lastTimestamp = Math.max(deps.appender.lastTimestamp, timestamp);',
     replace: 'void timestamp;',
     caughtBy: /times do not go back|queue/,
@@ -209,7 +209,7 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'after a truncation queues count as written beyond it',
-    file: 'message-store.ts',
+    file: 'store/store-services.ts',
     find: '      this.directoryLock.setWrittenMark(-1);',
     replace: '',
     also: skipMarkVerification,
@@ -258,7 +258,7 @@ const bugs: readonly Bug[] = [
   {
     name: 'parts of the log stay in memory after a truncation',
     rare: true,
-    file: 'message-store.ts',
+    file: 'store/store-services.ts',
     find: '      this.readService.reset();\n',
     replace: '',
     caughtBy: /queue is contiguous|a consumer gets what was put/,

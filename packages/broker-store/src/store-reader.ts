@@ -1,0 +1,144 @@
+import type { TrustedOffset, UntrustedOffset } from '@batonmq/message';
+import { NO_TRANSFER_LIMITS } from './read/get-messages';
+import type { GetResult, MessageFilter } from './read/get-result';
+import type { KeyKind, KeyQueryResult } from './read/query-by-key';
+import type { StoreServices } from './store/store-services';
+
+/** The methods of `MessageStore` that read messages and the bounds of queues. */
+export class StoreReader {
+  protected constructor(protected readonly services: StoreServices) {}
+
+  /**
+   * Reads visible messages of a queue for a consumer, starting at queue offset `offset`. The `maxTransfer*` options also limit the
+   * result. The first message is returned even if it exceeds `maxBytes`. A read ends before a damaged message, and makes no
+   * progress there (status DAMAGED) until it is repaired or given up.
+   * @throws HostError if a read fails
+   */
+  getMessages(
+    topic: string,
+    queueId: number,
+    offset: number,
+    maxCount: number,
+    maxBytes: number,
+    filter?: MessageFilter,
+  ): GetResult {
+    return this.services.readService.getMessages(topic, queueId, offset, maxCount, maxBytes, filter);
+  }
+
+  /** Like `getMessages`, for the broker's own readers: the consumers' `maxTransfer*` limits do not apply. */
+  scan(
+    topic: string,
+    queueId: number,
+    offset: number,
+    maxCount: number,
+    maxBytes: number,
+    filter?: MessageFilter,
+  ): GetResult {
+    return this.services.readService.getMessages(
+      topic,
+      queueId,
+      offset,
+      maxCount,
+      maxBytes,
+      filter,
+      NO_TRANSFER_LIMITS,
+    );
+  }
+
+  /** Enables or disables read-ahead for sequential reads of cold data. Enabled by default. */
+  readAhead(on: boolean): void {
+    this.services.readService.readAhead(on);
+  }
+
+  /** Queue offset of the oldest retained message; 0 for an unknown queue. */
+  minOffsetInQueue(topic: string, queueId: number): number {
+    return this.services.deps.table.bounds(topic, queueId)?.minOffset ?? 0;
+  }
+
+  /** Queue offset after the last visible message; 0 for an unknown queue. */
+  maxOffsetInQueue(topic: string, queueId: number): number {
+    return this.services.deps.table.bounds(topic, queueId)?.maxOffset ?? 0;
+  }
+
+  /** Commit log offset of the first retained message at or after a queue offset; Infinity if there is none. */
+  logOffsetOf(topic: string, queueId: number, offset: number): number {
+    return this.services.readService.logOffsetOf(topic, queueId, offset);
+  }
+
+  /** Queue offset of the first visible message at or after a commit log offset; `maxOffsetInQueue` if there is none. */
+  queueOffsetAt(topic: string, queueId: number, logOffset: number): number {
+    return this.services.readService.queueOffsetAt(topic, queueId, logOffset);
+  }
+
+  /** Like `maxOffsetInQueue`, but also counts the records that recovery found and that are not visible yet. */
+  recoveredEndOfQueue(topic: string, queueId: number): number {
+    const { table } = this.services.deps;
+    const queue = table.find(topic, queueId) ?? table.batch.find(topic, queueId);
+    return Math.max(queue?.nextOffset ?? 0, this.maxOffsetInQueue(topic, queueId));
+  }
+
+  /** Whether the topic has batch queues. */
+  hasBatchQueues(topic: string): boolean {
+    return this.services.deps.table.batch.has(topic);
+  }
+
+  /** Queue offset of the first message at or after the time (LOWER), or of the last at or before it (UPPER). */
+  offsetByTime(topic: string, queueId: number, timestampMs: number, boundary: 'LOWER' | 'UPPER'): number {
+    return this.services.readService.offsetByTime(topic, queueId, timestampMs, boundary);
+  }
+
+  /** storeTimestamp of the first message in the queue; -1 if empty. */
+  earliestTime(topic: string, queueId: number): number {
+    return this.services.readService.earliestTime(topic, queueId);
+  }
+
+  /** storeTimestamp of the record at a trusted offset; -1 if there is none, or it is damaged. For statistics. */
+  timeOfRecord(physicalOffset: TrustedOffset): number {
+    return this.services.readService.timeOfRecord(physicalOffset);
+  }
+
+  /** storeTimestamp of the message at a queue offset; -1 if it does not exist. */
+  timeAt(topic: string, queueId: number, offset: number): number {
+    return this.services.readService.timeAt(topic, queueId, offset);
+  }
+
+  /**
+   * The record at an offset of any origin, provided that a unit of its consume queue, its batch queue or one of its
+   * LMQs points to it. Undefined otherwise: also if it is not dispatched yet, or its queues have been deleted.
+   * @throws StoreError RECORD_DAMAGED
+   */
+  indexedRecordAt(physicalOffset: UntrustedOffset): Buffer | undefined {
+    return this.services.readService.indexedRecordAt(physicalOffset);
+  }
+
+  /**
+   * The written record at an offset that an index or the log itself supplied, confirmed or not; undefined if there is
+   * none. A message body can contain bytes that look like a record, so an offset from a request needs `indexedRecordAt`.
+   * @throws StoreError RECORD_DAMAGED until the record is repaired or given up
+   */
+  recordAtTrustedOffset(physicalOffset: TrustedOffset): Buffer | undefined {
+    return this.services.readService.recordAtTrustedOffset(physicalOffset);
+  }
+
+  /** The 8-byte header of the blank record that pads a log file from this offset; undefined if there is none. */
+  blankAt(physicalOffset: number): Buffer | undefined {
+    return this.services.readService.blankAt(physicalOffset);
+  }
+
+  /**
+   * Finds the latest `maxNum` (at most `maxMsgsNumBatch`) visible records with this topic and key, stored in [begin,
+   * end] at one-second resolution. Returns them oldest first, without hash collisions.
+   * @throws StoreError RECORD_DAMAGED while the index is being rebuilt
+   */
+  queryByKey(topic: string, key: string, maxNum: number, begin: number, end: number, kind?: KeyKind): KeyQueryResult {
+    return this.services.readService.queryByKey(topic, key, maxNum, begin, end, kind);
+  }
+
+  /**
+   * Finds the latest `maxNum` records of any topic with this UNIQ_KEY that `queryByKey` cannot return yet, because they
+   * are not confirmed or not dispatched. Returns them oldest first.
+   */
+  queryUnindexed(uniqueKey: string, maxNum: number): Buffer[] {
+    return this.services.readService.queryUnindexed(uniqueKey, maxNum);
+  }
+}

@@ -5,6 +5,7 @@ import { RecordFinder } from './record-finder';
 
 /** A step reads about this much. */
 const STEP_BYTES = 160 << 10;
+const STEPS_AT_START = 64;
 const RETRY_MS = 1000;
 
 /**
@@ -25,6 +26,13 @@ export class IndexRepair {
   }
 
   start(): void {
+    const steps = this.check();
+    try {
+      // Lookups fail during a rebuild, so a short one is done at once.
+      for (let count = 0; count < STEPS_AT_START && this.index.isRebuilding; count++) steps.next();
+    } catch (error) {
+      this.report(error);
+    }
     this.continueAfter(0, this.check());
   }
 

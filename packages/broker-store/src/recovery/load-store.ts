@@ -77,7 +77,7 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   table.correctMin(Math.max(0, log.min));
   services.log.rebuildQueueOffsets();
   const isListed = listed !== undefined && listed.position <= dispatcher.position;
-  if (!isListed) deps.manifest.discard();
+  if (listed !== undefined && !isListed) deps.manifest.discardDurably();
   index?.compareWith(isListed ? listed.index : [], log.min);
   index?.tick();
   housekeeping.beginAt(Math.min(recovered.queuesSyncedTo, dispatcher.position));

@@ -61,14 +61,17 @@ export class Manifest {
     this.savedPosition = contents.position;
   }
 
-  /** Call before queues shrink on purpose. Durable on return. */
+  /** Call before queues shrink on purpose. If a power loss undoes it, they are rebuilt in vain. */
   discard(): void {
-    const { files } = this.host;
     this.generation++;
     this.isDue = true;
-    if (files.stat(this.path) === undefined) return;
-    files.remove(this.path);
-    files.syncDir(this.root);
+    this.host.files.remove(this.path);
+  }
+
+  /** Call before the log is replaced where the manifest describes it. */
+  discardDurably(): void {
+    this.discard();
+    this.host.files.syncDir(this.root);
   }
 
   private sealed(json: string): string {

@@ -157,7 +157,7 @@ export class StoreServices {
       this.directoryLock.setWrittenMark(-1);
       this.housekeeping.truncateTo(offset);
       if (offset <= Math.max(this.deps.dispatcher.position - 1, this.deps.index?.lastPhyOffset ?? 0))
-        this.deps.manifest.discard();
+        this.deps.manifest.discardDurably();
       await work();
       this.damage.truncated();
       this.scrubber.truncateTo(offset);

@@ -12,7 +12,7 @@ export interface ConsensusStatus {
   readonly ready: boolean;
   /** Index of the last log entry; 0 or undefined if the log is empty. */
   readonly lastIndex?: number;
-  /** Why this node cannot use its external store; undefined if it can. */
+  /** Why this node cannot use its store; undefined if it can. */
   readonly problem?: string | undefined;
 }
 

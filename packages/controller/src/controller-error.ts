@@ -1,7 +1,10 @@
 import { BatonError } from '@batonmq/host';
 
-/** SNAPSHOT_UNREADABLE: a snapshot or saved state is malformed or has an unsupported version. */
-export type ControllerErrorCode = 'SNAPSHOT_UNREADABLE';
+/**
+ * - SNAPSHOT_UNREADABLE: a snapshot or saved state is malformed or has an unsupported version.
+ * - STORE_DAMAGED: the Raft store is damaged, and there is no other controller to copy it from.
+ */
+export type ControllerErrorCode = 'SNAPSHOT_UNREADABLE' | 'STORE_DAMAGED';
 
 /** The error type of this package. Branch on `code`. */
 export class ControllerError extends BatonError<ControllerErrorCode> {}

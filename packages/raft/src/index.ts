@@ -1,5 +1,6 @@
 export { RaftNode } from './node';
 export { RaftError, type RaftErrorCode } from './errors';
+export { setAsideStore, storeFilesIn } from './storage/level-files';
 export { LevelStorage } from './storage/level';
 export { MemoryDisk, MemoryStorage, type MemoryStorageOptions } from './storage/memory';
 export { FramedTransport, type FramedTransportOptions } from './transport/framed';

@@ -18,7 +18,7 @@ export interface ControllerView {
   readonly term: number | undefined;
   /** `etcd`; undefined with Raft, or if it did not respond. */
   readonly consensus: string | undefined;
-  /** Why it cannot use etcd. */
+  /** Why it cannot use etcd or its Raft store. */
   readonly consensusProblem: string | undefined;
 }
 

@@ -91,7 +91,7 @@ export const chinese = {
   'No broker is registered': '没有已注册的 Broker',
   Controllers: 'Controller',
   'Controllers on etcd': 'Controller（基于 etcd）',
-  'Controllers that cannot use etcd': '无法使用 etcd 的 Controller',
+  'Controllers that cannot use their store': '无法使用存储的 Controller',
   'No controller was found': '未找到 Controller',
   'Without controllers, brokers do not fail over.': '没有 Controller 时，Broker 不会自动切换。',
   'The controllers did not report the replica groups': 'Controller 未返回副本组信息',

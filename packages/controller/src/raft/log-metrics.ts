@@ -48,6 +48,27 @@ export function logMetrics({ totals, latency }: LogOperations, files: Files, pat
   ];
 }
 
+/** What this process has found wrong with its store. */
+export interface StoreDamage {
+  /** Describes the damage until the store has been replaced or opens again. */
+  finding: string | undefined;
+  replacements: number;
+}
+
+export function damageMetrics(damage: Readonly<StoreDamage>): readonly Metric[] {
+  return [
+    {
+      ...{ name: 'batonmq_controller_store_damaged', kind: 'gauge', help: '1 while the Raft store is damaged' },
+      read: () => (damage.finding === undefined ? 0 : 1),
+    },
+    {
+      ...{ name: 'batonmq_controller_store_replacements_total', kind: 'counter' },
+      help: 'damaged Raft stores that were set aside, to be copied from the leader',
+      read: () => damage.replacements,
+    },
+  ];
+}
+
 function bytesBelow(files: Files, path: string): number {
   const found = files.stat(path);
   if (found?.kind !== 'directory') return found?.bytes ?? 0;

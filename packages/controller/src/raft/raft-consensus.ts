@@ -10,7 +10,7 @@ import {
   type ControllerPeers,
   type Peer,
 } from '@batonmq/config';
-import { parseAddress, textOf, type Host, type TlsClientOptions } from '@batonmq/host';
+import { codeOf, parseAddress, textOf, type Host, type TlsClientOptions } from '@batonmq/host';
 import type { Metric } from '@batonmq/metrics';
 import { Requests } from '@batonmq/protocol';
 import {
@@ -18,6 +18,8 @@ import {
   RSocketTransport,
   RaftNode,
   looksLikeRSocket,
+  setAsideStore,
+  storeFilesIn,
   type RaftError,
   type RaftStatus,
   type RaftStorage,
@@ -32,7 +34,8 @@ import type {
   ControllerMember,
   ReplicatedState,
 } from '../consensus';
-import { LogOperations, logMetrics } from './log-metrics';
+import { ControllerError } from '../controller-error';
+import { LogOperations, damageMetrics, logMetrics, type StoreDamage } from './log-metrics';
 import { Readmission } from './readmission';
 
 /** Replaces the default Raft storage or transport. */
@@ -73,6 +76,7 @@ export function raftConsensus(
 /**
  * `Consensus` on @batonmq/raft. Shares the controller's port; RSocket connections are recognized by their first bytes.
  * A node that stops after a disk error is restarted with backoff, since a supervisor would still see a live process.
+ * A damaged store is set aside and copied from the leader.
  */
 export class RaftConsensus implements Consensus {
   readonly interceptor: ProtocolDetector | undefined;
@@ -89,6 +93,7 @@ export class RaftConsensus implements Consensus {
   private startedMs = 0;
   private readonly client: RemotingClient;
   private readonly readmission: Readmission;
+  private readonly damage: StoreDamage = { finding: undefined, replacements: 0 };
   private stopped = false;
 
   /** @throws ConfigError CONFIG_INVALID when the peers or the own id are missing or wrong, or etcd keys are set */
@@ -123,7 +128,7 @@ export class RaftConsensus implements Consensus {
       client: this.client,
       members: () => this.members() ?? [],
       raftAddressOf: (peer) => this.raftAddressOf(peer),
-      isBlank: isBlank ?? (() => storage === undefined && host.files.list(path).length === 0),
+      isBlank: isBlank ?? (() => storage === undefined && storeFilesIn(host.files, path).length === 0),
       markerPath: `${path}.returning`,
     });
     const readmit: ConsensusRequest<typeof Requests.ControllerReadmit> = {
@@ -163,27 +168,62 @@ export class RaftConsensus implements Consensus {
     return node;
   }
 
-  /** Does not wait for a leader. With an empty store, joins the group in the background. */
+  /**
+   * Does not wait for a leader. With an empty or damaged store, joins the group in the background.
+   * @throws ControllerError STORE_DAMAGED if this is the only controller; RaftError
+   */
   async start(): Promise<void> {
     this.startedMs = this.host.clock.monotonicMs();
-    if (this.readmission.isDue) {
-      void this.enterGroup();
-      return;
-    }
-    await this.node.start();
-    this.readmission.watchVote();
+    if (this.readmission.isDue) this.inBackground(this.enterGroup());
+    else await this.startNode();
   }
 
   /** With an empty store: bootstraps a new group or rejoins the existing one. */
   private async enterGroup(): Promise<void> {
+    await this.readmission.awaitAdmission();
+    if (!this.stopped) await this.startNode();
+  }
+
+  private async startNode(): Promise<void> {
     try {
-      await this.readmission.awaitAdmission();
-      if (this.stopped) return;
       await this.node.start();
-      this.readmission.watchVote();
     } catch (error) {
-      if (!this.stopped) this.host.log.error({ error: textOf(error) }, 'failed to join the controller group');
+      if (codeOf(error) !== 'CORRUPT' || this.options.storage !== undefined) throw error;
+      return this.onDamage(error);
     }
+    this.damage.finding = undefined;
+    this.readmission.watchVote();
+  }
+
+  private onDamage(cause: unknown): void {
+    const path = this.storePath();
+    // Without the hint, which is for a Raft node that cannot replace its store.
+    const finding = (this.damage.finding = (cause as RaftError).message.replace(/\W+this node must not.*/s, ''));
+    if (this.group.peers.length === 1) {
+      const hint = `move ${path} away and start again: the controller adopts the running brokers, or takes a backup with mqadmin restoreControllerState`;
+      throw new ControllerError('STORE_DAMAGED', `${finding}; there is no other controller`, { hint, cause });
+    }
+    this.host.log.error({ path, reason: finding }, 'the Raft store is damaged; it will be copied from the leader');
+    this.inBackground(this.replaceStore(path));
+  }
+
+  /** Without a leader the damaged store may be the best copy that is left, so it stays in place until there is one. */
+  private async replaceStore(path: string): Promise<void> {
+    const { files, clock, log } = this.host;
+    await this.readmission.awaitLeader();
+    if (this.stopped) return;
+    this.readmission.markJoining();
+    log.warn({ keptIn: setAsideStore(files, path, clock.wallMs()) }, 'set the damaged Raft store aside');
+    this.damage.finding = undefined;
+    this.damage.replacements += 1;
+    await this.restart();
+  }
+
+  private inBackground(work: Promise<void>): void {
+    work.catch((error: unknown) => {
+      if (!this.stopped) this.host.log.error({ error: textOf(error) }, 'failed to join the controller group');
+      this.restartSoon();
+    });
   }
 
   /** Closes the connections to other controllers and stops the Raft node. */
@@ -199,7 +239,8 @@ export class RaftConsensus implements Consensus {
   }
 
   metrics(): readonly Metric[] {
-    return logMetrics(this.operations, this.host.files, controllerStorePath(this.config, this.host.machine.homeDir));
+    const path = controllerStorePath(this.config, this.host.machine.homeDir);
+    return [...logMetrics(this.operations, this.host.files, path), ...damageMetrics(this.damage)];
   }
 
   readIndex(timeoutMs?: number): Promise<void> {
@@ -207,8 +248,11 @@ export class RaftConsensus implements Consensus {
   }
 
   /** The local Raft node's status. Sends no request. */
-  status(): RaftStatus {
-    return this.node.status();
+  status(): RaftStatus & Pick<ConsensusStatus, 'problem'> {
+    const status = this.node.status();
+    const isWaiting = this.readmission.isJoining && status.lastIndex === 0;
+    const problem = this.damage.finding ?? (isWaiting ? 'its store is empty; it waits for readmission' : undefined);
+    return problem === undefined ? status : { ...status, problem };
   }
 
   onRoleChange(listener: (status: ConsensusStatus) => void): () => void {
@@ -235,11 +279,10 @@ export class RaftConsensus implements Consensus {
     try {
       await this.node.stop();
       if (this.stopped) return;
-      this.startedMs = this.host.clock.monotonicMs();
       // The new node replays its snapshot and log.
       this.machine.restore(this.blank);
       this.node = this.compose();
-      await this.node.start();
+      await this.start();
       if (this.stopped) await this.node.stop();
     } catch (error) {
       this.host.log.error({ error: textOf(error) }, 'failed to restart the Raft node');

@@ -79,16 +79,27 @@ export class Readmission {
   /** Resolves when Raft may start: a majority is bootstrapping, or the leader has readmitted this node. */
   async awaitAdmission(): Promise<void> {
     if (!this.joining && (await this.isBootstrapping())) return;
-    if (!this.joining) {
-      this.joining = true;
-      this.host.files.replace(this.deps.markerPath, 'this controller is rejoining its group\n');
-    }
+    if (!this.joining) this.markJoining();
     if (!this.deps.isBlank()) return;
     for (let response: Verdict; !this.stopped; await this.pause(RETRY_MS)) {
       response = await this.requestAdmission(true);
       if (response === 'founder') return this.settle();
       this.warnOnce('the store of this controller is empty, but its group has a log; waiting for readmission');
       if (response === 'in') return;
+    }
+  }
+
+  /** From now on this controller cannot bootstrap a group, also after a restart. @throws HostError */
+  markJoining(): void {
+    this.host.files.replace(this.deps.markerPath, 'this controller is rejoining its group\n');
+    this.joining = true;
+  }
+
+  /** Resolves when another controller says that it leads the group, or this one has stopped. */
+  async awaitLeader(): Promise<void> {
+    while (!this.stopped && !(await this.queryAll()).some((response) => response?.isLeader === true)) {
+      this.warnOnce('the store of this controller is damaged; waiting until the other controllers have a leader');
+      await this.pause(RETRY_MS);
     }
   }
 
@@ -99,9 +110,11 @@ export class Readmission {
       const responses = (await this.queryAll()).filter((response) => response !== undefined);
       // During a move from etcd: that group cannot admit this controller, and a second group must not start beside it.
       const external = responses.find(({ consensus }) => consensus !== undefined);
+      // The log of a damaged or rejoining controller was not empty.
+      const empty = responses.filter(({ consensusProblem }) => consensusProblem === undefined);
       if (external !== undefined) this.warnOnce(`waiting until ${external.selfId} stops using ${external.consensus}`);
       else if (responses.some(({ lastIndex = 0 }) => lastIndex > 0)) return false;
-      else if (responses.length + 1 >= majority) return true;
+      else if (empty.length + 1 >= majority) return true;
       else if (tries === TRIES_BEFORE_WARNING)
         this.warnOnce('this controller has no store yet and is waiting for peers to bootstrap the group');
       await this.pause(BEGIN_RETRY_MS);
@@ -113,6 +126,7 @@ export class Readmission {
   watchVote(): void {
     if (this.stopped) return;
     let checks = 0;
+    this.cancel();
     this.cancel = this.host.timers.every(RETRY_MS, () => {
       const { voters } = this.deps.membership.status().configuration;
       if (!voters.includes(this.deps.group.selfId)) {

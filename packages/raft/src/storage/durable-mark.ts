@@ -1,4 +1,5 @@
 import type { Checksums, Files, OpenFile } from '@batonmq/host';
+import { isDamage } from './level-files';
 import { readU64, writeU64 } from './u64';
 
 const BYTES = 12;
@@ -22,8 +23,15 @@ export class DurableMark {
 
   /** @returns 0 if there is no valid mark @throws HostError */
   read(): number {
-    const bytes = this.files.readAll(this.path);
-    const isValid = bytes?.length === BYTES && bytes.readUInt32BE(0) === this.checksums.crc32(bytes.subarray(4));
+    let bytes: Buffer | undefined;
+    try {
+      bytes = this.files.readAll(this.path);
+    } catch (error) {
+      if (!isDamage(error)) throw error;
+      this.files.removeTree(this.path);
+    }
+    if (bytes?.length !== BYTES) return 0;
+    const isValid = bytes.readUInt32BE(0) === this.checksums.crc32(bytes.subarray(4));
     return isValid ? readU64(bytes, 4) : 0;
   }
 

@@ -12,7 +12,7 @@ import { readU64, writeU64 } from './u64';
  *     "s"                  the snapshot's record
  *     "t" | index u64 | n u32    a piece of the snapshot's data
  *     "v"                  version of this format
- *     "w"                  the last batch: its number, and the log's last index after it
+ *     "w"                  the last batch: its number, the log's last index after it, and the version again
  */
 export const Key = {
   base: Buffer.from('b'),
@@ -98,7 +98,12 @@ export class LevelFormat {
   }
 
   encodeLastBatch(record: LastBatch): Buffer {
-    return this.encodeRecord(record);
+    return this.encodeRecord({ ...record, version: FORMAT_VERSION });
+  }
+
+  /** The format that wrote the last batch. Unlike the key "v", it has a checksum. */
+  versionOf(lastBatch: Buffer): unknown {
+    return this.decodeRecord(lastBatch, 'the record of the last batch')['version'];
   }
 
   decodeLastBatch(value: Buffer): LastBatch {

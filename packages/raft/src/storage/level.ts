@@ -6,6 +6,7 @@ import { check } from '../validation';
 import { corrupt } from './corrupt';
 import { DurableMark } from './durable-mark';
 import { RunFormat } from './entry-run';
+import { checkFiles, isDamage } from './level-files';
 import { FORMAT_VERSION, Key, LevelFormat, SNAPSHOT_PIECE_BYTES, type SnapshotRecord } from './level-format';
 import type { RaftStorage } from './storage';
 
@@ -23,6 +24,7 @@ export class LevelStorage implements RaftStorage {
   private readonly format: LevelFormat;
   private readonly runs: RunFormat;
   private readonly mark: DurableMark;
+  private readonly files = nodeHost(silentLog).files;
   private batches = 0;
   private hardState: HardState = { term: 0, votedFor: undefined };
   private db: Level<Buffer, Buffer> | undefined;
@@ -41,10 +43,11 @@ export class LevelStorage implements RaftStorage {
     const checksums = options.checksums ?? nodeChecksums;
     this.format = new LevelFormat(checksums);
     this.runs = new RunFormat(checksums);
-    this.mark = new DurableMark(nodeHost(silentLog).files, checksums, `${directory}/DURABLE`);
+    this.mark = new DurableMark(this.files, checksums, `${directory}/DURABLE`);
   }
 
   async open(): Promise<Recovered> {
+    const logs = this.readLogs();
     const db = new Level<Buffer, Buffer>(this.directory, {
       ...BINARY,
       compression: false,
@@ -61,7 +64,29 @@ export class LevelStorage implements RaftStorage {
       return await this.recover(db);
     } catch (error) {
       await this.close();
-      throw codeOf(error) === 'LEVEL_CORRUPTION' ? corrupt(textOf(error), error) : error;
+      // A damaged key or length can also fail in the decoders.
+      const isCorrupt = codeOf(error) === 'CORRUPT' || error instanceof RangeError || isDamage(error);
+      if (!isCorrupt) throw error;
+      this.keepLogs(logs);
+      throw codeOf(error) === 'CORRUPT' ? error : corrupt(textOf(error), error);
+    }
+  }
+
+  private readLogs(): Map<string, Buffer> {
+    try {
+      return checkFiles(this.files, this.directory);
+    } catch (error) {
+      throw codeOf(error) === 'CORRUPT' ? error : this.openError(error);
+    }
+  }
+
+  /** Keeps the write-ahead logs as they were before LevelDB dropped their damaged parts. */
+  private keepLogs(logs: Map<string, Buffer>): void {
+    try {
+      for (const [name, bytes] of logs)
+        if (bytes.length > 0) this.files.replace(`${this.directory}/${name}.damaged`, bytes);
+    } catch {
+      // The damage is what the caller must hear of.
     }
   }
 
@@ -71,7 +96,7 @@ export class LevelStorage implements RaftStorage {
     if (codeOf(cause) === 'LEVEL_LOCKED') {
       return new RaftError('LOCKED', `${this.directory} is in use by another process`, { cause: error });
     }
-    if (codeOf(cause) === 'LEVEL_CORRUPTION') return corrupt(reason, error);
+    if (isDamage(cause)) return corrupt(reason, error);
     return new RaftError('STORAGE', `cannot open ${this.directory}: ${reason}`, { cause: error });
   }
 
@@ -79,6 +104,8 @@ export class LevelStorage implements RaftStorage {
     const version = await db.get(Key.version);
     if (version === undefined) await db.put(Key.version, Buffer.from([FORMAT_VERSION]), { sync: true });
     else if (version[0] !== FORMAT_VERSION) {
+      const last = await db.get(Key.lastBatch);
+      if (last !== undefined && this.format.versionOf(last) === FORMAT_VERSION) throw corrupt('its version changed');
       throw new RaftError('STORAGE', `${this.directory} has format ${version[0]}, this is for ${FORMAT_VERSION}`, {
         hint: 'open it with the version that wrote it, save a snapshot there, and restore that into an empty directory',
       });

@@ -5,7 +5,7 @@ import type { Check, Finding } from '../finding';
 export const etcd: Check = ({ controllers }) => {
   const responding = controllers.filter(({ metadata }) => metadata !== undefined);
   const onRaft = responding.filter(({ metadata }) => metadata?.consensus === undefined);
-  const failing = responding.filter(({ metadata }) => metadata?.consensusProblem !== undefined);
+  const failing = responding.filter((one) => !onRaft.includes(one) && one.metadata?.consensusProblem !== undefined);
   if (onRaft.length > 0 && onRaft.length < responding.length) {
     return [
       {
@@ -30,7 +30,7 @@ export const etcd: Check = ({ controllers }) => {
   }));
 };
 
-/** Reports unreachable controllers and a missing leader. */
+/** Reports unreachable controllers, damaged Raft stores and a missing leader. */
 export const quorum: Check = ({ controllers, replicaGroups }) => {
   if (controllers.length === 0) return [];
   const unreachable = controllers.filter(({ problem }) => problem !== undefined);
@@ -46,6 +46,16 @@ export const quorum: Check = ({ controllers, replicaGroups }) => {
         : `${living} of ${controllers.length} are up and ${usesEtcd ? 'one is needed' : `the quorum is ${needed}`}: elections cannot survive another failure`,
     remedy: usesEtcd ? 'start it again' : 'start it again with the same controllerStorePath',
   }));
+  for (const { address, metadata } of usesEtcd ? [] : controllers)
+    if (metadata?.consensusProblem !== undefined)
+      findings.push({
+        key: `store of ${address}`,
+        what: `the controller ${address} does not vote: ${metadata.consensusProblem}`,
+        why: 'the controller group tolerates fewer failures',
+        remedy:
+          'start the other controllers, from which it copies the store; if most stores are lost, see "Lost controller quorum" in docs/operations.md',
+        explains: [`leader of ${address}`],
+      });
   if (replicaGroups === undefined && !controllers.some(({ metadata }) => metadata?.isLeader))
     findings.unshift({
       key: 'active controller',

@@ -57,7 +57,7 @@ function Controllers({ controllers }: Topology) {
   return (
     <Card title={usesEtcd ? t('Controllers on etcd') : t('Controllers')}>
       {failing.length > 0 && (
-        <Notice tone="warning" title={t('Controllers that cannot use etcd')}>
+        <Notice tone="warning" title={t('Controllers that cannot use their store')}>
           {failing.map(({ address, consensusProblem }) => (
             <p key={address}>
               {address}: {consensusProblem}

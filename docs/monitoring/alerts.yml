@@ -66,7 +66,8 @@ groups:
         expr: batonmq_storage_damaged_ranges > 0
         for: 1m
         labels: { severity: critical }
-        annotations: { summary: 'no replica has repaired the commit log of {{ $labels.instance }}: run mqadmin doctor' }
+        annotations:
+          { summary: 'no replica has repaired the damaged messages of {{ $labels.instance }}: run mqadmin doctor' }
       - alert: BatonMQDiskCorruptsData
         expr: increase(batonmq_storage_repairs_total[1h]) > 0
         labels: { severity: warning }

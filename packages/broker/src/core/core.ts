@@ -42,6 +42,7 @@ import { MetadataSync } from './metadata-sync';
 import { storeOptions } from './engine-options';
 import { PutHooks } from './put-hooks';
 import { Checkpointer } from './checkpointer';
+import type { DamagedQueue } from './damaged-queue';
 import { Queues } from './queues';
 import { replicaGroupOf } from './replica-group';
 import { Tenants } from './tenants';
@@ -111,6 +112,8 @@ export class BrokerCore implements Lifecycle {
    * Undefined until those below the commit log offset `logEnd` are known.
    */
   timersPendingFrom: (logEnd: number) => number | undefined = () => Infinity;
+  /** The damaged queues outside the store, for operators. */
+  damagedQueues: () => readonly DamagedQueue[] = () => [];
   /** Hooks that validate or redirect a message before it is stored. */
   readonly putHooks = new PutHooks();
   /** The progress that slaves sync from their master. */
@@ -246,7 +249,8 @@ export class BrokerCore implements Lifecycle {
   async start(): Promise<void> {
     this.replication?.checkIdentity();
     await this.store.takeLock();
-    if (!this.store.wasOurs) unseal(this.host, this.tables.directory);
+    const sealed = [this.tables.directory, storePaths(this.config).compaction];
+    if (!this.store.wasOurs) for (const directory of sealed) unseal(this.host, directory);
     this.tables.open();
     // Topics come first: store recovery needs their queue types.
     this.metadata.load();

@@ -34,8 +34,10 @@ export const damage = object({
       messages: list(object({ topic: string, queueId: number, from: number, to: number })),
     }),
   ),
+  /** The messages below queue offset `to` are not served. */
+  queues: list(object({ topic: string, queueId: number, to: number })),
 });
-/** Corrupt ranges `[from, to)` of a broker's commit log. */
+/** Corrupt ranges `[from, to)` of a broker's commit log, and its damaged compacted queues. */
 export type Damage = Decoded<typeof damage>;
 
 export const epochCache = object({

@@ -81,7 +81,7 @@ export const GetQueueEnds = defineRequest({
   permissions: [readCluster],
 });
 
-/** BatonMQ extension: the corrupt ranges that a broker knows in its commit log, at most 16. */
+/** BatonMQ extension: the corrupt ranges that a broker knows in its commit log, at most 16, and its damaged compacted queues. */
 export const GetDamage = defineRequest({
   code: RequestCode.GET_DAMAGE,
   response: { body: jsonBody(damage) },
@@ -90,10 +90,10 @@ export const GetDamage = defineRequest({
   permissions: [readCluster],
 });
 
-/** BatonMQ extension: gives up the messages of the corrupt range that begins at `offset`, on this broker. */
+/** BatonMQ extension: gives up the messages of the corrupt range that begins at `offset`, or else of a compacted queue, on this broker. */
 export const GiveUpDamage = defineRequest({
   code: RequestCode.GIVE_UP_DAMAGE,
-  header: { offset: int64() },
+  header: { offset: optional(int64()), topic: optional(text()), queueId: optional(int32()) },
   servedBy: 'broker',
   retry: 'never',
   permissions: [updateCluster],

@@ -45,15 +45,22 @@ export const disk: Check = ({ brokers }) =>
 export const corruption: Check = ({ brokers }) =>
   brokers.flatMap(({ address, status }): Finding[] => {
     const ranges = Number(status?.get('damagedCommitLogRanges') ?? 0);
-    if (ranges === 0) return [];
-    return [
-      {
-        key: `commit log of ${address}`,
-        what: `the commit log of ${address} has ${ranges} corrupt ${ranges === 1 ? 'range' : 'ranges'}`,
-        why: 'the messages there cannot be read from this broker',
-        remedy: `start the other replicas, from which it repairs itself; if none has the messages, see mqadmin listDamage -b ${address}`,
-      },
-    ];
+    const queues = status?.get('damagedCompactedQueues') ?? '';
+    const why = 'the messages there cannot be read from this broker';
+    const remedy = `start the other replicas, from which it repairs itself; if none has the messages, see mqadmin listDamage -b ${address}`;
+    const inLog = {
+      key: `commit log of ${address}`,
+      what: `the commit log of ${address} has ${ranges} corrupt ${ranges === 1 ? 'range' : 'ranges'}`,
+    };
+    const inQueues = {
+      key: `compacted queues of ${address}`,
+      what: `${address} has damaged compacted queues: ${queues}`,
+    };
+    return [...(ranges > 0 ? [inLog] : []), ...(queues === '' ? [] : [inQueues])].map((one) => ({
+      ...one,
+      why,
+      remedy,
+    }));
   });
 
 const CLOCK_MS = 5000;

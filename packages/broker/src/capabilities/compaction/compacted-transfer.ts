@@ -30,7 +30,7 @@ export async function transferCompacted(
   master: TransferSource,
 ): Promise<void> {
   const startOf = ({ topic, queueId }: QueueCopy): number => store.minOffsetInQueue(topic, queueId);
-  const incomplete = copies.filter((copy) => (marks.syncedOf(copy.name) ?? 0) < startOf(copy));
+  const incomplete = copies.filter((copy) => !copy.queue.isDamaged && (marks.syncedOf(copy.name) ?? 0) < startOf(copy));
   if (incomplete.length === 0) return;
   // Without a checkpoint on disk, a restart would trust a partial copy.
   marks.write();
@@ -38,7 +38,7 @@ export async function transferCompacted(
   for (const copy of incomplete) {
     const start = startOf(copy);
     while (copy.position < start) {
-      const { records, next } = await pull(master, copy);
+      const { records, next } = await pullPage(master, copy);
       if (!copier.isOpen(copy)) break;
       copy.queue.append(records, start);
       copy.position = next > copy.position ? Math.min(next, start) : start;
@@ -53,22 +53,31 @@ export async function transferCompacted(
 
 /**
  * Serves a replica's pull regardless of `perm`, `brokerPermission` and `readQueueNums`: pausing consumers must not keep
- * a new replica out of the SyncStateSet.
+ * a new replica out of the SyncStateSet. A slave serves it too, for the repair of other replicas.
  * @returns undefined for any other request
  */
 export function serveCompacted(
-  { role, topics, queues, snapshots }: Pick<BrokerCore, 'role' | 'topics' | 'queues' | 'snapshots'>,
+  { role, topics, queues, snapshots, store, admission }: BrokerCore,
+  copier: QueueCopier,
   request: RemotingCommand,
 ): Response | undefined {
   const { code, header, response } = Requests.PullMessage;
   if (request.code !== code || header.field(request, 'consumerGroup') !== GROUP) return undefined;
-  if (!role.isMaster || !snapshots.access.allows(request)) return undefined;
+  if (!snapshots.access.allows(request)) return undefined;
   const { topic, queueId, queueOffset } = header.of(request);
   const config = topics.get(topic);
   if (config === undefined || !isCompactedTopic(config)) return undefined;
   if (queueId < 0 || queueId >= Math.max(config.readQueueNums, config.writeQueueNums)) return undefined;
   const found = queues.getMessages(topic, queueId, queueOffset, PAGE_MESSAGES, PAGE_BYTES);
   const { nextBeginOffset, minOffset, maxOffset } = found;
+  // The caller takes an empty page for the end of the queue.
+  const end = Math.max(store.maxOffsetInQueue(topic, queueId), role.isMaster ? 0 : queueOffset + 1);
+  const isBehind = found.count === 0 && copier.open(topic, queueId).position < end;
+  if (found.status === 'DAMAGED' || isBehind || (!role.isMaster && admission.needsTransfer))
+    return {
+      code: ResponseCode.SYSTEM_ERROR,
+      remark: `this replica's copy of ${topic}:${queueId} is damaged or incomplete`,
+    };
   return {
     code: found.count > 0 ? ResponseCode.SUCCESS : ResponseCode.PULL_NOT_FOUND,
     header: response.header.encode({ suggestWhichBrokerId: 0, nextBeginOffset, minOffset, maxOffset }),
@@ -76,9 +85,10 @@ export function serveCompacted(
   };
 }
 
-async function pull(
+/** Pulls the next compacted messages. If there are none, `next` is not above `position`. @throws BrokerError; RemotingError */
+export async function pullPage(
   master: TransferSource,
-  { topic, queueId, position }: QueueCopy,
+  { topic, queueId, position }: Pick<QueueCopy, 'topic' | 'queueId' | 'position'>,
 ): Promise<{ records: Buffer; next: number }> {
   const request = Requests.PullMessage.request({
     ...{

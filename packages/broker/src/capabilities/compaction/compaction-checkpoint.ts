@@ -1,5 +1,5 @@
 import type { CompactedQueue } from './files/compacted-queue';
-import type { JsonFile } from '../../core/metadata/json-file';
+import type { SealedFile } from '../../core/metadata/sealed-file';
 
 /** Queue offsets by `topic_queueId`. */
 type Offsets = Record<string, number>;
@@ -11,8 +11,10 @@ export interface CopiedQueue {
   readonly position: number;
 }
 
-/** BatonMQ's own member of the file; Java brokers drop it. */
+/** BatonMQ's own members of the file; Java brokers drop them. */
 const SYNCED = 'batonSyncedOffsets';
+const COUNTS = 'batonSyncedCounts';
+const DAMAGED = 'batonDamagedQueues';
 
 /**
  * How far each queue is compacted, and how far its files can be trusted after a restart: they are synced and the log is
@@ -24,11 +26,15 @@ export class CompactionCheckpoint {
   isForeign = false;
   private compacted: Offsets = {};
   private synced: Offsets = {};
+  /** Each queue has at least this many messages below its synced offset. With fewer, it is damaged. */
+  private counts: Offsets = {};
+  private damaged = new Set<string>();
   /** Becomes `synced` once the files are synced and the log is durable up to `logEnd`. */
-  private next: { readonly logEnd: number; readonly offsets: Offsets; isSynced: boolean } | undefined;
+  private next:
+    { readonly logEnd: number; readonly offsets: Offsets; readonly counts: Offsets; isSynced: boolean } | undefined;
   private isChanged = false;
 
-  constructor(private readonly file: JsonFile) {}
+  constructor(private readonly file: SealedFile) {}
 
   /** @throws BrokerError METADATA_UNREADABLE */
   load(): void {
@@ -36,6 +42,44 @@ export class CompactionCheckpoint {
     this.isForeign = saved !== undefined && !(SYNCED in saved);
     this.compacted = { ...(saved?.['queueOffsetMap'] as Offsets | undefined) };
     this.synced = { ...(saved?.[SYNCED] as Offsets | undefined) };
+    this.counts = { ...(saved?.[COUNTS] as Offsets | undefined) };
+    this.damaged = new Set(saved?.[DAMAGED] as string[] | undefined);
+  }
+
+  countOf(name: string): number {
+    return this.counts[name] ?? 0;
+  }
+
+  /** Call before messages are removed from a queue. Synced immediately. */
+  reduceCount(name: string, by: number): void {
+    for (const counts of [this.counts, this.next?.counts ?? {}])
+      if (name in counts) counts[name] = Math.max(0, (counts[name] ?? 0) - by);
+    this.write();
+  }
+
+  isDamaged(name: string): boolean {
+    return this.damaged.has(name);
+  }
+
+  /** Synced immediately. */
+  setDamaged(name: string): void {
+    this.damaged.add(name);
+    this.write();
+  }
+
+  /** The queue has new, durable files with `count` messages, which are all those below `offset`. Synced immediately. */
+  setRepaired(name: string, offset: number, count: number): void {
+    this.forgetPending(name);
+    delete this.compacted[name];
+    this.synced[name] = offset;
+    this.counts[name] = count;
+    this.damaged.delete(name);
+    this.write();
+  }
+
+  private forgetPending(name: string): void {
+    delete this.next?.offsets[name];
+    delete this.next?.counts[name];
   }
 
   syncedOf(name: string): number | undefined {
@@ -53,9 +97,14 @@ export class CompactionCheckpoint {
 
   /** Synced immediately: a new topic of this name must not inherit the offsets. */
   removeTopic(topic: string): void {
-    const names = Object.keys(this.synced).filter((name) => name.slice(0, name.lastIndexOf('_')) === topic);
+    const names = [...Object.keys(this.synced), ...this.damaged].filter(
+      (name) => name.slice(0, name.lastIndexOf('_')) === topic,
+    );
     if (names.length === 0) return;
-    for (const name of names) for (const offsets of [this.compacted, this.synced]) delete offsets[name];
+    for (const name of names) {
+      for (const offsets of [this.compacted, this.synced, this.counts]) delete offsets[name];
+      this.damaged.delete(name);
+    }
     this.next = undefined;
     this.write();
   }
@@ -63,18 +112,26 @@ export class CompactionCheckpoint {
   /** Stops trusting a queue's files from `offset` on. Synced immediately if the file claims more. */
   lower(name: string, offset: number): void {
     const before = this.synced[name] ?? offset;
-    if (this.next !== undefined) delete this.next.offsets[name];
+    this.forgetPending(name);
+    if (before > offset) delete this.counts[name];
     this.synced[name] = Math.min(before, offset);
     if (this.compactedOf(name) >= offset) this.setCompacted(name, offset - 1);
     if (before > offset) this.write();
   }
 
   /** Writes the checkpoint. @param raised offsets up to which queues have been synced since */
-  write(raised: Offsets = {}): void {
+  write(raised: Offsets = {}, counted: Offsets = {}): void {
+    const counts = { ...this.counts, ...counted };
     const synced = { ...this.synced };
     for (const [name, offset] of Object.entries(raised)) synced[name] = Math.max(offset, synced[name] ?? 0);
     this.isChanged = true;
-    this.file.write({ queueOffsetMap: this.compacted, [SYNCED]: synced });
+    this.file.write({
+      queueOffsetMap: this.compacted,
+      [SYNCED]: synced,
+      [COUNTS]: counts,
+      [DAMAGED]: [...this.damaged],
+    });
+    this.counts = counts;
     this.synced = synced;
     this.isChanged = false;
   }
@@ -82,7 +139,7 @@ export class CompactionCheckpoint {
   /** Writes the pending checkpoint if the log is durable up to its end, and prepares the next one. */
   async save(safeEnd: number, logEnd: number, queues: readonly CopiedQueue[]): Promise<void> {
     if (this.next?.isSynced === true && this.next.logEnd <= safeEnd) {
-      this.write(this.next.offsets);
+      this.write(this.next.offsets, this.next.counts);
       this.next = undefined;
     } else if (this.isChanged) this.write();
     if (this.next === undefined) await this.prepare(logEnd, queues);
@@ -90,10 +147,14 @@ export class CompactionCheckpoint {
 
   /** Syncs the queues for the next checkpoint. @param logEnd all their messages lie below this log offset */
   async prepare(logEnd: number, queues: readonly CopiedQueue[]): Promise<void> {
-    const grown = queues.filter(({ name, position }) => position > (this.synced[name] ?? 0));
+    const grown = queues.filter(
+      ({ name, position, queue }) =>
+        !queue.isDamaged && (position > (this.synced[name] ?? 0) || queue.count > this.countOf(name)),
+    );
     if (grown.length === 0) return;
     const offsets = Object.fromEntries(grown.map(({ name, position }) => [name, position]));
-    const next = { logEnd, offsets, isSynced: false };
+    const counts = Object.fromEntries(grown.map(({ name, queue }) => [name, queue.count]));
+    const next = { logEnd, offsets, counts, isSynced: false };
     this.next = next;
     try {
       for (const { queue } of grown) await queue.sync();

@@ -2,9 +2,10 @@ import { CompactedQueues } from './files/compacted-queues';
 import { brokerConfig, part, storePaths } from '@batonmq/config';
 import { ResponseCode } from '@batonmq/remoting';
 import { capability } from '../../capability';
-import { JsonFile } from '../../core/metadata/json-file';
+import { SealedFile } from '../../core/metadata/sealed-file';
 import { Compactor } from './compactor';
 import { QueueCopier } from './queue-copier';
+import { QueueRepair } from './queue-repair';
 import { serveCompacted, transferCompacted } from './compacted-transfer';
 import { compactedQueueIds, hasKeys, isCompactedTopic } from './compacted-topics';
 import { CompactionCheckpoint } from './compaction-checkpoint';
@@ -28,11 +29,13 @@ export const compaction = capability(keys, (core, settings) => {
   if (!settings.enableCompaction) return {};
   const { host, store, topics, queues, putHooks, checkpointer } = core;
   const { compaction: directory } = storePaths(core.config);
-  const marks = new CompactionCheckpoint(new JsonFile(host, `${directory}/position-checkpoint`));
+  const marks = new CompactionCheckpoint(new SealedFile(host, `${directory}/position-checkpoint`));
   const files = new CompactedQueues(host, directory, settings);
   const isCompacted = (topic: string): boolean => isCompactedTopic(topics.get(topic));
   const queueIds = compactedQueueIds(topics);
-  const copier = new QueueCopier({ ...core, files, marks });
+  const copier = new QueueCopier({ ...core, files, marks, onDamage: () => repair.wake() });
+  const peers = async (): Promise<string[]> => (await core.replication?.replicasWith(store.log.minOffset())) ?? [];
+  const repair: QueueRepair = new QueueRepair({ ...core, copier, marks, peers });
   const compactor = new Compactor(host, files, marks, () => settings.maxOffsetMapSize);
 
   topics.attributes.allow('cleanup.policy', 'COMPACTION');
@@ -49,9 +52,15 @@ export const compaction = capability(keys, (core, settings) => {
   );
   checkpointer.add((safeEnd) => marks.save(safeEnd, store.dispatchedOffset(), copier.all()));
 
+  core.damagedQueues = () => repair.list();
+  core.runtimeInfo.add((): Record<string, string> => {
+    const names = repair.list().map(({ topic, queueId }) => `${topic}:${queueId}`);
+    return names.length === 0 ? {} : { damagedCompactedQueues: names.join(', ') };
+  });
+
   const neededFrom = ([topic, id]: readonly [string, number]): number =>
     store.logOffsetOf(topic, id, marks.syncedOf(`${topic}_${id}`) ?? 0);
-  core.requests.intercept((request) => serveCompacted(core, request));
+  core.requests.intercept((request) => serveCompacted(core, copier, request));
   core.admission.addTransfer('compacted messages', (master) => {
     const copies = queueIds().map((id) => copier.open(...id));
     return transferCompacted({ store, copier, marks }, copies, master);
@@ -84,6 +93,7 @@ export const compaction = capability(keys, (core, settings) => {
     },
     stop: async () => {
       for (const stop of stops.splice(0)) stop();
+      repair.stop();
       await compactor.stop();
       copyAll();
       await marks.prepare(store.dispatchedOffset(), copier.all());

@@ -5,11 +5,14 @@ import type { CompactionCheckpoint } from './compaction-checkpoint';
 
 /** Pause between steps, to yield to the event loop. */
 const PAUSE_MS = 1;
+/** A day, with the default compactionScheduleInternal. */
+const ROUNDS_PER_VERIFICATION = 96;
 
-/** Compacts one queue after the other, in small steps. */
+/** Compacts one queue after the other, in small steps. The first round and some later ones also verify them. */
 export class Compactor {
   private running: Promise<void> | undefined;
   private isStopped = false;
+  private rounds = 0;
 
   constructor(
     private readonly host: Pick<Host, 'timers' | 'log'>,
@@ -30,8 +33,10 @@ export class Compactor {
   }
 
   private async round(): Promise<void> {
+    const verifies = this.rounds++ % ROUNDS_PER_VERIFICATION === 0;
     for (const [name, queue] of [...this.files.all()]) {
       try {
+        if (verifies) await this.verify(queue);
         await this.compact(name, queue);
       } catch (error) {
         this.host.log.error({ queue: name, error: textOf(error) }, 'failed to compact queue; retrying next round');
@@ -48,8 +53,16 @@ export class Compactor {
         if (value !== before) this.marks.setCompacted(name, value);
         return;
       }
-      await new Promise<void>((resolve) => void this.host.timers.after(PAUSE_MS, resolve));
+      await this.pause();
       if (this.isStopped) return;
     }
+  }
+
+  private async verify(queue: CompactedQueue): Promise<void> {
+    for (const steps = queue.verify(); !this.isStopped && steps.next().done !== true;) await this.pause();
+  }
+
+  private pause(): Promise<void> {
+    return new Promise((resolve) => void this.host.timers.after(PAUSE_MS, resolve));
   }
 }

@@ -1,4 +1,5 @@
 import type { MessageStore } from '@batonmq/broker-store';
+import type { QueueObserver } from './files/compacted-queue';
 import type { CompactedQueues } from './files/compacted-queues';
 import { textOf, type Host } from '@batonmq/host';
 import type { Admission } from '../../core/admission/admission';
@@ -19,6 +20,8 @@ export interface QueueCopierDeps {
   readonly admission: Pick<Admission, 'needsTransfer'>;
   readonly files: CompactedQueues;
   readonly marks: CompactionCheckpoint;
+  /** Called when a queue turns out to be damaged, possibly in the middle of a read. */
+  readonly onDamage: () => void;
 }
 
 export interface QueueCopy extends CopiedQueue {
@@ -37,7 +40,17 @@ export class QueueCopier {
     return [...this.copies.values()];
   }
 
-  /** False once the topic has been deleted. */
+  damaged(): QueueCopy[] {
+    return this.all().filter(({ queue }) => queue.isDamaged);
+  }
+
+  /** Loads a queue whose files were replaced. @throws HostError */
+  reopen({ name, topic, queueId }: QueueCopy): void {
+    this.copies.delete(name);
+    this.open(topic, queueId);
+  }
+
+  /** False once the topic has been deleted, or the queue reopened. */
   isOpen(copy: QueueCopy): boolean {
     return this.copies.get(copy.name) === copy;
   }
@@ -47,12 +60,32 @@ export class QueueCopier {
     const name = `${topic}_${queueId}`;
     const known = this.copies.get(name);
     if (known !== undefined) return known;
-    const { files, marks } = this.deps;
-    const queue = files.load(topic, queueId, this.trustedEnd(topic, queueId, marks.syncedOf(name)));
-    marks.lower(name, queue.maxOffset);
+    const { files, marks, onDamage } = this.deps;
+    const synced = marks.syncedOf(name);
+    const trusted = this.trustedEnd(topic, queueId, synced);
+    const count = trusted === synced ? marks.countOf(name) : 0;
+    const observer = this.observerOf(name);
+    const queue = files.load(topic, queueId, trusted, { count, isDamaged: marks.isDamaged(name), observer });
+    if (queue.isDamaged) onDamage();
+    else marks.lower(name, queue.maxOffset);
     const copy = { name, topic, queueId, queue, position: queue.maxOffset };
     this.copies.set(name, copy);
     return copy;
+  }
+
+  private observerOf(name: string): QueueObserver {
+    const { host, marks, onDamage } = this.deps;
+    return {
+      onRemoving: (count) => marks.reduceCount(name, count),
+      onDamage: (reason) => {
+        host.log.error(
+          { queue: name, reason },
+          'compacted queue is damaged; refilling it from the log and the replicas',
+        );
+        onDamage();
+        marks.setDamaged(name);
+      },
+    };
   }
 
   /** Without a checkpoint, only those messages are kept that the log can no longer provide. */
@@ -65,18 +98,24 @@ export class QueueCopier {
   }
 
   /**
-   * The queue, after copying new messages to it. Those that are still not copied are read from the log.
+   * The queue, after copying new messages to it. Those that are still not copied are read from the log, and so are
+   * those of a damaged queue, as far as the log has them.
    * @throws HostError if it cannot be loaded
    */
   caughtUpQueue(topic: string, queueId: number): QueueSource {
     const { store } = this.deps;
     const hasBacklog = this.catchUp(topic, queueId);
     const { queue, position } = this.open(topic, queueId);
-    if (!hasBacklog) return queue;
     return {
-      minOffset: queue.minOffset,
-      get: (offset, ...limits) =>
-        offset < position ? queue.get(offset, ...limits) : store.getMessages(topic, queueId, offset, ...limits),
+      minOffset: queue.isDamaged ? 0 : queue.minOffset,
+      get: (offset, ...limits) => {
+        const copied = hasBacklog && offset >= position ? undefined : queue.get(offset, ...limits);
+        if (copied !== undefined && copied.status !== 'DAMAGED') return copied;
+        const logged = store.getMessages(topic, queueId, offset, ...limits);
+        if (copied === undefined) return logged;
+        const isExpired = offset < store.minOffsetInQueue(topic, queueId);
+        return { ...(isExpired ? copied : logged), minOffset: 0, maxOffset: logged.maxOffset };
+      },
     };
   }
 
@@ -93,6 +132,7 @@ export class QueueCopier {
   private copy(copy: QueueCopy): boolean {
     const { store, admission } = this.deps;
     const { topic, queueId, queue } = copy;
+    if (queue.isDamaged) return false;
     // Queues are append-only, so older messages must come from the master first.
     if (admission.needsTransfer && copy.position < store.minOffsetInQueue(topic, queueId)) return false;
     const end = store.maxOffsetInQueue(topic, queueId);
@@ -116,6 +156,7 @@ export class QueueCopier {
       const copy = this.copies.get(`${topic}_${queueId}`);
       if (copy === undefined || copy.position < store.maxOffsetInQueue(topic, queueId)) return undefined;
       const [last] = copy.queue.get(Math.max(0, copy.queue.maxOffset - 1), 1, 1).messages;
+      if (copy.queue.isDamaged) return undefined;
       if (last !== undefined) digest = (digest ^ host.checksums.crc32(last)) >>> 0;
     }
     return digest;
@@ -126,10 +167,14 @@ export class QueueCopier {
     const { store, marks } = this.deps;
     for (const copy of this.copies.values()) {
       const end = store.queueOffsetAt(copy.topic, copy.queueId, logEnd);
-      if (copy.position <= end) continue;
-      copy.position = end;
-      copy.queue.truncateTo(end);
-      marks.lower(copy.name, end);
+      if (copy.position <= end && !copy.queue.isDamaged) continue;
+      copy.position = Math.min(copy.position, end);
+      // First, or a crash would leave fewer messages than the checkpoint counts.
+      try {
+        marks.lower(copy.name, end);
+      } finally {
+        copy.queue.truncateTo(end);
+      }
     }
   }
 

@@ -5,7 +5,8 @@ import type { BrokerCore } from '../core';
 const LOCAL = { storage_type: 'local', storage_medium: 'disk' };
 
 /** Commit log and disk metrics (metrics.md 4). */
-export function storeMetrics({ store, host, config }: BrokerCore): Metric[] {
+export function storeMetrics(core: BrokerCore): Metric[] {
+  const { store, host, config } = core;
   const one = (name: string, help: string, read: () => number): Metric => ({
     ...{ name, kind: 'gauge', unit: 'bytes', help },
     read: () => [{ labels: LOCAL, value: read() }],
@@ -35,9 +36,9 @@ export function storeMetrics({ store, host, config }: BrokerCore): Metric[] {
       ...{
         name: 'batonmq_storage_damaged_ranges',
         kind: 'gauge',
-        help: 'corrupt commit log ranges that are not repaired',
+        help: 'corrupt commit log ranges and compacted queues that are not repaired',
       },
-      read: () => [{ labels: LOCAL, value: store.status().damagedRanges }],
+      read: () => [{ labels: LOCAL, value: store.status().damagedRanges + core.damagedQueues().length }],
     },
     {
       ...{ name: 'batonmq_storage_repairs_total', kind: 'counter', help: 'repaired commit log ranges and queue units' },

@@ -5,14 +5,23 @@ import type { BrokerCore } from '../../core/core';
 /** Each range takes a search of every queue. */
 const MAX_LISTED_RANGES = 16;
 
-/** Lists and gives up the damage in this broker's commit log (docs/decisions/0034-damage.md). */
-export function routeDamageRequests(router: RequestRouter, { store: { damage } }: Pick<BrokerCore, 'store'>): void {
+/** Lists and gives up the damage in this broker's commit log and compacted queues (docs/decisions/0034-damage.md). */
+export function routeDamageRequests(router: RequestRouter, core: Pick<BrokerCore, 'store' | 'damagedQueues'>): void {
+  const { damage } = core.store;
   router.handle(Requests.GetDamage, ({ reply }) => {
     const ranges = damage.ranges.slice(0, MAX_LISTED_RANGES);
-    return reply({}, { ranges: ranges.map((range) => ({ ...range, messages: damage.messagesIn(range) })) });
+    const queues = core.damagedQueues().map(({ topic, queueId, to }) => ({ topic, queueId, to }));
+    return reply({}, { ranges: ranges.map((range) => ({ ...range, messages: damage.messagesIn(range) })), queues });
   });
 
-  router.handle(Requests.GiveUpDamage, async ({ header: { offset } }) => {
+  router.handle(Requests.GiveUpDamage, async ({ header: { offset, topic, queueId } }) => {
+    if (offset === undefined) {
+      const queue = core.damagedQueues().find((one) => one.topic === topic && one.queueId === queueId);
+      if (queue === undefined)
+        throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `${topic}:${queueId} is not a damaged compacted queue`);
+      await queue.giveUp();
+      return { code: ResponseCode.SUCCESS };
+    }
     const range = damage.ranges.find(({ from }) => from === offset);
     if (range === undefined)
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `no damaged range begins at ${offset}; it may be repaired`);

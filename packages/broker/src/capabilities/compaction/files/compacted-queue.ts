@@ -1,4 +1,4 @@
-import { parentDirectory, type Files, type Logger } from '@batonmq/host';
+import { codeOf, parentDirectory, textOf, type Files, type Logger } from '@batonmq/host';
 import {
   startOffsetOf,
   type OpenFiles,
@@ -6,23 +6,39 @@ import {
   type GetStatus,
   type MessageFilter,
 } from '@batonmq/broker-store';
-import { CompactedSegment, fits, type CompactedLayout } from './compacted-segment';
+import { BrokerError } from '../../../errors';
+import { CompactedSegment, fits, type CompactedLayout, type SegmentHost, type StoredRecord } from './compacted-segment';
 import { KeyedRecord, eachKeyedRecord } from './keyed-record';
 import { OffsetMap } from './offset-map';
 
 /** Staging directory for the output of a compaction. */
 const WORK = 'compacting';
-/** Maximum units scanned per read. */
+/** Staging directory for the replacement of a damaged queue, and where the files that it replaced are kept. */
+const REFILL = 'replicating';
+const DAMAGED = 'damaged';
+/** Maximum records per read, and bytes that its filter may skip. */
 const MAX_UNITS = 800;
+const MAX_SKIPPED_BYTES = 4 << 20;
 /** Records scanned per compaction step. */
 const STEP_RECORDS = 500;
 
+/** What the owner of a queue records durably. The methods may throw HostError. */
+export interface QueueObserver {
+  onDamage(reason: string): void;
+  /** A compaction is about to remove this many messages. */
+  onRemoving(count: number): void;
+}
+
+const UNOBSERVED: QueueObserver = { onDamage: () => {}, onRemoving: () => {} };
+
 /**
  * A queue that retains the latest message of each key indefinitely, as copies of commit log records in separate files.
- * Compaction removes superseded messages and tombstones (empty bodies) from all segments except the newest.
+ * Compaction removes superseded messages and tombstones (empty bodies) from all segments except the newest. Every read
+ * is verified. Once damage is found, reads return DAMAGED, and the files stay as they are until they are replaced.
  * @source CompactionLog
  */
 export class CompactedQueue {
+  isDamaged = false;
   private segments: CompactedSegment[] = [];
   private truncations = 0;
   private hasUnsyncedDirs = true;
@@ -31,11 +47,20 @@ export class CompactedQueue {
   private readonly record = new KeyedRecord();
 
   constructor(
-    private readonly files: Files,
+    private readonly host: SegmentHost & { readonly log: Pick<Logger, 'warn'> },
     private readonly open: OpenFiles,
     private readonly layout: CompactedLayout,
-    private readonly log: Pick<Logger, 'warn'>,
+    private readonly observer = UNOBSERVED,
   ) {}
+
+  private get files(): Files {
+    return this.host.files;
+  }
+
+  /** Number of messages; 0 while that is unknown. */
+  get count(): number {
+    return this.needsReload ? 0 : countOf(this.segments);
+  }
 
   /** Queue offset of the first message; 0 if empty. */
   get minOffset(): number {
@@ -50,20 +75,58 @@ export class CompactedQueue {
   /**
    * Recovers the queue from its files.
    * @param synced queue offset up to which the data is durable; Infinity keeps everything found
+   * @param atLeast number of messages that it is known to have below `synced`
    * @throws HostError
    */
-  load(synced: number): void {
-    const { files, layout } = this;
-    for (const directory of [layout.log, layout.units]) files.removeTree(`${directory}/${WORK}`);
-    const starts = files.list(layout.log).map(startOffsetOf);
-    this.segments = starts.flatMap((start) => (start === undefined ? [] : [this.segment(layout, start)]));
+  load(synced: number, atLeast = 0): void {
+    this.unlessDamaged(() => this.recover(synced, atLeast));
+  }
+
+  private recover(synced: number, atLeast: number): void {
+    this.removeDirectories(WORK);
+    this.removeDirectories(REFILL);
+    this.segments = this.segmentsOnDisk();
     let last = -1;
-    for (const segment of [...this.segments]) {
+    for (const segment of this.segments) {
       segment.load(synced);
       // An interrupted compaction can leave both its input and its output.
-      if (segment.last <= last) this.remove(segment);
-      else segment.hideUpTo(last);
+      segment.hideUpTo(last);
       last = Math.max(last, segment.last);
+    }
+    if (this.count < atLeast)
+      throw new BrokerError('QUEUE_DAMAGED', `expected ${atLeast} messages in ${this.layout.log}, found ${this.count}`);
+    for (const segment of [...this.segments]) {
+      if (segment.isEmpty) this.remove(segment);
+      else segment.cutTail();
+    }
+  }
+
+  private segmentsOnDisk(): CompactedSegment[] {
+    const starts = this.files.list(this.layout.log).map(startOffsetOf);
+    return starts.flatMap((start) => (start === undefined ? [] : [this.segment(this.layout, start)]));
+  }
+
+  private layoutIn(name: string): CompactedLayout {
+    const { layout } = this;
+    return { ...layout, log: `${layout.log}/${name}`, units: `${layout.units}/${name}` };
+  }
+
+  private removeDirectories(name: string): void {
+    const { log, units } = this.layoutIn(name);
+    for (const directory of [log, units]) this.files.removeTree(directory);
+  }
+
+  /** @returns undefined if the queue is damaged, or `work` finds that it is */
+  private unlessDamaged<T>(work: () => T): T | undefined {
+    if (this.isDamaged) return undefined;
+    try {
+      this.reloadIfNeeded();
+      return work();
+    } catch (error) {
+      if (codeOf(error) !== 'QUEUE_DAMAGED' && codeOf(error) !== 'FILE_NOT_FOUND') throw error;
+      this.isDamaged = true;
+      this.observer.onDamage(textOf(error));
+      return undefined;
     }
   }
 
@@ -71,12 +134,12 @@ export class CompactedQueue {
     if (!this.needsReload) return;
     this.open.closeAll();
     this.hasUnsyncedDirs = true;
-    this.load(Infinity);
+    this.recover(Infinity, 0);
     this.needsReload = false;
   }
 
   private segment(layout: CompactedLayout, start: number): CompactedSegment {
-    return new CompactedSegment(this.files, this.open, layout, start);
+    return new CompactedSegment(this.host, this.open, layout, start);
   }
 
   private remove(segment: CompactedSegment): void {
@@ -91,10 +154,13 @@ export class CompactedQueue {
    * @throws HostError
    */
   append(records: Buffer, below = Infinity): void {
-    this.reloadIfNeeded();
+    this.unlessDamaged(() => this.appendAll(records, below));
+  }
+
+  private appendAll(records: Buffer, below: number): void {
     eachKeyedRecord(records, this.record, (record, bytes) => {
       if (record.base < this.maxOffset || record.base >= below) return;
-      if (record.key === '') this.log.warn({ queueOffset: record.base }, 'message without a key is not compacted');
+      if (record.key === '') this.host.log.warn({ queueOffset: record.base }, 'message without a key is not compacted');
       else this.addTo(this.segments, this.layout, record, bytes);
     });
   }
@@ -104,7 +170,10 @@ export class CompactedQueue {
     if (last?.append(bytes, record) === true) return;
     if (!fits(bytes, layout)) {
       const { size, base } = record;
-      this.log.warn({ size, queueOffset: base }, 'a message larger than compactionMappedFileSize is not compacted');
+      this.host.log.warn(
+        { size, queueOffset: base },
+        'a message larger than compactionMappedFileSize is not compacted',
+      );
       return;
     }
     last?.seal();
@@ -117,42 +186,44 @@ export class CompactedQueue {
 
   /** Removes messages with a queue offset >= `offset`, following a commit log truncation. @throws HostError */
   truncateTo(offset: number): void {
-    this.reloadIfNeeded();
-    if (offset >= this.maxOffset) return;
-    this.truncations += 1;
-    for (const segment of [...this.segments].reverse()) {
-      if (segment.last < offset) return;
-      segment.truncateFrom(offset);
-      if (segment.isEmpty && this.segments.length > 1) this.remove(segment);
-    }
+    this.unlessDamaged(() => {
+      if (offset < this.maxOffset) this.truncations += 1;
+      for (const segment of [...this.segments].reverse()) {
+        if (segment.last < offset) return;
+        segment.truncateFrom(offset);
+        if (segment.isEmpty && this.segments.length > 1) this.remove(segment);
+      }
+    });
   }
 
   /** Reads like `MessageStore.getMessages`, skipping offsets removed by compaction. */
   get(offset: number, maxCount: number, maxBytes: number, filter?: MessageFilter): GetResult {
-    this.reloadIfNeeded();
+    const result = this.unlessDamaged(() => this.read(offset, maxCount, maxBytes, filter));
+    const nothing = { messages: [], count: 0, bytes: 0, suggestPullingFromSlave: false };
+    return (
+      result ?? { status: 'DAMAGED', nextBeginOffset: offset, minOffset: 0, maxOffset: this.maxOffset, ...nothing }
+    );
+  }
+
+  private read(offset: number, maxCount: number, maxBytes: number, filter?: MessageFilter): GetResult {
     const { minOffset, maxOffset } = this;
     const messages: Buffer[] = [];
     let status: GetStatus = 'NO_MATCHED_MESSAGE';
-    let [bytes, units, next] = [0, 0, offset];
+    let [bytes, skippedBytes, units, next] = [0, 0, 0, offset];
     if (maxOffset === 0) status = 'NO_MESSAGE_IN_QUEUE';
     else if (offset === maxOffset) status = 'OFFSET_OVERFLOW_ONE';
     else if (offset > maxOffset) [status, next] = ['OFFSET_OVERFLOW_BADLY', maxOffset];
     else {
-      for (const segment of this.segments) {
-        if (segment.last < offset) continue;
-        const all = segment.from(offset, (unit) => {
-          const isFull = messages.length >= maxCount || (messages.length > 0 && bytes + unit.size > maxBytes);
-          if (isFull || units++ >= MAX_UNITS) return false;
-          next = unit.base + 1;
-          if (filter?.matchesTags?.(unit.tagsCode) === false) return true;
-          const { phy, size } = unit;
-          const record = segment.record({ phy, size });
-          if (filter?.matchesMessage?.(record, 0) === false) return true;
-          messages.push(record);
-          bytes += size;
-          return true;
-        });
-        if (!all) break;
+      for (const record of recordsFrom(this.segments, offset)) {
+        if (messages.length > 0 && bytes + record.size > maxBytes) break;
+        next = record.base + 1;
+        if (filter?.matchesTags?.(record.tagsCode) === false || filter?.matchesMessage?.(record.bytes, 0) === false) {
+          skippedBytes += record.size;
+        } else {
+          messages.push(record.bytes);
+          bytes += record.size;
+        }
+        if (messages.length >= maxCount || ++units >= MAX_UNITS || skippedBytes >= MAX_SKIPPED_BYTES) break;
       }
       if (messages.length > 0) status = 'FOUND';
     }
@@ -162,13 +233,13 @@ export class CompactedQueue {
 
   /** @throws HostError */
   async sync(): Promise<void> {
-    this.reloadIfNeeded();
+    this.unlessDamaged(() => {});
     for (const segment of this.segments) await segment.sync();
     if (!this.hasUnsyncedDirs) return;
     // Sync every ancestor directory up to the store root.
     for (
       let { log, units } = this.layout, up = 0;
-      up < 5;
+      up < (this.layout.log.endsWith(`/${REFILL}`) ? 6 : 5);
       up++, log = parentDirectory(log), units = parentDirectory(units)
     )
       for (const directory of new Set([log, units]))
@@ -184,7 +255,7 @@ export class CompactedQueue {
    * @throws HostError
    */
   async *compact(done: number, maxBytes: number): AsyncGenerator<void, number> {
-    this.reloadIfNeeded();
+    this.unlessDamaged(() => {});
     const { files, open, layout } = this;
     const old = this.segments.slice(0, -1);
     if (!old.some((segment) => segment.last > done)) return done;
@@ -194,8 +265,9 @@ export class CompactedQueue {
       if (record === undefined) yield;
       else if (record.base > done && !offsetMap.add(record.key, record.base)) break;
     }
-    const work = { ...layout, log: `${layout.log}/${WORK}`, units: `${layout.units}/${WORK}` };
-    for (const directory of [work.log, work.units]) files.removeTree(directory);
+    if (this.isDamaged) return done;
+    const work = this.layoutIn(WORK);
+    this.removeDirectories(WORK);
     const made: CompactedSegment[] = [];
     for (const record of this.recordsOf(old)) {
       if (record === undefined) yield;
@@ -203,36 +275,68 @@ export class CompactedQueue {
     }
     made.at(-1)?.seal();
     for (const segment of made) await segment.sync();
-    // The input was truncated during the compaction.
-    if (truncations !== this.truncations) return done;
+    if (truncations !== this.truncations || this.isDamaged) return done;
+    this.observer.onRemoving(countOf(old) - countOf(made));
     this.needsReload = true;
     // Replace in ascending order, so every retained record is in a new or a remaining old segment after a crash.
     const moved = made.map((segment) => segment.moveTo(layout));
     const names = new Set(moved.map((segment) => segment.start));
     for (const segment of old) if (!names.has(segment.start)) segment.remove();
     for (const directory of [layout.log, layout.units]) files.syncDir(directory);
-    for (const directory of [work.log, work.units]) files.removeTree(directory);
+    this.removeDirectories(WORK);
     open.closeAll();
     this.segments = [...moved, ...this.segments.slice(old.length)];
     this.needsReload = false;
     return offsetMap.last;
   }
 
-  /** Yields all visible records, and undefined where the caller should yield to the event loop. */
-  private *recordsOf(segments: readonly CompactedSegment[]): Generator<(KeyedRecord & { bytes: Buffer }) | undefined> {
-    for (const segment of segments) {
-      for (let offset = segment.first, more = segment.first >= 0; more;) {
-        const found: { phy: number; size: number; base: number }[] = [];
-        more = !segment.from(offset, ({ phy, size, base }) => found.push({ phy, size, base }) < STEP_RECORDS);
-        for (const unit of found) {
-          const bytes = segment.record(unit);
-          const record = new KeyedRecord();
-          record.read(bytes, 0, bytes.length);
-          yield Object.assign(record, { bytes });
-          offset = unit.base + 1;
-        }
-        yield undefined;
-      }
+  /** Reads everything, so that damage is found while other replicas are intact. Yields between steps. */
+  *verify(): Generator<void> {
+    // An open file can still be read after it was deleted.
+    this.open.closeAll();
+    for (const record of this.recordsOf([...this.segments])) if (record === undefined) yield;
+  }
+
+  /**
+   * Yields all visible records, and undefined where the caller should yield to the event loop. Ends early if the queue
+   * is truncated or damaged.
+   */
+  private *recordsOf(segments: readonly CompactedSegment[]): Generator<StoredRecord | undefined> {
+    const { truncations } = this;
+    const records = recordsFrom(segments, 0);
+    for (let count = 1; truncations === this.truncations; count++) {
+      const next = this.unlessDamaged(() => records.next());
+      if (next === undefined || next.done === true) return;
+      yield next.value;
+      if (count % STEP_RECORDS === 0) yield undefined;
+    }
+  }
+
+  /** An empty queue beside this one, for `replaceWith`. @throws HostError */
+  stage(): CompactedQueue {
+    this.open.closeAll();
+    this.removeDirectories(REFILL);
+    return new CompactedQueue(this.host, this.open, this.layoutIn(REFILL));
+  }
+
+  /** Appends the intact messages of this damaged queue to another, up to a queue offset. @throws HostError */
+  async salvage(target: CompactedQueue, below: number): Promise<void> {
+    for (const segment of this.segmentsOnDisk()) {
+      for (const { bytes } of segment.intact()) target.append(bytes, below);
+      await target.sync();
+    }
+  }
+
+  /** Durably puts the synced files of `staged` in place. The queue must then be loaded anew. @throws HostError */
+  replaceWith(staged: CompactedQueue): void {
+    const { files, layout } = this;
+    if (staged.isDamaged) throw new BrokerError('QUEUE_DAMAGED', `the new files in ${staged.layout.log} are damaged`);
+    const kept = this.layoutIn(DAMAGED);
+    this.open.closeAll();
+    this.removeDirectories(DAMAGED);
+    for (const kind of ['log', 'units'] as const) {
+      moveFiles(files, layout[kind], kept[kind]);
+      moveFiles(files, staged.layout[kind], layout[kind]);
     }
   }
 
@@ -242,4 +346,18 @@ export class CompactedQueue {
     for (const segment of [...this.segments]) this.remove(segment);
     for (const directory of [this.layout.log, this.layout.units]) this.files.removeTree(directory);
   }
+}
+
+const countOf = (segments: readonly CompactedSegment[]): number =>
+  segments.reduce((sum, { count, hidden }) => sum + count - hidden, 0);
+
+function* recordsFrom(segments: readonly CompactedSegment[], offset: number): Generator<StoredRecord, void> {
+  for (const segment of segments) if (segment.last >= offset) yield* segment.from(offset);
+}
+
+function moveFiles(files: Files, from: string, to: string): void {
+  files.makeDirs(to);
+  for (const name of files.list(from))
+    if (startOffsetOf(name) !== undefined) files.rename(`${from}/${name}`, `${to}/${name}`);
+  files.syncDir(to);
 }

@@ -1,6 +1,6 @@
 import type { Host } from '@batonmq/host';
 import { BATCH_UNIT_BYTES, OpenFiles } from '@batonmq/broker-store';
-import { CompactedQueue } from './compacted-queue';
+import { CompactedQueue, type QueueObserver } from './compacted-queue';
 
 const MAX_OPEN_FILES = 64;
 
@@ -18,7 +18,7 @@ export class CompactedQueues {
   private readonly logBytes: number;
 
   constructor(
-    private readonly host: Pick<Host, 'files' | 'log'>,
+    private readonly host: Pick<Host, 'files' | 'checksums' | 'log'>,
     private readonly directory: string,
     sizes: CompactedSizes,
   ) {
@@ -41,14 +41,21 @@ export class CompactedQueues {
   /**
    * Loads a queue, which is empty if it has no files.
    * @param synced queue offset up to which the data is durable; Infinity if unknown
+   * @param known what the checkpoint says: at least `count` messages lie below `synced`, or the queue is damaged
    * @throws HostError
    */
-  load(topic: string, queueId: number, synced: number): CompactedQueue {
+  load(
+    topic: string,
+    queueId: number,
+    synced: number,
+    known?: { count: number; isDamaged: boolean; observer: QueueObserver },
+  ): CompactedQueue {
     const { directory, logBytes, unitsBytes, host } = this;
     const log = `${directory}/compactionLog/${topic}/${queueId}`;
     const units = `${directory}/compactionCq/${topic}/${queueId}`;
-    const queue = new CompactedQueue(host.files, this.open, { log, units, logBytes, unitsBytes }, host.log);
-    queue.load(synced);
+    const queue = new CompactedQueue(host, this.open, { log, units, logBytes, unitsBytes }, known?.observer);
+    queue.isDamaged = known?.isDamaged ?? false;
+    queue.load(synced, known?.count);
     this.queues.set(`${topic}_${queueId}`, queue);
     return queue;
   }

@@ -1,6 +1,7 @@
-import type { Files, OpenFile } from '@batonmq/host';
+import type { Files, Host, OpenFile } from '@batonmq/host';
 import { BLANK_BYTES, FOUND, MAGIC_BLANK } from '@batonmq/message';
 import { BATCH_UNIT_BYTES, BatchUnit, writeBatchUnit, fileName, type OpenFiles } from '@batonmq/broker-store';
+import { BrokerError } from '../../../errors';
 import { KeyedRecord, eachKeyedRecord } from './keyed-record';
 
 /** Directories and file sizes of one compacted queue. */
@@ -12,14 +13,21 @@ export interface CompactedLayout {
   readonly unitsBytes: number;
 }
 
+export type SegmentHost = Pick<Host, 'files' | 'checksums'>;
+
+/** A verified record in a buffer of its own. */
+export type StoredRecord = KeyedRecord & { readonly bytes: Buffer };
+
 const SCAN_BYTES = 1 << 20;
+/** A unit's last four bytes, which a Java broker sets to 0 and never reads, have the CRC-32 of the whole record. */
+const CRC_AT = BATCH_UNIT_BYTES - 4;
 
 /** Whether the record fits into an empty file. */
 export const fits = (record: Buffer, { logBytes }: CompactedLayout): boolean => record.length + BLANK_BYTES <= logBytes;
 
 /**
  * One segment of a compacted queue: a record file and its unit file, both created at full length. The segment is full
- * when either file is.
+ * when either file is. Methods that read throw BrokerError QUEUE_DAMAGED unless a unit and its record agree.
  * @source CompactionLog.TopicPartitionLog
  */
 export class CompactedSegment {
@@ -39,12 +47,16 @@ export class CompactedSegment {
   private readonly one = Buffer.alloc(BATCH_UNIT_BYTES);
 
   constructor(
-    private readonly files: Files,
+    private readonly host: SegmentHost,
     private readonly open: OpenFiles,
     private readonly layout: CompactedLayout,
     /** Start offset: the file name, and the base of the physical offsets in the units. */
     readonly start: number,
   ) {}
+
+  private get files(): Files {
+    return this.host.files;
+  }
 
   get isEmpty(): boolean {
     return this.count === this.hidden;
@@ -74,8 +86,8 @@ export class CompactedSegment {
   }
 
   /**
-   * Recovers the segment from its files.
-   * @param synced queue offset up to which the data is durable; later units are truncated and must be copied again
+   * Recovers the segment from its files. Call `cutTail` before changing it.
+   * @param synced queue offset up to which the data is durable; later units are ignored and must be copied again
    * @throws HostError
    */
   load(synced: number): void {
@@ -90,32 +102,37 @@ export class CompactedSegment {
     ] as const)
       if (this.open.get(path).bytes() !== bytes) this.open.get(path).truncateSync(bytes);
     // Past `synced` a power loss leaves any mix of units and zeros.
-    this.keepUnits(
+    this.setCount(
       this.search((unit) => unit === undefined || unit.base >= synced, layout.unitsBytes / BATCH_UNIT_BYTES),
     );
   }
 
   /** Removes the units at and after a queue offset. @throws HostError */
   truncateFrom(offset: number): void {
-    this.keepUnits(this.indexOfOffset(offset));
+    this.setCount(this.indexOfOffset(offset));
+    this.cutTail();
   }
 
-  private keepUnits(count: number): void {
-    this.units.truncateSync(count * BATCH_UNIT_BYTES);
+  /** Erases the units that are not counted. @throws HostError */
+  cutTail(): void {
+    this.units.truncateSync(this.count * BATCH_UNIT_BYTES);
     this.units.truncateSync(this.layout.unitsBytes);
     this.changes += 1;
+  }
+
+  private setCount(count: number): void {
     this.count = count;
     this.hidden = Math.min(this.hidden, count);
-    const last = this.unitAt(count - 1);
-    this.end = last === undefined ? 0 : last.phy + last.size - this.start;
+    const last = count === 0 ? undefined : this.recordAt(count - 1);
+    this.end = last === undefined ? 0 : this.unit.phy + last.size - this.start;
     this.last = last?.base ?? -1;
-    this.first = this.unitAt(this.hidden)?.base ?? -1;
+    this.first = this.isEmpty ? -1 : this.recordAt(this.hidden).base;
   }
 
   /** Hides units up to and including queue offset `last`, which an older segment already contains. */
   hideUpTo(last: number): void {
     this.hidden = this.indexOfOffset(last + 1);
-    this.first = this.unitAt(this.hidden)?.base ?? -1;
+    this.first = this.isEmpty ? -1 : this.recordAt(this.hidden).base;
   }
 
   /**
@@ -129,6 +146,7 @@ export class CompactedSegment {
     if ((count + 2) * BATCH_UNIT_BYTES > layout.unitsBytes) return false;
     this.open.get(this.logPath).writeSync(record, 0, record.length, end);
     writeBatchUnit(this.one, { ...unit, phy: this.start + end, size: record.length, count: 1 });
+    this.one.writeUInt32BE(this.host.checksums.crc32(record), CRC_AT);
     this.units.writeSync(this.one, 0, BATCH_UNIT_BYTES, count * BATCH_UNIT_BYTES);
     this.end += record.length;
     this.count += 1;
@@ -149,21 +167,39 @@ export class CompactedSegment {
     this.changes += 1;
   }
 
-  /** Visits units with a queue offset >= `offset` until `visit` returns false. @returns true if all were visited */
-  from(offset: number, visit: (unit: Readonly<BatchUnit>) => boolean): boolean {
-    for (let at = Math.max(this.hidden, this.indexOfOffset(offset)); at < this.count; at++) {
-      const unit = this.unitAt(at);
-      if (unit === undefined) return true;
-      if (!visit(unit)) return false;
-    }
-    return true;
+  /** The records with a queue offset >= `offset`. @throws HostError */
+  *from(offset: number): Generator<StoredRecord> {
+    for (let at = Math.max(this.hidden, this.indexOfOffset(offset)); at < this.count; at++) yield this.recordAt(at);
   }
 
-  /** Reads the record of a unit into a new buffer. @throws HostError */
-  record({ phy, size }: Readonly<Pick<BatchUnit, 'phy' | 'size'>>): Buffer {
-    const bytes = Buffer.allocUnsafeSlow(size);
-    this.open.get(this.logPath).readSync(bytes, 0, size, phy - this.start);
-    return bytes;
+  /** Every record that agrees with its unit, counted or not. @throws HostError */
+  *intact(): Generator<StoredRecord> {
+    if (this.files.stat(this.logPath) === undefined) return;
+    const units = this.files.readAll(this.unitsPath) ?? this.rebuildUnits(Infinity);
+    for (let at = 0; at + BATCH_UNIT_BYTES <= units.length; at += BATCH_UNIT_BYTES) {
+      const record = this.unit.read(units, at) ? this.verified(this.unit, units.readUInt32BE(at + CRC_AT)) : undefined;
+      if (record !== undefined) yield record;
+    }
+  }
+
+  /** Leaves the record's unit in `unit`. */
+  private recordAt(at: number): StoredRecord {
+    const unit = this.read(at);
+    const record = unit && this.verified(unit, this.one.readUInt32BE(CRC_AT));
+    if (record !== undefined) return record;
+    throw new BrokerError('QUEUE_DAMAGED', `unit ${at} of ${this.unitsPath} does not match its record`);
+  }
+
+  /** @param crc 0 if unknown; then only the body has a checksum */
+  private verified({ phy, size, base }: BatchUnit, crc: number): StoredRecord | undefined {
+    const { checksums } = this.host;
+    const position = phy - this.start;
+    if (position < 0 || position + size > this.layout.logBytes) return undefined;
+    const record = Object.assign(new KeyedRecord(), { bytes: Buffer.allocUnsafeSlow(size) });
+    const { bytes } = record;
+    if (this.open.get(this.logPath).readSync(bytes, 0, size, position) !== size) return undefined;
+    if (record.read(bytes, 0, size) !== size || record.base !== base) return undefined;
+    return (crc === 0 ? record.hasIntactBody(bytes, checksums) : crc === checksums.crc32(bytes)) ? record : undefined;
   }
 
   /** @throws HostError */
@@ -196,7 +232,7 @@ export class CompactedSegment {
    * @throws HostError
    */
   moveTo(layout: CompactedLayout): CompactedSegment {
-    const moved = new CompactedSegment(this.files, this.open, layout, this.start);
+    const moved = new CompactedSegment(this.host, this.open, layout, this.start);
     this.open.forget(moved.unitsPath);
     this.files.remove(moved.unitsPath);
     this.files.syncDir(layout.units);
@@ -215,7 +251,10 @@ export class CompactedSegment {
 
   /** Number of units below a queue offset. */
   private indexOfOffset(offset: number): number {
-    return this.search((unit) => unit !== undefined && unit.base >= offset, this.count);
+    const index = this.search((unit) => unit === undefined || unit.base >= offset, this.count);
+    // A wrong unit can mislead the search, but not if the two at its result are right.
+    for (const at of [index - 1, index]) if (at >= 0 && at < this.count) this.recordAt(at);
+    return index;
   }
 
   private search(test: (unit: BatchUnit | undefined) => boolean, count: number): number {
@@ -226,10 +265,6 @@ export class CompactedSegment {
       else low = middle + 1;
     }
     return low;
-  }
-
-  private unitAt(at: number): BatchUnit | undefined {
-    return at < 0 || at >= this.count ? undefined : this.read(at);
   }
 
   private read(at: number): BatchUnit | undefined {

@@ -1,3 +1,4 @@
+import type { Checksums } from '@batonmq/host';
 import { PropertyOffsets, RecordHeader } from '@batonmq/message';
 
 /** The record fields needed for compaction. An instance is reused across records. */
@@ -27,6 +28,12 @@ export class KeyedRecord {
     this.key = properties.keysStart === 0 ? '' : bytes.toString('utf8', properties.keysStart, properties.keysEnd);
     this.hasBody = header.bodyEnd > header.bodyStart;
     return found;
+  }
+
+  /** Whether the body of the record that was last read from `bytes` matches its CRC. */
+  hasIntactBody(bytes: Buffer, checksums: Checksums): boolean {
+    const { bodyStart, bodyEnd, bodyCrc } = this.header;
+    return (checksums.crc32(bytes.subarray(bodyStart, bodyEnd)) & 0x7fff_ffff) === bodyCrc;
   }
 }
 

@@ -146,7 +146,7 @@ describe('the LMQ index', () => {
     await one.store.stop();
   });
 
-  it('fails a read of a corrupt unit, and is rebuilt at the next start', async () => {
+  it('serves a corrupt unit from the log, and is rebuilt at the next start', async () => {
     const root = tempRoot();
     let one = await Fixture.open(root);
     await one.put(...numbers(0, 10).map((body) => to(LONG, body)));
@@ -154,8 +154,9 @@ describe('the LMQ index', () => {
     const path = join(root, 'lmqindex/00000000000000000000');
     const bytes = readFileSync(path);
     writeFileSync(path, bytes.fill(7, bytes.length - 100, bytes.length - 99));
-    expect(() => read(one.store, LONG)).toThrow(expect.objectContaining({ code: 'STORE_CORRUPT' }));
+    expect(read(one.store, LONG)).toEqual(numbers(0, 10));
     await one.put(to(LONG, 10));
+    expect(read(one.store, LONG)).toEqual(numbers(0, 11));
     await one.store.stop();
     one = await Fixture.open(root);
     expect(read(one.store, LONG)).toEqual(numbers(0, 11));

@@ -34,7 +34,7 @@ export const FILE_KINDS = {
   'the metadata journal': /^config\/tables-\d+\.journal(\.bak)?$/,
   'the metadata key': /^config\/metadata\.key$/,
   'the consumer offsets': /^config\/(lmqC|c)onsumerOffset\.json$/,
-  'a table': /^config\/(topics|subscriptionGroup|topicQueueMapping|messageRequestMode|tieredStore|users|acls?)\.json$/,
+  'a table': /^config\/(topics|subscriptionGroup|topicQueueMapping|messageRequestMode|tieredStore|auth[A-Z]\w*)\.json$/,
   'the copy of a table': /^config\/[^/]*\.bak$/,
   'the seal of a table': /^config\/[^/]*\.sum$/,
 } as const;

@@ -2,6 +2,7 @@ import type { Broker } from '@batonmq/broker';
 import { RemotingClient, RequestCode } from '@batonmq/remoting';
 import { BROKER_NAME, CLUSTER_NAME, type SimulatedCluster, type SimulatedNode } from '@batonmq/testing';
 import { WireClient } from '../clients/wire-client';
+import { Damager } from './damager';
 import { DataLossGuard } from './data-loss-guard';
 import {
   SLOW_ROUND_TRIP_MS,
@@ -240,6 +241,8 @@ export class FaultRunner {
         return this.healDiskLater(node, fault.ms);
       case 'replace-disk':
         return this.replaceDisk(node, fault);
+      case 'damage':
+        return this.damage(node, fault);
       case 'switch':
         return this.elect(node);
       case 'lose-store':
@@ -284,12 +287,41 @@ export class FaultRunner {
     files.syncDir('/');
     node.kill();
     this.startLater(node, downMs);
-    const electWhenInSync = (): void => {
-      const isInSync = this.cluster.brokers.some((broker) => broker === node && this.guard.hasCaughtUp(broker));
-      if (isInSync) this.elect(node);
-      else this.later(20, electWhenInSync);
+    if (promote) this.electWhenInSync(node);
+  }
+
+  private damage(target: SimulatedNode, fault: Extract<Fault, { kind: 'damage' }>): void {
+    const node = this.cluster.brokers.find((one) => one === target);
+    if (node === undefined) return;
+    const damager = new Damager(this.cluster, node, fault);
+    const applyAndRestart = (): void => {
+      damager.apply();
+      this.later(fault.ms, () => {
+        if (!node.machine.running) node.start();
+        if (fault.promote) this.electWhenInSync(node);
+      });
     };
-    if (promote && !isLearner(this.cluster, node)) electWhenInSync();
+    const attempt = (): void => {
+      if (!damager.isSurvivable || this.stopping.has(node.service)) return this.later(10, attempt);
+      // A shutdown can take longer than the recovery may.
+      const when = damager.when === 'stopped' && this.over ? 'killed' : damager.when;
+      this.onFault(fault, node);
+      if (when !== 'running')
+        this.onFault({ kind: when === 'killed' ? 'kill' : 'stop', target: 'replica', downMs: 0 }, node);
+      if (when === 'killed') node.kill();
+      if (when !== 'stopped') return applyAndRestart();
+      this.stopping.add(node.service);
+      // Another fault may restart the broker first.
+      void node.stop().then(() => node.machine.running || applyAndRestart());
+    };
+    this.later(fault.ms, attempt);
+  }
+
+  private electWhenInSync(node: SimulatedNode): void {
+    if (isLearner(this.cluster, node)) return;
+    const isInSync = this.cluster.brokers.some((broker) => broker === node && this.guard.hasCaughtUp(broker));
+    if (isInSync) this.elect(node);
+    else this.later(20, () => this.electWhenInSync(node));
   }
 
   /** As `mqadmin electMaster`. */

@@ -1,4 +1,5 @@
 import type { Prng } from '@batonmq/simulator';
+import { DAMAGES, type Damage } from './damage';
 
 /**
  * The fault model. Durations are in virtual ms. Except in `crash-all`, one SyncStateSet member keeps its data:
@@ -8,6 +9,7 @@ import type { Prng } from '@batonmq/simulator';
  *   The next may follow only after recovery: with ASYNC_FLUSH, an ack only covers each member's page cache.
  * - All brokers of a group may lose power at once, unless one of them has not recovered from an earlier loss.
  * - One broker's disk may temporarily fail or fill up, or be replaced by an empty one, under the same rule as power loss.
+ * - One file of one broker may be damaged, once in a run. If it is in the commit log, another member has the same records.
  * - Without controllers, only slaves may lose data.
  * - An operator may switch the master at any time, also to a replaced replica as soon as it is in sync (`promote`).
  * - Controllers and name servers may lose power at any time, because controllers sync before responding.
@@ -31,6 +33,16 @@ export type Fault =
   | { readonly kind: 'bad-disk'; readonly target: Target; readonly ms: number; readonly failure: DiskFailure }
   | { readonly kind: 'full-disk'; readonly target: Target; readonly ms: number }
   | { readonly kind: 'replace-disk'; readonly target: Target; readonly downMs: number; readonly promote: boolean }
+  | {
+      readonly kind: 'damage';
+      readonly target: Target;
+      readonly isInLog: boolean;
+      readonly how: Damage;
+      readonly when: 'running' | 'killed' | 'stopped';
+      /** The age of an older version, and the time for which the broker is down. */
+      readonly ms: number;
+      readonly promote: boolean;
+    }
   | { readonly kind: 'switch' }
   | { readonly kind: 'lose-store'; readonly downMs: number }
   | { readonly kind: 'clock'; readonly target: Target; readonly aheadMs: number; readonly ms: number }
@@ -54,6 +66,7 @@ export const FAULT_KINDS = Object.keys({
   ...{ kill: 0, 'kill-all': 0, stop: 0, crash: 0, freeze: 0, isolate: 0, split: 0, 'slow-link': 0, 'slow-disk': 0 },
   ...{ 'bad-disk': 0, 'full-disk': 0, 'replace-disk': 0, switch: 0, 'lose-store': 0, clock: 0, impersonate: 0 },
   'crash-all': 0,
+  damage: 0,
 } satisfies Record<Exclude<Fault['kind'], 'heal'>, 0>);
 
 /** The role of the affected node, resolved when the fault is injected. */
@@ -126,6 +139,20 @@ export function generateOperatorActions(prng: Prng, forMs: number, hasOtherGroup
     });
   if (hasOtherGroup) faults.push({ kind: prng.pick(['kill', 'stop']), target: 'other-group', downMs });
   return faults.map((fault) => ({ atMs: prng.next() * forMs, fault, random: prng.next() }));
+}
+
+export function generateDamage(prng: Prng): Extract<Fault, { kind: 'damage' }> {
+  const [target, how] = [prng.pick(BROKERS), prng.pick([...DAMAGES, 'a flipped bit'] as const)];
+  const when = prng.pick(['running', 'killed', 'stopped'] as const);
+  return {
+    kind: 'damage',
+    target,
+    isInLog: prng.chance(0.35),
+    how,
+    when,
+    ms: prng.between(1, 1500),
+    promote: prng.chance(0.7),
+  };
 }
 
 export function generateLastingFault(prng: Prng): LastingFault {

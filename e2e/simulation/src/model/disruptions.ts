@@ -14,6 +14,7 @@ const LOSES_MEMORY: readonly Fault['kind'][] = [
   'bad-disk',
   'full-disk',
   'replace-disk',
+  'damage',
 ];
 /** These end invisible times or discard state without a change of master. */
 const DISTURBS_MASTER: readonly Fault['kind'][] = ['clock', 'bad-disk', 'full-disk'];
@@ -72,7 +73,7 @@ export class Disruptions {
     return this.periods.some((period) => {
       const { kind, node, toMs } = period;
       if (toMs !== Infinity || KEEPS_MASTER.includes(kind)) return false;
-      const isByOperator = kind === 'switch' || kind === 'replace-disk';
+      const isByOperator = kind === 'switch' || kind === 'replace-disk' || kind === 'damage';
       return isByOperator || affects(period, master) || (kind === 'isolate' && node?.kind === 'controller');
     });
   }

@@ -1,5 +1,12 @@
 import { Prng } from '@batonmq/simulator';
-import { FAULT_KINDS, generateFaults, generateLastingFault, type Fault, type PlannedFault } from '../faults/fault';
+import {
+  FAULT_KINDS,
+  generateDamage,
+  generateFaults,
+  generateLastingFault,
+  type Fault,
+  type PlannedFault,
+} from '../faults/fault';
 import { failoverAndBack, failoverWithLag, quietFailoverAndBack } from '../faults/sequences';
 import { workloads } from '../workloads';
 import { planFeatures, withFaults, type Round, type ScenarioPlan } from './scenario-plan';
@@ -18,6 +25,7 @@ const TINY_LIMITS: Properties = {
 };
 const HOUR_MS = 3_600_000;
 const NEED_CONTROLLERS: readonly Setting[] = ['learner', 'unclean-elections', 'power-loss-of-set'];
+const LOSE_LOGS: readonly Setting[] = ['unclean-elections', 'power-loss-of-set', 'sync-from-last-file'];
 const SLOW_SLAVE = { target: 'replica', how: 'slow' } as const;
 /** The workloads whose state a replica must have although it has not copied the older files of the log. */
 const WITHOUT_OLD_FILES = ['compaction', 'groups', 'users'];
@@ -31,7 +39,7 @@ const AT_HIGH_RATE = ['replication', 'sends', 'timers', 'compaction', 'compactio
  */
 export function planScenario(seed: number): ScenarioPlan {
   const prng = new Prng(seed).split('deployment');
-  const steps = [drawReplication, drawFaultMix, drawSettings, drawSequence, drawLastingFault, drawRestarts];
+  const steps = [drawReplication, drawFaultMix, drawSettings, drawSequence, drawLastingFault, drawRestarts, drawDamage];
   return steps.reduce((plan, step, index) => step(plan, prng.split(`step ${index}`)), planFeatures(seed));
 }
 
@@ -198,6 +206,21 @@ function drawRestarts(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
       : round,
   );
   return { ...plan, rounds };
+}
+
+/** Damage comes during the other faults, except those that could destroy the only intact copy. */
+function drawDamage(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
+  if (!hasFaults(plan) || plan.settings.includes('classic') || !prng.chance(0.35)) return plan;
+  const drawn = generateDamage(prng);
+  const fault = { ...drawn, isInLog: drawn.isInLog && !plan.settings.some((name) => LOSE_LOGS.includes(name)) };
+  // That workload damages a log too.
+  const { workloads: kept } = without(plan, ['repair']);
+  const excluded = ['replace-disk', ...(fault.isInLog ? ['crash', 'bad-disk', 'full-disk'] : [])];
+  const { rounds } = withFaults(plan, (faults) => faults.filter((one) => !excluded.includes(one.fault.kind)));
+  const chosen = prng.pick(rounds.filter(({ lasting }) => lasting === undefined));
+  const planned = { atMs: prng.next() * chosen.durationMs, fault, random: prng.next() };
+  const damaged = rounds.map((round) => (round === chosen ? { ...round, faults: [...round.faults, planned] } : round));
+  return withProperties({ ...plan, workloads: kept, rounds: damaged }, { scrubInterval: '2000' });
 }
 
 const hasFaults = ({ rounds }: ScenarioPlan): boolean => rounds.some(({ faults }) => faults.length > 0);

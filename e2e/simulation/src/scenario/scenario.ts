@@ -7,6 +7,8 @@ import { watchDerivedState } from '../checks/derived-state-agrees';
 import { readReplica } from '../checks/final-state';
 import { observeBrokerAcks } from '../checks/observe-broker-acks';
 import { watchElections } from '../checks/watch-elections';
+import { DAMAGE_LOGS } from '../faults/damage';
+import { isLogIntact } from '../faults/damager';
 import type { Fault } from '../faults/fault';
 import { FaultRunner } from '../faults/fault-runner';
 import { workloads } from '../workloads';
@@ -168,6 +170,8 @@ class Scenario {
     const { disruptions, errorLogs, groups } = this.environment;
     this.faults++;
     disruptions.begin(fault.kind, node);
+    // Damage is reported when it is read, which can be much later.
+    if (fault.kind === 'damage') errorLogs.expect(DAMAGE_LOGS, (name) => name === node.name);
     for (const feature of this.features) this.encounters.push([feature, fault.kind]);
     const replicas = [...groups.values()]
       .map((nodes) => nodes.map(({ name }) => name))
@@ -224,6 +228,9 @@ class Scenario {
       service?.store.log.maxOffset(),
       service?.store.log.confirmOffset(),
     ]);
+    const isDamaged = this.environment.disruptions.since(0, 'damage');
+    if (isDamaged && !cluster.brokers.every(({ service }) => service !== undefined && isLogIntact(service)))
+      return false;
     return new Set(ends).size === 1 && cluster.isComplete() && controllersConverged(cluster);
   }
 

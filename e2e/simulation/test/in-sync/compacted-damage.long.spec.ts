@@ -1,9 +1,10 @@
 import type { Files } from '@batonmq/host';
 import { decodeMessages } from '@batonmq/message';
 import { RequestCode } from '@batonmq/remoting';
+import { Prng } from '@batonmq/simulator';
+import { DAMAGES, damageFile } from '../../src/faults/damage';
 import { allowErrorLogs } from '../error-logs';
 import { settle } from '../raw-client';
-import { DAMAGES } from './damages';
 import { COMPACTED, Group, type BrokerNode } from './group';
 
 /** A deeper run tries each file with each damage in each situation; otherwise, one combination in eleven. */
@@ -71,10 +72,10 @@ async function expire(group: Group): Promise<Buffer> {
 }
 
 const flip = (node: BrokerNode, file = 'old records'): void =>
-  DAMAGES['a flipped bit']!(filesOf(node), FILES[file]!(filesOf(node)), undefined);
+  void damageFile(node.machine, filesOf(node), FILES[file]!(filesOf(node)), 'a flipped bit', undefined, new Prng(1));
 
 const CASES = Object.keys(FILES).flatMap((file) =>
-  Object.keys(DAMAGES).flatMap((damage) => SITUATIONS.map((situation) => [file, damage, situation] as const)),
+  DAMAGES.flatMap((damage) => SITUATIONS.map((situation) => [file, damage, situation] as const)),
 );
 
 it.each(CASES.filter((_, n) => IS_DEEP || n % 11 === 0))(
@@ -90,10 +91,10 @@ it.each(CASES.filter((_, n) => IS_DEEP || n % 11 === 0))(
     expect(decodeMessages(sent)).toHaveLength(MESSAGES);
     if (situation.startsWith('stopped')) {
       await settle(cluster, node.stop());
-      DAMAGES[damage]!(node.machine.boot().files, path, older);
+      damageFile(node.machine, node.machine.boot().files, path, damage, older, new Prng(1));
       node.kill();
     } else {
-      DAMAGES[damage]!(filesOf(node), path, older);
+      damageFile(node.machine, filesOf(node), path, damage, older, new Prng(1));
       if (node === group.master) await servesAll(group, node, sent);
       await settle(cluster, node.stop());
     }

@@ -65,7 +65,11 @@ class Trial {
     const { cluster } = group;
     const victim = role === 'master' ? group.master : group.slave;
     const running = victim.service!.core.host.files;
-    const older = new Map(filesByKind(running).get(kind)?.map((path) => [path, running.readAll(path)])); // prettier-ignore
+    const older = new Map(
+      filesByKind(running)
+        .get(kind)
+        ?.map((path) => [path, running.readAll(path)]),
+    );
     await this.work();
     // Long enough for the log to be synced and marked, and for the slaves to copy the offsets.
     await cluster.world.run(2500);
@@ -205,8 +209,6 @@ it.each(KINDS)('damage to %s on one replica loses nothing, and needs no operator
     // Deleting the identity is how an operator asks for a new one. Only an operator can replace the last member.
     if (kind === 'the identity' && how === 'deletion' && when === 'stopped' && role === 'master') continue;
     const hasFile = await trial.run(kind, how, situation).catch((error: Error) => {
-      if (process.env['DBG'])
-        require('fs').writeFileSync(`/tmp/ef-${index}.log`, (trial as any).group.cluster.world.trace.join('\n')); //DBG
       throw new Error(`${how} on a ${when} ${role}: ${error.message}`, { cause: error });
     });
     wasFound ||= hasFile;

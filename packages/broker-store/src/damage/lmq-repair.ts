@@ -54,8 +54,10 @@ export class LmqRepair {
     if (this.entries.size > MAX_STAND_INS) this.entries.delete(oldest);
     const isWanted = (): boolean =>
       this.isRunning() && this.entries.get(topic) === entry && commitLog.series.removals === removals;
+    const steps = this.search(entry, records.last);
+    if (steps.next().done === true && entry.isReady) return entry.standIn;
     void this.tasks
-      .run(this.search(entry, records.last), isWanted)
+      .run(steps, isWanted)
       .catch((error: unknown) => host.log.error({ topic, error: textOf(error) }, 'failed to rebuild units'))
       .finally(() => entry.isReady || this.entries.get(topic) !== entry || this.entries.delete(topic));
     return undefined;
@@ -65,7 +67,7 @@ export class LmqRepair {
   private *search(entry: Entry, lastPhy: number): Steps<void> {
     const { commitLog, dispatcher, damage } = this.deps;
     const { standIn } = entry;
-    for (let at = Math.max(entry.firstPhy, commitLog.min); at <= lastPhy; yield) {
+    for (let at = Math.max(entry.firstPhy, commitLog.min); at <= lastPhy;) {
       this.finder.cursor.reset();
       const end = this.finder.run(at, lastPhy + 1, (bytes, header) =>
         dispatcher.lmqUnitsOf(bytes, header, (name, offset) => {
@@ -75,6 +77,7 @@ export class LmqRepair {
       );
       if (end === at) return void damage.checkRecord(at);
       at = end;
+      if (at <= lastPhy) yield;
     }
     standIn.minOffset = Math.min(standIn.minOffset, standIn.maxOffset);
     entry.isReady = true;

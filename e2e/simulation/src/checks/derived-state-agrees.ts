@@ -25,7 +25,7 @@ const hasSameLog = (slave: Broker, master: Broker): boolean =>
   slave.role.epoch === master.role.epoch &&
   slave.core.group.state().transferring &&
   slave.store.dispatchedOffset() === master.store.dispatchedOffset() &&
-  [slave, master].every(({ store }) => store.log.minOffset() === 0);
+  [slave, master].every(({ store }) => store.log.minOffset() === 0 && store.damage.ranges.length === 0);
 
 function differ(master: Broker, slave: Broker): string[] {
   const others = slave.core.state.digests();

@@ -1,5 +1,5 @@
-import { delayLevels, pop, timers, transactions } from '@batonmq/capabilities';
-import { HALF_TOPIC, TIMER_TOPIC, pair, propertyOf, type StoredMessage } from '@batonmq/message';
+import { compaction, delayLevels, liteTopics, pop, timers, transactions } from '@batonmq/capabilities';
+import { HALF_TOPIC, TIMER_TOPIC, decodeMessages, pair, propertyOf, type StoredMessage } from '@batonmq/message';
 import { RequestCode, type ExtFields } from '@batonmq/remoting';
 import type { StateSubject, TestBroker } from '@batonmq/testing';
 
@@ -40,7 +40,22 @@ function poppedIn(log: readonly StoredMessage[]): string[] {
     .map(({ body }) => String(body));
 }
 
-/** The built-in state machines. */
+/** Unless it exists: each update would be another record. */
+async function createTopic(broker: TestBroker, attributes: string): Promise<void> {
+  if (broker.broker.core.topics.get('T') !== undefined) return;
+  const queues = { readQueueNums: '1', writeQueueNums: '1', perm: '6', topicFilterType: 'SINGLE_TAG', order: 'false' };
+  await invoke(broker, RequestCode.UPDATE_AND_CREATE_TOPIC, {
+    topic: 'T',
+    defaultTopic: 'TBW102',
+    attributes,
+    ...queues,
+  });
+}
+
+const sentIn = (log: readonly StoredMessage[]): string[] =>
+  log.filter(({ topic }) => topic === 'T').map(({ body }) => String(body));
+
+/** The built-in state machines, and the state that outlives the log. */
 export const subjects = {
   'delay levels': {
     capabilities: [delayLevels],
@@ -97,5 +112,49 @@ export const subjects = {
       );
     },
     settleMs: 100,
+  },
+  metadata: {
+    capabilities: [],
+    async send(broker, body) {
+      await invoke(broker, RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, {}, JSON.stringify({ groupName: body }));
+      await send(broker, body, '');
+    },
+    settleMs: 100,
+    problems: ({ broker }, log) =>
+      sentIn(log).flatMap((name) => (broker.core.groups.get(name) ? [] : [`the group ${name} is missing`])),
+  },
+  compaction: {
+    capabilities: [compaction],
+    properties: { compactionMappedFileSize: '4096', compactionCqMappedFileSize: '460' },
+    send: (broker, body) =>
+      createTopic(broker, '+cleanup.policy=COMPACTION').then(() => send(broker, body, pair('KEYS', body))),
+    settleMs: 1100,
+    problems({ broker }, log) {
+      const { messages } = broker.core.queues.getMessages('T', 0, 0, 32, 1 << 20);
+      const served = messages.flatMap(decodeMessages).map(({ body }) => String(body));
+      return served.join() === sentIn(log).join() ? [] : [`expected ${sentIn(log).join()}, found ${served.join()}`];
+    },
+  },
+  'lite deletions': {
+    capabilities: [timers, pop, liteTopics],
+    properties: { minLiteTTl: '0', liteTtlCheckInterval: '1000' },
+    async send(broker, body) {
+      await createTopic(broker, '+message.type=LITE,+lite.topic.expiration=1');
+      await send(broker, body, pair('__LITE_TOPIC', body));
+      // Makes this lite topic and the earlier ones expire.
+      if (body === 'second') broker.world.machine('broker').shiftWallClock(120_000);
+    },
+    // A truncation can remove a deletion, and the rebuilt lite topic would then expire again.
+    async recover(broker) {
+      await broker.pass(2100);
+      for (const body of new Set(sentIn(broker.records))) await send(broker, 'again', pair('__LITE_TOPIC', body));
+    },
+    settleMs: 100,
+    problems: ({ broker: { store } }, log) =>
+      log
+        .filter(({ topic }) => topic.endsWith('LITE_DELETIONS'))
+        .map(({ body }) => JSON.parse(String(body)) as { below: number; queues: string[] })
+        .flatMap(({ below, queues }) => queues.filter((name) => store.logOffsetOf(name, 0, 0) < below))
+        .map((name) => `${name} has a deleted message`),
   },
 } satisfies Record<string, StateSubject>;

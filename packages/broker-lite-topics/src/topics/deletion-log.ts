@@ -25,6 +25,7 @@ export class DeletionLog {
   /** The log end when this broker became master. Below it there may be records that are not applied yet. */
   private inheritedEnd = 0;
   private isRunning = false;
+  private isReplayed = false;
   private cancelRetry = (): void => {};
   /** Later records are applied as they are dispatched. */
   private replayedBelow = 0;
@@ -43,6 +44,7 @@ export class DeletionLog {
         applied: () => (this.replayedBelow = core.store.dispatchedOffset()),
       },
       rewind: (offset) => (this.replayedBelow = Math.min(this.replayedBelow, offset)),
+      digest: () => (this.isReplayed ? this.digest() : undefined),
     });
   }
 
@@ -97,11 +99,26 @@ export class DeletionLog {
   }
 
   private *replay(end: number): Steps<void> {
+    for (const deletion of this.retained(end)) {
+      this.delete(deletion);
+      yield;
+    }
+    this.isReplayed = true;
+  }
+
+  /** A hash of what the retained deletions have yet to delete. A replica may lack more: a truncation restores no LMQ. */
+  private digest(): number {
+    const { host, store } = this.core;
+    const left = [...this.retained(store.maxOffsetInQueue(DELETION_TOPIC, 0))].flatMap((one) => this.affectedBy(one));
+    return host.checksums.crc32(Buffer.from(left.join()));
+  }
+
+  /** Newest first. @throws StoreError RECORD_DAMAGED */
+  private *retained(end: number): Generator<Deletion> {
     const { store } = this.core;
     for (let offset = end - 1; offset >= store.minOffsetInQueue(DELETION_TOPIC, 0); offset--) {
       const record = readRecord<Deletion>(store, DELETION_TOPIC, store.logOffsetOf(DELETION_TOPIC, 0, offset));
-      if (record !== undefined) this.delete(record.value);
-      yield;
+      if (record !== undefined) yield record.value;
     }
   }
 
@@ -110,13 +127,17 @@ export class DeletionLog {
     for (const queue of deletion.queues) this.pending.delete(queue);
   }
 
-  private delete({ below, queues }: Deletion): void {
+  private delete(deletion: Deletion): void {
+    const deleted = this.affectedBy(deletion);
+    for (const queue of deleted) this.core.store.forgetTopic(queue, deletion.below);
+    if (deleted.length > 0) this.onDeleted(deleted);
+  }
+
+  private affectedBy({ below, queues }: Deletion): string[] {
     const { store } = this.core;
-    const deleted = queues.filter((queue) => {
+    return queues.filter((queue) => {
       const end = queue.startsWith(LITE_PREFIX) ? store.maxOffsetInQueue(queue, 0) : 0;
       return end > 0 && (store.minOffsetInQueue(queue, 0) >= end || store.logOffsetOf(queue, 0, end - 1) < below);
     });
-    for (const queue of deleted) store.forgetTopic(queue, below);
-    if (deleted.length > 0) this.onDeleted(deleted);
   }
 }

@@ -1,3 +1,4 @@
+import { StoreError } from '@batonmq/broker-store';
 import { textOf, type Lifecycle, type Scope } from '@batonmq/host';
 import type { BrokerCore } from '../core/core';
 import { BrokerError } from '../errors';
@@ -110,8 +111,17 @@ export class StateRuntime implements Lifecycle {
 
   /** The digests of the states that have applied the whole dispatched log, by name. Replicas agree on them. */
   digests(): Map<string, number> {
-    const all = [...this.states, ...this.longLived].map(([name, state]) => [name, state.digest?.()] as const);
-    return new Map(all.filter((entry): entry is [string, number] => entry[1] !== undefined));
+    const digests = new Map<string, number>();
+    for (const [name, state] of [...this.states, ...this.longLived]) {
+      try {
+        const digest = state.digest?.();
+        if (digest !== undefined) digests.set(name, digest);
+      } catch (error) {
+        // Damage that is not repaired yet.
+        if (!(error instanceof StoreError)) throw error;
+      }
+    }
+    return digests;
   }
 
   /**

@@ -18,6 +18,8 @@ export interface StateSubject {
   readonly outputTopic?: string;
   /** The bodies that must reach `outputTopic`. Default: those that were sent and are in the log. */
   expected?(log: readonly StoredMessage[]): readonly string[];
+  /** What else is wrong with the state, given the records of the log. */
+  problems?(broker: TestBroker, log: readonly StoredMessage[]): readonly string[];
   /** Whether an output may be repeated after a failure. Default: false. */
   readonly allowsDuplicates?: boolean;
 }
@@ -53,6 +55,8 @@ export const stateConformance: Readonly<Record<string, ConformanceCheck>> = {
     return each(cases, JSON.stringify, async ({ offset, isKilled }) => {
       const broker = await completed(subject);
       await broker.wait(broker.broker.store.log.truncate(offset));
+      // Tables that were ahead of the log need a new key, which the next role change makes.
+      if (!broker.broker.core.metadata.followsLog) await broker.start();
       await broker.pass(1000, () => broker.broker.role.isMaster);
       for (const body of REFILL) await subject.send(broker, body);
       if (isKilled) await broker.start();
@@ -145,7 +149,7 @@ async function verify(subject: StateSubject, broker: TestBroker): Promise<string
   await subject.recover?.(broker);
   await broker.pass(subject.settleMs);
   const { records } = broker;
-  const problems = outputProblems(subject, records);
+  const problems = [...outputProblems(subject, records), ...(subject.problems?.(broker, records) ?? [])];
   const end = broker.log.length;
   const copy = await copyOf(subject, broker, end);
   await copy.pass(1100);

@@ -24,6 +24,8 @@ export function hasDamagedBlock(table: Buffer): boolean {
   const footer = new Cursor(table.subarray(-FOOTER_BYTES));
   return [blockAt(table, footer), blockAt(table, footer)].some((index) => {
     if (index === undefined) return true;
+    // Only another program compresses. The type follows the block.
+    if (table[index.byteOffset - table.byteOffset + index.length] !== 0) return false;
     const end = index.length - 4 * (index.readUInt32LE(index.length - 4) + 1);
     for (const entry = new Cursor(index); entry.at < end;) {
       const [, unshared] = [entry.varint(), entry.varint(), entry.varint()];

@@ -140,7 +140,7 @@ const bugs: readonly Bug[] = [
     file: 'checkpoint.ts',
     find: 'Math.min(this.logTimestamp, this.queuesTimestamp) - MARGIN_MS',
     replace: 'this.logTimestamp + MARGIN_MS',
-    caughtBy: /queue/,
+    caughtBy: /queue|index is complete/,
   },
   {
     name: 'the first undispatched record is skipped',
@@ -195,7 +195,7 @@ const bugs: readonly Bug[] = [
     find: 'line === this.line(Number(digits))',
     replace: 'true',
     also: skipMarkVerification,
-    caughtBy: /queue|offset|log is intact/,
+    caughtBy: /queue|offset|log is intact|index is complete/,
     runConfig: { powerLosses: 1 },
   },
   {
@@ -241,6 +241,8 @@ const bugs: readonly Bug[] = [
   },
   {
     name: 'a consumequeue_ext position is reused',
+    // Otherwise a read takes the wrong tags code for damage, and repairs it.
+    also: { file: 'read/get-messages.ts', find: 'this.checksums.hasTagsCode(phy, tagsCode)', replace: 'true' },
     file: 'queue/ext-queue.ts',
     find: '    return this.floor < end ? end : this.series.startOf(this.floor) + fileSize;',
     replace: '    return 0;',

@@ -1,6 +1,6 @@
-import { FOUND, SYS_FLAG, takesQueueOffset } from '@batonmq/message';
+import { FOUND, SYS_FLAG } from '@batonmq/message';
 import { AppendCheck } from './damage/append-check';
-import { isFiller } from './damage/filler';
+import { hasUnit, isFiller } from './damage/filler';
 import { VerifiedReads } from './damage/verified-reads';
 import type { Dispatcher } from './dispatch/dispatcher';
 import { StoreError } from './errors';
@@ -276,7 +276,7 @@ export class ReplicaLog {
     this.scan(this.dispatcher.position, this.commitLog.end, () => {
       const { header } = scanner;
       this.hooks.observeTimestamp(header.storeTimestamp);
-      if (!takesQueueOffset(header.sysFlag) || header.queueId < 0) return;
+      if (!hasUnit(scanner.cursor.buffer, header) || header.queueId < 0) return;
       this.dispatcher.lmqUnitsOf(scanner.cursor.buffer, header, (name, offset) =>
         queues.lmq.assign(name, offset + 1, header.physicalOffset + header.size),
       );

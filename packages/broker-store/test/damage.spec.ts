@@ -202,3 +202,40 @@ it('a slave rejects the end of a file whose size differs from its own', async ()
   expect(store.log.maxOffset()).toBeLessThan(at(18) + SIZE + 8);
   for (const each of [world, slave]) await each.leave('stop');
 });
+
+it('no replica uses the queue offset of a last message again that was given up', async () => {
+  const { world, at, flip } = await stopped();
+  flip(at(COUNT - 1) + 89);
+  const { store } = await world.open();
+  expect(consume(store)).toEqual(ALL.slice(0, -1));
+  for (const range of store.damage.ranges) await store.damage.giveUp(range);
+  const other = new EdgeWorld(OPTIONS);
+  const { store: copy } = await other.open();
+  copyLog(store, copy);
+  copy.log.setConfirmOffset(copy.log.maxOffset());
+  await copy.whenDispatched(copy.log.maxOffset());
+  expect([consume(copy), copy.maxOffsetInQueue('T', 0)]).toEqual([ALL.slice(0, -1), COUNT]);
+  for (const one of [world, other]) await one.leave('stop');
+});
+
+it('a single broker keeps the messages after a damaged one', async () => {
+  const { world, at, flip } = await stopped();
+  flip(at(COUNT - 5) + 89);
+  const { store } = await world.open({ enableControllerMode: false });
+  expect(consume(store, COUNT - 4)).toEqual(ALL.slice(-4));
+  await world.leave('stop');
+});
+
+describe.each(['K\u0001' + '\0'.repeat(600) + '\u0002', 'K\u0001\0'])('a property with zeros (%#)', (properties) => {
+  it.each(['stop', 'kill', 'failover'] as const)('is not taken for a torn write after a %s', async (how) => {
+    const world = new EdgeWorld({ enableControllerMode: true });
+    let { store } = await world.open();
+    store.put(message('T', 0, 'zeros', { properties }));
+    const { endOffset } = store.put(message('T', 0, 'later'));
+    await store.log.sync();
+    if (how === 'failover') await store.log.truncateIncompleteTail();
+    else ({ store } = await world.again(how));
+    expect(store.log.maxOffset()).toBe(endOffset);
+    await world.leave('stop');
+  });
+});

@@ -93,3 +93,17 @@ describe('the key index is rebuilt', () => {
     await world.leave('stop');
   });
 });
+
+it('a queue whose messages have expired keeps its end if its file is lost', async () => {
+  const world = await stopped();
+  const fixture = await world.open();
+  for (const body of numbered(40)) await fixture.put(message('Other', 0, body));
+  for (const path of world.disk.paths()) world.disk.touch(path, 0);
+  await fixture.store.deleteExpired();
+  expect(fixture.store.minOffsetInQueue('T', 0)).toBe(12);
+  await world.leave('stop');
+  world.remove('/store/consumequeue/T/');
+  await world.open();
+  expect(await world.next()).toBe(12);
+  await world.leave('stop');
+});

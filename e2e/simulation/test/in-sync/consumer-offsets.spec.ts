@@ -1,5 +1,6 @@
 import { parseOffsetMessageId } from '@batonmq/message';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
+import { allowErrorLogs } from '../error-logs';
 import { COMPACTED, Group, type BrokerNode } from './group';
 
 function pull(group: Group, { address }: BrokerNode, offset: number) {
@@ -27,6 +28,7 @@ const retryAt = (offset: number) => ({
 
 describe('a consumer keeps its offset', () => {
   it('at a slave that cannot read one of the messages', async () => {
+    allowErrorLogs(/corrupt range/);
     const group = await start();
     const { cluster, slave } = group;
     const { physicalOffset } = parseOffsetMessageId(String((await group.send('Orders'))['msgId']));

@@ -56,7 +56,7 @@ it('appends nothing while there is nothing to do', async () => {
 });
 
 describe("RocketMQ's files", () => {
-  /** A Java broker drops our member of topics.json. */
+  /** A Java broker drops our member of topics.json, and marks the lock as its own. */
   function useByJava(one: OneBroker, path: string, content: Buffer | string): void {
     const files = filesOf(one);
     const { batonSnapshot, ...topics } = JSON.parse(String(files.readAll('/store/config/topics.json'))) as Record<
@@ -65,6 +65,7 @@ describe("RocketMQ's files", () => {
     >;
     expect(batonSnapshot).toBeDefined();
     files.replace('/store/config/topics.json', JSON.stringify(topics));
+    files.replace('/store/lock', 'lock');
     files.replace(path, content);
   }
 

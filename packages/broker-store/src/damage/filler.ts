@@ -1,32 +1,72 @@
 import type { Checksums } from '@batonmq/host';
-import { MAGIC_V1, SYS_FLAG, writeInt64 } from '@batonmq/message';
+import {
+  MAGIC_V1,
+  MAGIC_V2,
+  type RecordHeader,
+  SYS_FLAG,
+  readInt64,
+  takesQueueOffset,
+  writeInt64,
+} from '@batonmq/message';
 
-const TOPIC = Buffer.from('-');
+const PREPARED_AT = 76;
 const BODY_AT = 88;
+/** In `preparedTransactionOffset`, which no request can set: the filler keeps the queue offset of a message. */
+const KEEPS_PLACE = -0x4c4f5354;
 /** No record with a topic is smaller, so any damaged record can be replaced. */
 export const MIN_FILLER_BYTES = 92;
+
+/** Where a message was. */
+export interface Place {
+  readonly topic: string;
+  readonly queueId: number;
+  readonly queueOffset: number;
+}
 
 /**
  * A record that takes the place of damage that was given up. It is a rolled-back message with a body of zeros, which
  * RocketMQ too neither queues nor indexes, so the log stays valid and can be replicated.
+ * @param place gets a unit that reads skip, so that no replica uses its queue offset again
  */
-export function filler(checksums: Pick<Checksums, 'crc32'>, offset: number, size: number, timestamp: number): Buffer {
+export function filler(
+  checksums: Pick<Checksums, 'crc32'>,
+  offset: number,
+  size: number,
+  timestamp: number,
+  place?: Place,
+): Buffer {
   const record = Buffer.alloc(size);
-  const bodyEnd = BODY_AT + size - MIN_FILLER_BYTES;
+  const topic = Buffer.from(place?.topic ?? '-');
+  const lengthBytes = topic.length > 127 ? 2 : 1;
+  const bodyEnd = size - lengthBytes - topic.length - 2;
   record.writeInt32BE(size, 0);
-  record.writeInt32BE(MAGIC_V1, 4);
+  record.writeInt32BE(lengthBytes === 1 ? MAGIC_V1 : MAGIC_V2, 4);
   record.writeInt32BE(checksums.crc32(record.subarray(BODY_AT, bodyEnd)) & 0x7fff_ffff, 8);
+  record.writeInt32BE(place?.queueId ?? 0, 12);
+  writeInt64(record, place?.queueOffset ?? 0, 20);
   writeInt64(record, offset, 28);
   record.writeInt32BE(SYS_FLAG.transactionRollback, 36);
   writeInt64(record, timestamp, 56);
+  writeInt64(record, place === undefined ? 0 : KEEPS_PLACE, PREPARED_AT);
   record.writeInt32BE(bodyEnd - BODY_AT, BODY_AT - 4);
-  record.writeUInt8(TOPIC.length, bodyEnd);
-  TOPIC.copy(record, bodyEnd + 1);
+  record.writeUIntBE(topic.length, bodyEnd, lengthBytes);
+  topic.copy(record, bodyEnd + lengthBytes);
   return record;
 }
 
 /** Whether these bytes, which are one valid record, are a filler. */
 export function isFiller(record: Buffer): boolean {
-  const isRolledBack = record.readInt32BE(36) === SYS_FLAG.transactionRollback;
-  return isRolledBack && record.readInt32BE(BODY_AT - 4) === record.length - MIN_FILLER_BYTES;
+  if (record.readInt32BE(36) !== SYS_FLAG.transactionRollback) return false;
+  return keepsPlace(record, 0) || record.readInt32BE(BODY_AT - 4) === record.length - MIN_FILLER_BYTES;
+}
+
+/** Whether a record has a unit in a queue. */
+export function hasUnit(bytes: Buffer, { sysFlag, propertiesEnd, size }: RecordHeader): boolean {
+  return (
+    takesQueueOffset(sysFlag) || (sysFlag === SYS_FLAG.transactionRollback && keepsPlace(bytes, propertiesEnd - size))
+  );
+}
+
+function keepsPlace(bytes: Buffer, at: number): boolean {
+  return readInt64(bytes, at + PREPARED_AT) === KEEPS_PLACE;
 }

@@ -1,8 +1,10 @@
 import { BLANK_BYTES, FOUND, MAGIC_BLANK, RecordHeader } from '@batonmq/message';
 import type { StoreComponents } from '../store/store-components';
-import { MIN_FILLER_BYTES, filler } from './filler';
+import { MIN_FILLER_BYTES, type Place, filler } from './filler';
 import type { DamagedRange } from './log-damage';
 
+/** Bounds the read for a damaged size. */
+const MAX_RECORD_BYTES = 256 << 20;
 const MAX_FILLER_BYTES = 1 << 20;
 
 /**
@@ -11,6 +13,8 @@ const MAX_FILLER_BYTES = 1 << 20;
  * @returns undefined if the replica has no record there or does not respond
  */
 export type RecordSource = (offset: number) => Promise<Buffer | undefined>;
+
+export type SizedPlace = Place & { readonly size: number };
 
 export interface RangeRepairPorts {
   /** False while the log is being truncated or has failed, or the store is not running. */
@@ -31,7 +35,7 @@ export class RangeRepair {
   ) {}
 
   /**
-   * Repairs record by record until one is unavailable, then syncs. A copy must be valid, end within the range, and match
+   * Repairs record by record until one is unavailable, then syncs. A copy must be valid, and match
    * the local checksum or the local bytes, one of which is intact.
    * @returns the offset up to which the range is valid; `range.to` on full success
    * @throws HostError
@@ -53,15 +57,23 @@ export class RangeRepair {
   /**
    * Replaces the corrupt records of a range with fillers, then syncs.
    * @param timestamp the storeTimestamp of the fillers
+   * @param places the messages that have units in the range, by commit log offset
    * @returns whether the range is valid now
    * @throws HostError
    */
-  async fill({ from, to }: DamagedRange, timestamp: number): Promise<boolean> {
+  async fill({ from, to }: DamagedRange, timestamp: number, places: ReadonlyMap<number, SizedPlace>): Promise<boolean> {
     const { commitLog: log, damage, host } = this.deps;
+    const nextPlace = (at: number): number =>
+      [...places.keys()].reduce((min, one) => (one > at ? Math.min(min, one) : min), to);
     for (let at = this.validUpTo(from, to); at < to; at = this.validUpTo(at, to)) {
       if (!this.ports.mayWrite()) return false;
+      const place = places.get(at);
+      if (place !== undefined) {
+        this.write(filler(host.checksums, at, place.size, timestamp, place), at);
+        continue;
+      }
       damage.finder.cursor.reset();
-      const next = damage.finder.next(at, to);
+      const next = Math.min(damage.finder.next(at, to), nextPlace(at));
       const end = next % log.fileSize === 0 ? next - BLANK_BYTES : next;
       while (end - at >= MIN_FILLER_BYTES) {
         const size = end - at > 2 * MAX_FILLER_BYTES ? MAX_FILLER_BYTES : end - at;
@@ -102,7 +114,7 @@ export class RangeRepair {
       const head = this.read(at, BLANK_BYTES);
       if (this.isBlank(head, at)) return to;
       if (header.read(head, 0, head.length) !== FOUND.incomplete || head.length < BLANK_BYTES) break;
-      const bytes = this.read(at, Math.min(header.size, to - at));
+      const bytes = this.read(at, Math.min(header.size, MAX_RECORD_BYTES, this.deps.commitLog.fileSize));
       if (this.deps.checksums.size(header, bytes, 0, bytes.length, at) <= 0) break;
       at += bytes.length;
     }
@@ -127,7 +139,9 @@ export class RangeRepair {
       return true;
     }
     const size = check.size(header, record, 0, record.length, at);
-    if (size <= 0 || size !== record.length || at + size > to) return false;
+    if (size <= 0 || size !== record.length || at + size > log.writtenEnd) return false;
+    // A range can end at a body that imitates a record.
+    if (at + size > to && !checksums.has(at)) return false;
     if (!checksums.crcMatches(header, record, 0) && !record.equals(this.read(at, size))) return false;
     this.write(record, at);
     return true;

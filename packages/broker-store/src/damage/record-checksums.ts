@@ -45,7 +45,7 @@ export class RecordChecksums extends RecordCheck {
     private readonly host: Pick<Host, 'files' | 'checksums' | 'log'>,
     private readonly directory: string,
     private readonly logFileSize: number,
-    verifiesPropertyCrc: boolean,
+    private readonly verifiesPropertyCrc: boolean,
   ) {
     super(host.checksums, verifiesPropertyCrc);
     this.open = new OpenFiles(host.files, MAX_OPEN_FILES);
@@ -53,7 +53,12 @@ export class RecordChecksums extends RecordCheck {
 
   override crcMatches(header: RecordHeader, buffer: Buffer, at: number): boolean {
     const slot = this.slotAt(header.physicalOffset);
-    return isKnown(slot) ? slot === this.slotOf(buffer, at, header.size) : super.crcMatches(header, buffer, at);
+    if (isKnown(slot) && slot !== this.slotOf(buffer, at, header.size)) return false;
+    return (isKnown(slot) && !this.verifiesPropertyCrc) || super.crcMatches(header, buffer, at);
+  }
+
+  override isTorn(header: RecordHeader, buffer: Buffer, at: number): boolean {
+    return !this.has(header.physicalOffset) && super.isTorn(header, buffer, at);
   }
 
   /** Whether a record with a known checksum starts at `offset`, or less than 91 bytes from it. */

@@ -1,13 +1,15 @@
 import { decodeMessage } from '@batonmq/message';
 import { StoreError } from '../errors';
+import { unitPhy, unitSize } from '../format/queue-unit';
 import type { ReadService } from '../read/read-service';
 import { backUpRange } from '../recovery/tail-backup';
 import type { ReplicaLog } from '../replica-log';
 import type { StoreComponents } from '../store/store-components';
 import type { StoreState } from '../store/store-state';
 import type { TickScheduler } from '../store/tick-scheduler';
+import { MIN_FILLER_BYTES } from './filler';
 import type { DamageListener, DamagedRange } from './log-damage';
-import { RangeRepair, type RecordSource } from './range-repair';
+import { RangeRepair, type RecordSource, type SizedPlace } from './range-repair';
 
 /** The queue offsets `[from, to)` of the messages in a damaged range. */
 export interface DamagedMessages {
@@ -68,7 +70,10 @@ export class StoreDamage {
    * @throws HostError
    */
   async repair(range: DamagedRange, source: RecordSource): Promise<number> {
-    const end = await this.rangeRepair.run(range, source);
+    // A search can take a body that imitates a record for one, and then the rest of that body for damage.
+    const before = this.deps.damage.finder.recordBefore(range.from);
+    const from = Math.max(range.from, before === undefined ? 0 : decodeMessage(before).physicalOffset + before.length);
+    const end = await this.rangeRepair.run({ from, to: range.to }, source);
     if (end >= range.to && this.resolve(range)) this.deps.damage.repairedCount++;
     return end;
   }
@@ -83,11 +88,27 @@ export class StoreDamage {
     const path = backUpRange(host.files, options.storePathRootDir, commitLog, range);
     const before = damage.finder.recordBefore(range.from);
     const timestamp = before === undefined ? 0 : decodeMessage(before).storeTimestamp;
-    if (!(await this.rangeRepair.fill(range, timestamp)) || !this.resolve(range))
+    if (!(await this.rangeRepair.fill(range, timestamp, this.placesIn(range))) || !this.resolve(range))
       throw new StoreError('STORE_FAILED', `the range ${range.from} to ${range.to} cannot be rewritten now`, {
         hint: 'try again when the store is running and writable',
       });
     host.log.warn({ ...range, path }, 'gave up a corrupt range of the commit log');
+  }
+
+  private placesIn(range: DamagedRange): Map<number, SizedPlace> {
+    const { table, commitLog } = this.deps;
+    const view = table.unitView;
+    const places = new Map<number, SizedPlace>();
+    for (const { topic, queueId, from, to } of this.messagesIn(range)) {
+      for (let queueOffset = from; queueOffset < to; queueOffset++) {
+        if (table.find(topic, queueId)?.view(queueOffset, 1, view) !== 1) continue;
+        const [phy, size] = [unitPhy(view.units, view.at), unitSize(view.units, view.at)];
+        const fits =
+          size > MIN_FILLER_BYTES + Buffer.byteLength(topic) && (phy % commitLog.fileSize) + size < commitLog.fileSize;
+        if (fits && phy >= range.from) places.set(phy, { topic, queueId, queueOffset, size });
+      }
+    }
+    return places;
   }
 
   /** Called by the store after a truncation. */

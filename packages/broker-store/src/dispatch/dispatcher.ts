@@ -2,6 +2,7 @@ import { type Logger, textOf } from '@batonmq/host';
 import { FOUND, PropertyOffsets, RecordHeader, SCHEDULE_TOPIC, SYS_FLAG, takesQueueOffset } from '@batonmq/message';
 import type { LogDamage } from '../damage/log-damage';
 import type { RecordChecksums } from '../damage/record-checksums';
+import { hasUnit } from '../damage/filler';
 import { deliveryTime } from '../format/delay-levels';
 import { messagesIn } from '../format/message-count';
 import type { LmqDispatch } from '../lmq/lmq-dispatch';
@@ -124,8 +125,13 @@ export class Dispatcher {
   /** Dispatches the record in `bytes` that `header` describes. */
   dispatch(bytes: Buffer, header: RecordHeader): void {
     this.checksums.add(header, bytes, header.propertiesEnd - header.size);
+    this.index(bytes, header);
+  }
+
+  /** Like `dispatch`, but stores no checksum. */
+  index(bytes: Buffer, header: RecordHeader): void {
     const topic = this.topicOf(bytes, header);
-    if (takesQueueOffset(header.sysFlag)) this.addUnit(topic, bytes, header);
+    if (hasUnit(bytes, header)) this.addUnit(topic, bytes, header);
     // LMQs outlive the topic of their messages.
     this.addLmqUnits(topic, bytes, header);
     this.indexer?.add(topic, bytes, header, this.properties);
@@ -134,8 +140,8 @@ export class Dispatcher {
   }
 
   /** Rebuilds the units of a record if its queue is in `names` (`topic/id`). Does not update the index. */
-  redispatch(bytes: Buffer, header: RecordHeader, names: ReadonlySet<string>): void {
-    if (!takesQueueOffset(header.sysFlag)) return;
+  redispatch(bytes: Buffer, header: RecordHeader, names: ReadonlyMap<string, unknown>): void {
+    if (!hasUnit(bytes, header)) return;
     const topic = this.queues.topicOfBytes(bytes, header.topicStart, header.topicEnd);
     if (!names.has(`${topic.name}/${header.queueId}`)) return;
     this.properties.scan(bytes, header.propertiesStart, header.propertiesEnd);

@@ -54,7 +54,9 @@ export class LogRepair {
       at = Math.min(end, at + STEP_BYTES);
     if (at === from) return;
     scanner.cursor.reset();
-    const good = scanner.run(this.recordStart(from), end, () => {});
+    const start = (scanner.tornFrom = this.recordStart(from));
+    const good = scanner.run(start, end, () => {});
+    scanner.tornFrom = Infinity;
     if (good < at)
       throw new StoreError('STORE_CORRUPT', `written bytes from ${good} on cannot be read back after the failed sync`);
   }

@@ -78,8 +78,11 @@ export class Appender {
   setStoreIp(ip: Buffer): void {
     const { checksums } = this;
     const { storeHost, enabledAppendPropCRC } = this.options;
-    const crc = enabledAppendPropCRC ? (bytes: Buffer): number => checksums.crc32(bytes) : undefined;
-    this.encoder = new RecordEncoder(hostBytes(ip, storeHost.port), crc);
+    this.encoder = new RecordEncoder(
+      hostBytes(ip, storeHost.port),
+      (bytes) => checksums.crc32(bytes),
+      enabledAppendPropCRC,
+    );
     this.idPrefix = messageIdPrefix(ip, storeHost.port);
     // Each id is the prefix, 16 digits and a comma.
     this.maxBatchMessages = Math.floor(MAX_IDS_LENGTH / (this.idPrefix.length + 17));

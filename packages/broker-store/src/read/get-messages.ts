@@ -1,3 +1,4 @@
+import { takesQueueOffset } from '@batonmq/message';
 import type { UnitRepair, Verdict } from '../damage/unit-repair';
 import type { RecordChecksums } from '../damage/record-checksums';
 import { extTagsCode } from '../format/ext-unit';
@@ -167,6 +168,7 @@ export class MessageGetter {
   /** Whether the current record is the next of this queue. Units have no checksum, so one may lead to another record. */
   private isOwn({ queueId }: ReadableQueue): boolean {
     const { header, bytes } = this.reader;
+    if (!takesQueueOffset(header.sysFlag)) return false;
     if (this.topic === undefined) return true;
     if (header.queueOffset !== this.next || header.queueId !== queueId) return false;
     return sameBytes(this.topic, bytes, header.topicStart, header.topicEnd);

@@ -3,6 +3,7 @@ import type { LogDamage } from '../damage/log-damage';
 import { messagesIn } from '../format/message-count';
 import type { CommitLog } from '../log/commit-log';
 import { BatchQueue } from '../queue/batch-queue';
+import type { QueueEnd } from '../queue/queue-ends';
 import type { QueueTable } from '../queue/queue-table';
 import type { Contents } from './manifest';
 import type { LogScanner } from './scan-log';
@@ -11,26 +12,29 @@ import type { LogScanner } from './scan-log';
  * Finds the queues that lack messages at their start or end, where no read would notice it: by the manifest, and by the
  * records that were dispatched after it.
  * @param dispatched the commit log offset up to which the queues should be complete
- * @returns their names, as `topic/id`
+ * @returns the least that each must reach, by `topic/id`
  */
 export function incompleteQueues(
   { log, queues, damage }: { readonly log: CommitLog; readonly queues: QueueTable; readonly damage: LogDamage },
   scanner: LogScanner,
   { logStart, position, queues: rows }: Contents,
   dispatched: number,
-): Set<string> {
-  const names = new Set<string>();
+): Map<string, QueueEnd> {
+  const names = new Map<string, QueueEnd>();
+  const add = (topic: string, queueId: number, maxOffset: number): void =>
+    void names.set(`${topic}/${queueId}`, { topic, queueId, maxOffset, isBatch: false });
   // The last unit decides which records the queue accepts next, and in a batch queue their offsets.
   for (const queue of queues.all())
     if (
       queue.maxPhysic > log.end ||
       (queue instanceof BatchQueue && (queue.hasGap || !endsWithItsRecord(queue, log, scanner)))
     )
-      names.add(`${queue.topic}/${queue.queueId}`);
+      add(queue.topic, queue.queueId, 0);
   if (position > dispatched || position < log.min) return names;
   const expect = (topic: string, queueId: number, min: number, max: number): void => {
     const queue = queues.bounds(topic, queueId);
-    if (queue === undefined || queue.minOffset > min || queue.maxOffset < max) names.add(`${topic}/${queueId}`);
+    const isComplete = queue !== undefined && queue.minOffset <= min && queue.maxOffset >= max;
+    if (!isComplete || (names.size > 0 && names.has(`${topic}/${queueId}`))) add(topic, queueId, max);
   };
   queues.correctMin(log.min);
   for (const [topic, queueId, min, max] of rows)

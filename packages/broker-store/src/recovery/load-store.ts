@@ -1,3 +1,4 @@
+import { RecordCheck } from '@batonmq/message';
 import { recoverLmqs } from '../lmq/recover-lmqs';
 import type { DirectoryLock } from '../store/directory-lock';
 import type { StoreComponents } from '../store/store-components';
@@ -54,13 +55,12 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   const { directoryLock, dispatchService, putService, housekeeping } = services;
   const { files, log: logger, clock } = deps.host;
   const { storePathRootDir: root, enableControllerMode: hasReplicas, isLiteTopic } = options;
-  // Without replicas, recovery cuts the log at an invalid record. A wrong checksum alone must not cause that.
-  const check = hasReplicas ? checksums : deps.check;
+  const [check, bodyCheck] = [checksums, new RecordCheck(deps.host.checksums, false)];
   const invalidateMark = (): void => directoryLock.setWrittenMark(-1);
   const markLostTail = (): void => directoryLock.markLostTail();
   const listed = deps.manifest.read();
   const common = { log, queues: table, dispatcher, checkpoint, check, files, root, logger, clock };
-  const pieces = { ...common, damage, listed, index, invalidateMark, markLostTail };
+  const pieces = { ...common, bodyCheck, damage, listed, index, invalidateMark, markLostTail };
   const recovered = await recover(pieces, clean, hasReplicas, directoryLock.writtenTo);
   const { end, confirmOffset, lastTimestamp } = recovered;
   await checksums.truncate(end);
@@ -80,6 +80,8 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   if (listed !== undefined && !isListed) deps.manifest.discardDurably();
   index?.compareWith(isListed ? listed.index : [], log.min);
   index?.tick();
+  // Retention takes the index for synced as far as the queues are.
+  if (!clean) await index?.sync();
   housekeeping.beginAt(Math.min(recovered.queuesSyncedTo, dispatcher.position));
   housekeeping.advanceWrittenMark(dispatcher.position);
 }

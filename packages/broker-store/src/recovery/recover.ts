@@ -9,6 +9,7 @@ import type { CommitLog } from '../log/commit-log';
 import type { QueueTable } from '../queue/queue-table';
 import { incompleteQueues } from './incomplete-queues';
 import type { Contents } from './manifest';
+import type { QueueEnd } from '../queue/queue-ends';
 import { backUpTail } from './tail-backup';
 import { ProgressLogger } from './progress-logger';
 import { rebuildQueues } from './rebuild-queues';
@@ -29,6 +30,8 @@ export interface RecoveryDeps {
   readonly dispatcher: Dispatcher;
   readonly checkpoint: Checkpoint;
   readonly check: RecordCheck;
+  /** Verifies only the body. */
+  readonly bodyCheck: RecordCheck;
   readonly damage: LogDamage;
   readonly files: Files;
   readonly root: string;
@@ -89,8 +92,7 @@ interface ReplayPlan {
  * Finds the end of the log, truncates there, and brings the queues up to date.
  *
  * - The log ends after its last valid record. The rest is zeroed and synced (`cut-comes-back`).
- * - In controller mode, an invalid record below the durable end mark is damage. It is kept for repair, because other
- *   replicas would follow a truncation. If it has no unit, dispatch waits there.
+ * - An invalid record below the durable end mark is damage, and is kept. If its queue offset is unknown, dispatch waits there.
  * - Dispatch resumes at the last dispatched record, inclusive (`dispatch-off-by-one`).
  * - Queues that lack what the manifest lists are rebuilt from the entire log.
  * - After a process crash the page cache is intact, so records below `mark` are not replayed.
@@ -113,6 +115,7 @@ export async function recover(
   const limit = (log.series.last as number) + log.fileSize;
   log.openAt(limit);
   const scanner = new LogScanner(log, deps.check);
+  if (!clean) scanner.tornFrom = checkpoint.durableEnd;
   const start = chooseStart(deps, scanner, clean, controllerMode, mark);
   const { way, from } = start;
   // Rebuilt units are not durable until synced again, so the checkpoint must stop covering them.
@@ -121,8 +124,8 @@ export async function recover(
   const replay = prepareReplay(deps, scanner, start, mark);
   if (way === 'lost') rewindIndex(deps, scanner, from);
   else completeIndex(deps, scanner, replay.readFrom);
-  const intactEnd = controllerMode ? durableEnd(deps, scanner, way) : 0;
-  const { end, dispatched, lastTimestamp } = readPastDamage(deps, scanner, start, replay, intactEnd);
+  const intactEnd = Math.min(durableEnd(deps, scanner, way), limit);
+  const { end, dispatched, lastTimestamp, isWaiting } = readPastDamage(deps, scanner, start, replay, intactEnd);
   replay.settle();
   deps.logger.info({ way, from: replay.readFrom, end, dispatched }, 'commit log recovered');
   const isBelowKnown = end < known && !(way === 'lost' && isInsideRecord(log, end, known));
@@ -132,9 +135,9 @@ export async function recover(
   }
   await truncateAfterRecovery(deps, start, end);
   const seen = Math.min(end, Math.max(dispatched, checkpoint.confirmOffset));
-  dispatcher.position = controllerMode ? dispatched : end;
+  dispatcher.position = controllerMode || isWaiting ? dispatched : end;
   const { listed } = deps;
-  const damaged = listed ? incompleteQueues(deps, scanner, listed, dispatcher.position) : new Set<string>();
+  const damaged = listed ? incompleteQueues(deps, scanner, listed, dispatcher.position) : new Map<string, QueueEnd>();
   if (damaged.size > 0) rebuildQueues(deps, scanner, damaged, dispatcher.position);
   // Rebuilt units are still in memory, where a sync does not reach them.
   queues.flushAll();
@@ -160,7 +163,7 @@ function readPastDamage(
   start: Start,
   replay: ReplayPlan,
   intactEnd: number,
-): ReturnType<typeof readLog> {
+): ReturnType<typeof readLog> & { readonly isWaiting: boolean } {
   const { log, queues, damage } = deps;
   const unitsEnd = start.way === 'lost' ? start.from : queues.lastDispatched().end;
   let { confirmed } = start;
@@ -168,12 +171,27 @@ function readPastDamage(
   while (read.end < intactEnd) {
     const readFrom = damage.finder.next(read.end, intactEnd);
     damage.report({ from: read.end, to: readFrom });
-    if (readFrom > unitsEnd) confirmed = Math.min(confirmed, read.end);
+    if (readFrom > unitsEnd && !(readFrom <= confirmed && addUnitsByHeader(deps, scanner, read.end, readFrom)))
+      confirmed = Math.min(confirmed, read.end);
     const dispatched = readFrom <= confirmed ? Math.max(read.dispatched, readFrom) : read.dispatched;
     const rest = readLog(deps, scanner, { ...start, confirmed }, { ...replay, readFrom, dispatched }, log.writtenEnd);
     read = { ...rest, lastTimestamp: Math.max(read.lastTimestamp, rest.lastTimestamp) };
   }
-  return read;
+  return { ...read, isWaiting: confirmed < start.confirmed };
+}
+
+/** If the range is one record and its body is what has changed, the rest still tells its queue. @returns whether it does */
+function addUnitsByHeader(
+  { dispatcher, bodyCheck }: RecoveryDeps,
+  scanner: LogScanner,
+  from: number,
+  to: number,
+): boolean {
+  const { cursor, header } = scanner;
+  if (cursor.record(from, header, to) !== to - from || header.physicalOffset !== from) return false;
+  if (bodyCheck.crcMatches(header, cursor.buffer, cursor.at)) return false;
+  dispatcher.index(cursor.buffer, header);
+  return true;
 }
 
 function recoverNothing({ log, queues, dispatcher }: RecoveryDeps): Recovered {

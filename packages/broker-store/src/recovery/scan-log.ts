@@ -4,19 +4,18 @@ import { LogCursor } from '../log/log-cursor';
 import type { FileHead } from './start-file';
 
 const WINDOW_BYTES = 4 << 20;
-/** A run of zeros in the properties indicates unwritten data. A topic contains no zero byte at all. */
-const NOTHING_WRITTEN = Buffer.alloc(8);
 
 /**
  * Scans the log record by record. A record is valid if its lengths are consistent, its CRC matches, and its stored
  * physical offset equals its position, which excludes stale records.
  *
- * Property values are not interpreted (`poison-property`). Because the body CRC does not cover the topic and
- * properties, they are checked for zeros left by a partial write or a lost page.
+ * Property values are not interpreted (`poison-property`).
  */
 export class LogScanner {
   readonly header = new RecordHeader();
   readonly cursor: LogCursor;
+  /** Records from this offset on may be partly written, and are checked for that too. */
+  tornFrom = Infinity;
 
   constructor(
     private readonly log: CommitLog,
@@ -32,17 +31,9 @@ export class LogScanner {
     const found = cursor.record(offset, header, limit);
     if (found <= 0) return found;
     const holds = header.physicalOffset === offset && this.check.crcMatches(header, cursor.buffer, cursor.at);
-    return holds && this.hasCompleteText() ? found : FOUND.bad;
-  }
-
-  private hasCompleteText(): boolean {
-    const { topicStart, topicEnd, propertiesStart, propertiesEnd } = this.header;
-    const { buffer } = this.cursor;
-    for (let at = topicStart; at < topicEnd; at++) if (buffer[at] === 0) return false;
-    if (propertiesEnd === propertiesStart) return true;
-    return (
-      buffer[propertiesEnd - 1] !== 0 && !buffer.subarray(propertiesStart, propertiesEnd).includes(NOTHING_WRITTEN)
-    );
+    return holds && !(offset >= this.tornFrom && this.check.isTorn(header, cursor.buffer, cursor.at))
+      ? found
+      : FOUND.bad;
   }
 
   /** Yields the first record of each file, newest file first. */

@@ -1,5 +1,5 @@
 import { takesQueueOffset } from '@batonmq/message';
-import type { Dispatcher } from '../dispatch/dispatcher';
+import type { LogDamage } from '../damage/log-damage';
 import type { CommitLog } from '../log/commit-log';
 import type { QueueTable } from '../queue/queue-table';
 import type { LogScanner } from './scan-log';
@@ -15,24 +15,27 @@ const COMPARE_BYTES = 2 << 20;
  * @param from where recovery would start without the mark
  */
 export function verifyWrittenMark(
-  deps: { readonly log: CommitLog; readonly queues: QueueTable; readonly dispatcher: Dispatcher },
+  deps: { readonly log: CommitLog; readonly queues: QueueTable; readonly damage: LogDamage },
   scanner: LogScanner,
   mark: number,
   from: number,
 ): boolean {
-  const { log, queues } = deps;
+  const { log, queues, damage } = deps;
   if (mark <= from || mark > log.writtenEnd) return false;
   for (const { series } of queues.all()) if (series.hasGap) return false;
   const begin = queues.recordNear(Math.max(from, mark - COMPARE_BYTES));
   if (begin < 0 || begin >= mark) return false;
   let missing = 0;
-  const end = scanner.run(begin, mark, (size) => {
+  const visit = (size: number): void => {
     const { header, cursor } = scanner;
     if (!takesQueueOffset(header.sysFlag)) return;
     const topic = queues.topicOfBytes(cursor.buffer, header.topicStart, header.topicEnd);
     if (queues.lmq.owns(topic.name, header.queueId)) return;
     const queue = queues.find(topic.name, header.queueId) ?? queues.batch.find(topic.name, header.queueId);
     if (queue === undefined || queue.maxPhysic < header.physicalOffset + size) missing++;
-  });
+  };
+  let end = scanner.run(begin, mark, visit);
+  // Below the durable end mark, an invalid record says nothing about the queues.
+  while (end < Math.min(mark, scanner.tornFrom)) end = scanner.run(damage.finder.next(end, mark), mark, visit);
   return end === mark && missing === 0;
 }

@@ -1,4 +1,4 @@
-import { PROPERTY_CRC_BYTES, writePropertyCrc } from './property-crc';
+import { PROPERTY_CRC_BYTES, looksUnwritten, writePropertyCrc } from './property-crc';
 import { MAGIC_V1, MAGIC_V2, SYS_FLAG } from './layout';
 
 const PAIR_END = 2;
@@ -35,14 +35,17 @@ export class RecordEncoder {
   private separator = false;
   /** Whether a separator is needed before the CRC property. */
   private lastSeparator = false;
+  private hasCrc = false;
 
   /**
    * @param storeHost the result of `hostBytes`
-   * @param crc if given, appends the CRC of the record as its last property (`enabledAppendPropCRC`)
+   * @param crc if given, a record whose properties look like a torn write gets its CRC as the last property
+   * @param isCrcForAll every record does (`enabledAppendPropCRC`)
    */
   constructor(
     private readonly storeHost: Buffer,
     private readonly crc?: (bytes: Buffer) => number,
+    private readonly isCrcForAll = true,
   ) {}
 
   /**
@@ -76,7 +79,8 @@ export class RecordEncoder {
     this.textBytes = Buffer.byteLength(text, 'utf8');
     this.separator = own !== undefined && ownEnd > ownStart && this.textBytes > 0 && own[ownEnd - 1] !== PAIR_END;
     this.propertiesBytes = ownEnd - ownStart + (this.separator ? 1 : 0) + this.textBytes;
-    if (this.crc !== undefined) this.measureCrc();
+    this.hasCrc = this.crc !== undefined && (this.isCrcForAll || this.hasZeros());
+    if (this.hasCrc) this.measureCrc();
     this.size =
       74 +
       bornHost.length +
@@ -86,6 +90,15 @@ export class RecordEncoder {
       topic.length +
       this.propertiesBytes;
     return this.size;
+  }
+
+  private hasZeros(): boolean {
+    const { own, text } = this;
+    if (text.includes('\0') && looksUnwritten(Buffer.from(text))) return true;
+    if (own === undefined) return false;
+    const bytes = own.subarray(this.ownStart, this.ownEnd);
+    // The run may continue in `text`, but then this part ends with a zero.
+    return looksUnwritten(bytes);
   }
 
   private measureCrc(): void {
@@ -136,7 +149,7 @@ export class RecordEncoder {
     position = putBytes(target, position + this.version, this.topic);
     view.setInt16(position, this.propertiesBytes);
     this.writeProperties(target, position + 2);
-    if (this.crc === undefined) return;
+    if (this.crc === undefined || !this.hasCrc) return;
     const crcAt = at + this.size - PROPERTY_CRC_BYTES;
     if (this.lastSeparator) target[crcAt - 1] = PAIR_END;
     writePropertyCrc(target, crcAt, this.crc(target.subarray(at, crcAt)));

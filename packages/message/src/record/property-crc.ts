@@ -35,3 +35,10 @@ export function propertyCrcBefore(bytes: Buffer, end: number): number | undefine
   }
   return crc;
 }
+
+const ZERO_RUN = Buffer.alloc(8);
+
+/** Whether encoded properties have the zeros that a partial write or a lost sector leaves. Clients can send them too. */
+export function looksUnwritten(properties: Buffer): boolean {
+  return properties.at(-1) === 0 || properties.includes(ZERO_RUN);
+}

@@ -1,5 +1,5 @@
 import type { Checksums } from '@batonmq/host';
-import { PROPERTY_CRC_BYTES, propertyCrcBefore } from './property-crc';
+import { PROPERTY_CRC_BYTES, looksUnwritten, propertyCrcBefore } from './property-crc';
 import { FOUND, type RecordHeader } from './layout';
 
 /** Verifies the body CRC of records and, optionally, the CRC property that covers the entire record. */
@@ -14,10 +14,21 @@ export class RecordCheck {
   crcMatches(header: RecordHeader, buffer: Buffer, at: number): boolean {
     const body = this.crc(buffer, header.bodyStart, header.bodyEnd);
     if (body !== header.bodyCrc) return false;
-    if (!this.wholeRecord) return true;
+    return !this.wholeRecord || this.propertyCrcMatches(header, buffer, at) !== false;
+  }
+
+  /** Whether a record that passes `crcMatches` was torn after its body, where the body's CRC cannot tell. */
+  isTorn(header: RecordHeader, buffer: Buffer, at: number): boolean {
+    if (buffer.subarray(header.topicStart, header.topicEnd).includes(0)) return true;
+    const properties = buffer.subarray(header.propertiesStart, header.propertiesEnd);
+    return looksUnwritten(properties) && this.propertyCrcMatches(header, buffer, at) !== true;
+  }
+
+  /** Undefined if the record has no CRC property. */
+  private propertyCrcMatches(header: RecordHeader, buffer: Buffer, at: number): boolean | undefined {
     const end = at + header.size;
     const written = end - header.propertiesStart < PROPERTY_CRC_BYTES ? undefined : propertyCrcBefore(buffer, end);
-    return written === undefined || written === this.crc(buffer, at, end - PROPERTY_CRC_BYTES);
+    return written === undefined ? undefined : written === this.crc(buffer, at, end - PROPERTY_CRC_BYTES);
   }
 
   /**

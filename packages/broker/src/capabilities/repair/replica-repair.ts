@@ -71,11 +71,21 @@ export class ReplicaRepair {
         const end = await damage.repair(range, (offset) => this.recordOf(peer, offset));
         if (end >= range.to) return host.log.warn({ ...range, peer }, 'repaired corrupt commit log range from replica');
       }
+      // Before an operator gives the range up, save what replicas that lag have of it.
+      if ((await damage.repair(range, (offset) => this.recordOfAny(offset))) >= range.to) return;
       if (!this.reported.has(range)) host.log.warn({ ...range }, 'no replica can repair the commit log; retrying');
       this.reported.add(range);
     } catch (error) {
       host.log.error({ ...range, error: textOf(error) }, 'commit log repair failed; retrying');
     }
+  }
+
+  private async recordOfAny(offset: number): Promise<Buffer | undefined> {
+    for (const peer of await this.deps.peers(offset + 1)) {
+      const record = await this.recordOf(peer, offset);
+      if (record !== undefined) return record;
+    }
+    return undefined;
   }
 
   private async recordOf(peer: string, offset: number): Promise<Buffer | undefined> {

@@ -98,6 +98,7 @@ it('a queue whose messages have expired keeps its end if its file is lost', asyn
   const world = await stopped();
   const fixture = await world.open();
   for (const body of numbered(40)) await fixture.put(message('Other', 0, body));
+  await fixture.store.syncQueues();
   for (const path of world.disk.paths()) world.disk.touch(path, 0);
   await fixture.store.deleteExpired();
   expect(fixture.store.minOffsetInQueue('T', 0)).toBe(12);

@@ -10,6 +10,7 @@ import { interopSuite } from '../support/interop-suite';
 
 const ROOT = join(E2E_ROOT, '..');
 const SECTIONS = shellSectionsOf('docs/operations.md');
+const TROUBLESHOOTING = shellSectionsOf('docs/troubleshooting.md');
 const SEND = 'mqadmin sendMessage -t Orders -p';
 const DOCTOR = 'mqadmin doctor -a "$CONTROLLERS" --grace-period 0';
 
@@ -33,7 +34,7 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
   }
 
   function follow(heading: string): Promise<string> {
-    return run(SECTIONS.get(heading)!);
+    return run(SECTIONS.get(heading) ?? TROUBLESHOOTING.get(heading)!);
   }
 
   const until = (command: string, expected: RegExp): Promise<boolean> =>

@@ -62,6 +62,7 @@ export const english = {
       text: 'Operations',
       items: items({
         operations: 'Operations manual',
+        troubleshooting: 'Troubleshooting',
         console: 'Web console',
         monitoring: 'Monitoring',
         'access-control': 'Access control and TLS',
@@ -142,6 +143,7 @@ export const chinese = {
         'zh/deployment/remoting-proxy': 'Remoting 客户端经 Proxy 接入',
         'zh/deployment/cores': '利用多核',
         'zh/upgrade': '滚动升级与回滚',
+        'zh/troubleshooting': '故障排查',
       }),
     },
     {

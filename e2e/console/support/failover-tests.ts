@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Election, Finding, ReplicaGroup } from '@batonmq/admin';
+import { incidentsOf, type Election, type Finding, type ReplicaGroup } from '@batonmq/admin';
 import type { LocalCluster } from 'batonmq';
 import { E2E_ROOT } from '../../harness/paths';
 import { mqadminJson } from './mqadmin-json';
@@ -72,7 +72,7 @@ export function failoverTests(scene: Scene<LocalCluster>, shop: () => Shop): voi
     await cluster.kill(master.name);
     await tab.sees('Down', replica(master.address));
     await showsGroup(2);
-    await tab.sees(/^Took /, tab.card('Latest elections').getByRole('listitem').filter({ hasText: 'Master lost' }));
+    await tab.sees(/^No master for /, tab.card('Latest failovers').getByRole('listitem').filter({ hasText: 'Crash' }));
     if (process.env['BATONMQ_E2E_WRITE'] === '1') {
       await tab.page.locator('.toast p').waitFor({ state: 'hidden' });
       await tab.page.getByRole('heading', { level: 1 }).click();
@@ -80,23 +80,23 @@ export function failoverTests(scene: Scene<LocalCluster>, shop: () => Shop): voi
     }
     await tab.check('topology');
 
-    await tab.click('All elections');
+    await tab.click('All failovers');
     await tab.fill({ 'Replica group': 'broker-a' });
     const { elections } = await mqadmin<{ elections: Election[] }>('electionHistory');
-    const [{ formerMasterBrokerId: from, masterBrokerId: to, masterEpoch, durationMs }] = elections as [Election];
+    const incidents = incidentsOf(elections);
+    const { formerMasterBrokerId: from } = incidents[0]!.steps[0];
+    const [{ masterBrokerId: to, masterEpoch, durationMs }] = elections as [Election];
     const entries = tab.page.locator('.timeline > li');
-    await soon('the timeline', async () => expect(await entries.count()).toBe(elections.length));
+    await soon('the timeline', async () => expect(await entries.count()).toBe(incidents.length));
     const [lost = '', planned] = await entries.allInnerTexts();
     expect(lost).toMatch(
-      new RegExp(
-        `^broker-a: replica ${to} took over from replica ${from}\\nMaster lost\\n.*\\nEpoch ${masterEpoch}\\n`,
-      ),
+      new RegExp(`^broker-a: replica ${to} took over from replica ${from}\\nCrash\\n.*\\n.*\\nEpoch ${masterEpoch}\\n`),
     );
-    const [, amount, unit] = /Took ([\d.]+) (m?s)/.exec(lost) ?? [];
+    const [, amount, unit] = /No master for ([\d.]+) (m?s)/.exec(lost) ?? [];
     expect(Number(amount)).toBeCloseTo((durationMs as number) / (unit === 's' ? 1000 : 1), 0);
     expect(lost).toMatch(new RegExp(`Replica ${from} Down`));
     expect(lost).toMatch(new RegExp(`Replica ${to} In sync`));
-    expect(planned).toMatch(/Planned switch[^]*Took \d/);
+    expect(planned).toMatch(/Planned switch\nNo loss[^]*No master for \d/);
     await tab.check('failovers');
 
     await tab.click('Overview');
@@ -107,7 +107,7 @@ export function failoverTests(scene: Scene<LocalCluster>, shop: () => Shop): voi
     );
     await soon('the totals and charts', async () => {
       expect(await tab.value('Brokers up')).toBe('2 / 3');
-      expect(await tab.card('Throughput').innerText()).toMatch(/Produced\s*[1-9][\d.]*\s*Consumed\s*[1-9]/);
+      expect(await tab.card('Throughput').innerText()).toMatch(/Produced\s*[1-9][\d.]*\s*Committed\s*\d*\.?[1-9]/);
       expect(await tab.card('Latency').innerText()).toMatch(/Send p99\s*\d.*\s*Round trip\s*\d/);
       expect(await tab.card('Consumer lag').innerText()).toMatch(/Lag\s*\d/);
     });

@@ -28,8 +28,10 @@ export interface BrokerSummary {
   readonly diskRatio: number | undefined;
   /** End of the commit log, in bytes. */
   readonly logEnd: number | undefined;
-  /** 99th percentile of the send time. RocketMQ reports the last minute, BatonMQ the time since its start. */
+  /** 99th percentile of the send time, if any. RocketMQ reports the last minute, BatonMQ the time since its start. */
   readonly sendP99Ms: number | undefined;
+  /** In epoch ms. */
+  readonly startedMs: number | undefined;
 }
 
 /** A registered broker and its state. */
@@ -61,6 +63,7 @@ export function summarize(status: ReadonlyMap<string, string> = new Map()): Brok
     oldestMessageMs: optional('earliestMessageTimeStamp') || undefined,
     diskRatio: optional('commitLogDiskRatio'),
     logEnd: optional('commitLogMaxOffset'),
-    sendP99Ms: optional('putLatency99'),
+    sendP99Ms: optional('putLatency99') || undefined,
+    startedMs: optional('bootTimestamp'),
   };
 }

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
+import { HELP_SOURCES, helpPages } from './help-pages.mjs';
 
 const PACKAGE = resolve(import.meta.dirname, '..');
 const SOURCES = join(PACKAGE, 'ui');
@@ -12,7 +13,8 @@ const STAMP = join(PACKAGE, 'dist/ui.tsbuildinfo');
 
 function fingerprint() {
   const sources = readdirSync(SOURCES, { recursive: true }).filter((name) => /\.\w+$/.test(name));
-  const others = [import.meta.filename, join(PACKAGE, '../../package-lock.json')];
+  const scripts = readdirSync(import.meta.dirname).map((name) => join(import.meta.dirname, name));
+  const others = [...scripts, ...HELP_SOURCES, join(PACKAGE, '../../package-lock.json')];
   const hash = createHash('sha256');
   for (const file of [...sources.sort().map((name) => join(SOURCES, name)), ...others]) hash.update(readFileSync(file));
   return hash.digest('hex');
@@ -55,6 +57,9 @@ async function buildUi() {
   const urlOf = (extension) => `/assets/${basename(outputFiles.find(({ path }) => path.endsWith(extension)).path)}`;
   const page = readFileSync(join(SOURCES, 'index.html'), 'utf8').replace(/asset:(\.\w+)/g, (_, one) => urlOf(one));
   writeFileSync(join(OUTPUT, 'index.html'), page);
+  mkdirSync(join(OUTPUT, 'help'));
+  for (const [language, html] of await helpPages(urlOf('.css'), urlOf('.svg')))
+    writeFileSync(join(OUTPUT, `help/${language}.html`), html);
   writeFileSync(join(OUTPUT, 'LICENSES.txt'), licensesOf(Object.keys(metafile.inputs)).join('\n\n'));
 }
 

@@ -13,6 +13,8 @@ const segment = (name: string): string => encodeURIComponent(name).replaceAll('%
 
 /** The URLs of the views that have parameters. */
 export const links = {
+  broker: (address: string) => withSearch('/topology/broker', { address }),
+  failovers: (broker: string) => withSearch('/failovers', { broker }),
   topic: (name: string) => `/topics/${segment(name)}`,
   liteTopics: (parent: string, name?: string) => withSearch('/lite-topics', { parent, name }),
   group: (name: string) => `/groups/${segment(name)}`,

@@ -22,7 +22,7 @@ import type { Check, Finding } from './finding';
 import type { Snapshot } from './snapshot';
 import { takeSnapshot } from './take-snapshot';
 
-/** Most severe first. */
+/** Within one severity, findings are in this order. */
 const CHECKS: readonly Check[] = [
   nameServersAgree,
   etcd,
@@ -50,11 +50,13 @@ const CHECKS: readonly Check[] = [
 ];
 
 const PAUSE_MS = 1000;
+const SEVERITIES: readonly Finding['severity'][] = ['critical', 'major', 'minor'];
+const bySeverity = (a: Finding, b: Finding): number => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity);
 
 export function findingsOf(cluster: Snapshot): Finding[] {
   const findings = CHECKS.flatMap((check) => check(cluster));
-  const symptoms = new Set(findings.flatMap(({ explains = [] }) => explains));
-  return findings.filter(({ key }) => !symptoms.has(key));
+  const symptoms = new Set(findings.flatMap(({ explains }) => explains));
+  return findings.filter(({ key }) => !symptoms.has(key)).sort(bySeverity);
 }
 
 /** Whether an online group has a backlog. A second snapshot is needed to tell whether it is stuck. */
@@ -101,7 +103,7 @@ export async function diagnose(
     session.checkRunning();
     // A dead group must stay a problem when the name servers unregister it.
     last = await takeSnapshot(admin, clock, last.brokerNames);
-    findings = [...findingsOf(last), ...stuck(first)(last)];
+    findings = [...findingsOf(last), ...stuck(first)(last)].sort(bySeverity);
   }
   const checked = {
     nameServers: last.nameServers.length,

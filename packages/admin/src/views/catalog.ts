@@ -29,6 +29,9 @@ export interface GroupEntry {
   readonly config: GroupConfig;
   /** In messages. */
   readonly lag: number;
+  /** The sum of its consumer offsets, and the number of queues in that sum. */
+  readonly committed: number;
+  readonly queues: number;
   /** The topics in which it has offsets, without retry topics. */
   readonly topics: readonly string[];
 }
@@ -82,6 +85,8 @@ export async function listGroups({ groups, brokers }: AdminApis, sources: Source
     entries.set(name, {
       ...(known ?? { name, isBuiltIn: isBuiltInGroup(name), config }),
       lag: (known?.lag ?? 0) + lagOf(queues),
+      committed: queues.reduce((sum, { consumerOffset }) => sum + consumerOffset, known?.committed ?? 0),
+      queues: (known?.queues ?? 0) + queues.length,
       topics: [...new Set([...(known?.topics ?? []), ...topics])].sort(),
     });
   }

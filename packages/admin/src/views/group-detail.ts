@@ -34,8 +34,6 @@ export interface GroupMember extends ClientConnection {
 export interface GroupDetail {
   readonly atMs: number;
   readonly lag: number;
-  /** Messages per second. */
-  readonly consumeTps: number;
   readonly queues: readonly QueueDetail[];
   readonly members: readonly GroupMember[];
   /** As the brokers know them; undefined if the group is offline. */
@@ -85,7 +83,6 @@ export async function readGroup(
   return {
     atMs,
     lag: lagOf(queues),
-    consumeTps: items.reduce((sum, { consumeTps }) => sum + consumeTps, 0),
     queues,
     members: members.sort((a, b) => (a.clientId < b.clientId ? -1 : 1)),
     connection: items.find(({ connection }) => connection)?.connection,

@@ -1,4 +1,4 @@
-import { isUnsupported } from '@batonmq/admin';
+import { incidentsOf, isUnsupported } from '@batonmq/admin';
 import * as v from 'valibot';
 import { ConsoleError } from '../errors';
 import { count, endpoint, noInput, text } from './endpoint';
@@ -26,14 +26,14 @@ export const clusterQueries = {
 
   topology: endpoint(noInput, ({ topology }) => topology.get()),
 
-  /** Newest first. Undefined without BatonMQ controllers. */
-  elections: endpoint(
+  /** The last `count` entries of the controllers' history, newest first, or why there is none. */
+  incidents: endpoint(
     v.strictObject({ brokerName: v.optional(text), count: v.pipe(count, v.maxValue(1000)) }),
     async ({ admin, topology }, { brokerName, count }) => {
-      if ((await topology.get()).controllers.length === 0) return { elections: undefined };
-      return {
-        elections: (await unlessUnsupported(admin.controllers.history(brokerName, undefined, count)))?.elections,
-      };
+      if ((await topology.get()).controllers.length === 0) return { missing: 'no-controllers' as const };
+      const history = await unlessUnsupported(admin.controllers.history(brokerName, undefined, count));
+      if (history === undefined) return { missing: 'unsupported' as const };
+      return { atMs: Date.now(), incidents: incidentsOf(history.elections), changes: history.syncStateChanges };
     },
   ),
 

@@ -57,7 +57,8 @@ export const groupQueries = {
     const isUnknown = config === undefined && detail.queues.length === 0 && detail.members.length === 0;
     if (isUnknown && detail.unreachable.length === 0)
       throw new ConsoleError('NOT_FOUND', `there is no consumer group ${name}`);
-    return { ...detail, config, reasons: workspace.admin.views.whyStuck(detail, config) };
+    const committedTps = workspace.commitRates.rateOf(name);
+    return { ...detail, config, committedTps, reasons: workspace.admin.views.whyStuck(detail, config) };
   }),
 
   resetPreview: endpoint(resetInput, async (workspace, { group, topic, to }) => {

@@ -1,5 +1,6 @@
 // The contract between server and UI. The UI imports only types from here.
 import { accessActions, accessQueries } from './access';
+import { brokerQueries } from './brokers';
 import { clusterActions, clusterQueries } from './cluster';
 import { deadLetterActions, deadLetterQueries } from './dead-letters';
 import type { Endpoint } from './endpoint';
@@ -13,6 +14,7 @@ export type { Failure } from '../errors';
 /** Endpoints that change nothing. */
 export const queries = {
   ...clusterQueries,
+  ...brokerQueries,
   ...topicQueries,
   ...liteTopicQueries,
   ...groupQueries,

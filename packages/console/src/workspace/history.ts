@@ -5,7 +5,8 @@ export interface Sample {
   readonly atMs: number;
   /** Messages per second, over all masters. */
   readonly incomingTps: number | null;
-  readonly outgoingTps: number | null;
+  /** Messages per second by which the offsets of the application groups advance. */
+  readonly committedTps: number | null;
   /** Of the slowest master. */
   readonly sendP99Ms: number | null;
   readonly responseMs: number | null;
@@ -24,6 +25,7 @@ export function sampleOf(
   atMs: number,
   topology: Topology | undefined,
   groups: PartialList<GroupEntry> | undefined,
+  committedTps: number | undefined,
 ): Sample {
   const replicas = topology?.groups.flatMap((group) => group.replicas) ?? [];
   const masters = replicas.filter(({ isMaster }) => isMaster);
@@ -38,10 +40,7 @@ export function sampleOf(
       sum,
       masters.map(({ summary }) => summary?.incoming.tps),
     ),
-    outgoingTps: over(
-      sum,
-      masters.map(({ summary }) => summary?.outgoing.tps),
-    ),
+    committedTps: over(sum, [committedTps]),
     sendP99Ms: over(
       max,
       masters.map(({ summary }) => summary?.sendP99Ms),

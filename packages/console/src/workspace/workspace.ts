@@ -3,6 +3,7 @@ import { Producer, type Message, type SendReceipt } from '@batonmq/client';
 import { silentLog } from '@batonmq/host';
 import type { ClusterAccess } from '../options';
 import { Cached } from './cached';
+import { CommitRates } from './commit-rates';
 import { MAX_SAMPLES, SAMPLE_INTERVAL_MS, sampleOf, type Sample } from './history';
 
 const LISTS = { freshMs: 2000, costFactor: 10 };
@@ -24,6 +25,7 @@ export class Workspace {
     { freshMs: 2000, costFactor: 1 },
   );
   readonly history: Sample[] = [];
+  readonly commitRates = new CommitRates();
   /** Least recently used first. */
   private readonly watched = new Map<string, Cached<GroupDetail>>();
   private readonly sampler = setInterval(() => void this.sample(), SAMPLE_INTERVAL_MS).unref();
@@ -70,7 +72,8 @@ export class Workspace {
       this.topology.get().catch(() => undefined),
       this.groups.get().catch(() => undefined),
     ]);
-    this.history.push(sampleOf(Date.now(), topology, groups));
+    this.commitRates.add(performance.now(), groups);
+    this.history.push(sampleOf(Date.now(), topology, groups, this.commitRates.rateOf()));
     if (this.history.length > MAX_SAMPLES) this.history.shift();
   }
 }

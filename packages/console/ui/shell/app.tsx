@@ -14,6 +14,7 @@ import { MessagesPage } from '../pages/messages/messages-page';
 import { OverviewPage } from '../pages/overview/overview-page';
 import { TopicPage } from '../pages/topics/topic-page';
 import { TopicsPage } from '../pages/topics/topics-page';
+import { BrokerPage } from '../pages/topology/broker-page';
 import { FailoversPage } from '../pages/topology/failovers-page';
 import { TopologyPage } from '../pages/topology/topology-page';
 import { language, theme } from '../preferences';
@@ -45,6 +46,7 @@ function Views() {
     <Switch>
       <Route path="/" component={OverviewPage} />
       <Route path="/topology" component={TopologyPage} />
+      <Route path="/topology/broker" component={BrokerPage} />
       <Route path="/failovers" component={FailoversPage} />
       <Route path="/topics" component={TopicsPage} />
       <Route path="/topics/:name">{({ name }) => <TopicPage name={name} />}</Route>

@@ -1,5 +1,6 @@
 import { Link } from 'wouter';
 import { useApi } from '../api';
+import { HelpLink } from '../components/help-link';
 import { Notice } from '../components/states';
 import { t } from '../i18n';
 
@@ -14,7 +15,7 @@ export function OutageNotice() {
     <Notice tone="bad" title={t('No working master in {names}', { names: names.join(', ') })}>
       <p>
         {t('Its queues accept no messages, and its data may be missing here.')}{' '}
-        <Link href="/topology">{t('Topology')}</Link>
+        <Link href="/failovers">{t('See what happened')}</Link> <HelpLink section="no-master" />
       </p>
     </Notice>
   );

@@ -21,7 +21,7 @@ export const doctor = subcommand({
     const { findings, warnings } = report;
     return {
       json: [
-        ...findings.map(({ what, why, remedy }) => ({ what, why, remedy })),
+        ...findings.map(({ what, why, remedy, severity }) => ({ what, why, remedy, severity })),
         ...warnings.map(({ what, why, remedy }) => ({ what, why, remedy, isWarning: true })),
       ],
       lines: [
@@ -40,10 +40,11 @@ export const doctor = subcommand({
 
 const linesOf =
   (mark: string) =>
-  ({ what, why, remedy }: Finding): string[] => [
+  ({ what, why, remedy, severity, section }: Finding): string[] => [
     `${mark} ${what}`,
     `  why it matters: ${why}`,
     `  what to do:     ${remedy}`,
+    `  severity:       ${severity}; see docs/troubleshooting.md#${section}`,
   ];
 
 const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;

@@ -1,4 +1,4 @@
-import type { Check } from '../finding';
+import { finding, type Check } from '../finding';
 import type { NameServerSnapshot } from '../snapshot';
 
 const brokersOf = ({ info }: NameServerSnapshot): string[] =>
@@ -10,12 +10,13 @@ const brokersOf = ({ info }: NameServerSnapshot): string[] =>
 export const nameServersAgree: Check = ({ nameServers }) => {
   const unreachable = nameServers
     .filter(({ problem }) => problem !== undefined)
-    .map(({ address, problem }) => ({
-      key: `name server ${address}`,
-      what: `the name server ${address} does not respond: ${problem ?? ''}`,
-      why: 'clients that use only this name server get no routes; the others lose redundancy',
-      remedy: `start it: mqnamesrv, listenPort=${address.split(':').at(-1) ?? ''}`,
-    }));
+    .map(({ address, problem }) =>
+      finding('name-server-down', `name server ${address}`, {
+        nameServer: address,
+        problem: problem ?? '',
+        port: address.split(':').at(-1) ?? '',
+      }),
+    );
   const reachable = nameServers.filter(({ info }) => info !== undefined);
   const all = new Set(reachable.flatMap(brokersOf));
   const partial = reachable.flatMap((one) => {
@@ -23,12 +24,7 @@ export const nameServersAgree: Check = ({ nameServers }) => {
     const missing = [...all].filter((location) => !known.has(location));
     if (missing.length === 0) return [];
     return [
-      {
-        key: `routes of ${one.address}`,
-        what: `the name server ${one.address} does not know ${missing.join(', ')}, which another one does`,
-        why: 'clients get different routes from different name servers',
-        remedy: `list all name servers in namesrvAddr of the broker, and check that it can reach ${one.address}`,
-      },
+      finding('routes-differ', `routes of ${one.address}`, { nameServer: one.address, missing: missing.join(', ') }),
     ];
   });
   return [...unreachable, ...partial];

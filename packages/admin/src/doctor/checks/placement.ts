@@ -1,5 +1,5 @@
 import { placeOf, type Place } from '../../placement/place';
-import type { Check, Finding } from '../finding';
+import { finding, type Check, type Finding } from '../finding';
 
 const DOMAINS = ['machine', 'zone'] as const;
 
@@ -20,14 +20,7 @@ export const replicaPlacement: Check = ({ replicaGroups, brokers }) => {
     const places = inSync.map(({ brokerAddress }) => placeOf(brokerAddress, configs.get(brokerAddress)));
     const domain = domainWith(inSync.length, places);
     if (domain === undefined) return [];
-    return [
-      {
-        key: `placement of ${name}`,
-        what: `${domain} holds the whole SyncStateSet of ${name}`,
-        why: 'if it fails, no replica that has all acknowledged messages is left to be elected',
-        remedy: `run an in-sync replica of ${name} elsewhere`,
-      },
-    ];
+    return [finding('replicas-together', `placement of ${name}`, { domain, name })];
   });
 };
 
@@ -39,11 +32,8 @@ export const controllerPlacement: Check = ({ controllers }) => {
   const domain = domainWith(controllers.length - needed + 1, places);
   if (domain === undefined) return [];
   return [
-    {
-      key: 'placement of the controllers',
-      what: `${domain} holds ${usesEtcd ? 'all controllers' : 'so many controllers that the others are no majority'}`,
-      why: 'if it fails, its masters cannot be replaced',
-      remedy: usesEtcd ? 'run another controller elsewhere' : 'run three controllers in three different places',
-    },
+    finding(usesEtcd ? 'etcd-controllers-together' : 'controllers-together', 'placement of the controllers', {
+      domain,
+    }),
   ];
 };

@@ -1,4 +1,4 @@
-import type { Check, Finding } from '../finding';
+import { finding, type Check, type Finding } from '../finding';
 import type { BrokerSnapshot, Snapshot } from '../snapshot';
 
 /** Lag above this cannot be explained by data in flight. */
@@ -9,25 +9,24 @@ const MIB = 1024 * 1024;
 export const masters: Check = ({ replicaGroups, brokers, nameServerList, controllerList }) =>
   [...(replicaGroups ?? [])].flatMap(([name, group]): Finding[] => {
     const members = brokers.filter(({ brokerName }) => brokerName === name);
-    const cluster = members[0]?.cluster ?? '';
     if (group.masterAddress === undefined)
       return [
-        {
-          key: `master of ${name}`,
-          what: `${name} has no master; in sync are ${group.inSync.map(({ brokerId }) => brokerId).join(', ') || 'none'}`,
-          why: 'the group cannot accept messages',
-          remedy: `start one of its in-sync replicas: ${group.inSync.map(({ brokerAddress }) => brokerAddress).join(', ')}; if they are permanently lost: mqadmin previewElection -a '${controllerList}' -b ${name}`,
-        },
+        finding('no-master', `master of ${name}`, {
+          name,
+          ids: group.inSync.map(({ brokerId }) => brokerId).join(', '),
+          addresses: group.inSync.map(({ brokerAddress }) => brokerAddress).join(', '),
+          controllerList,
+        }),
       ];
     const routed = members.find(({ brokerId }) => brokerId === 0)?.address;
     if (routed === group.masterAddress) return [];
     return [
-      {
-        key: `route of ${name}`,
-        what: `the controllers made ${group.masterAddress} master of ${name}, but clients are sent to ${routed ?? 'no broker'}`,
-        why: 'a broker that is not master rejects sends',
-        remedy: `check that ${group.masterAddress} reaches the name servers ${nameServerList} (its namesrvAddr); restart it if it does; cluster ${cluster}`,
-      },
+      finding(routed === undefined ? 'no-route' : 'wrong-route', `route of ${name}`, {
+        address: group.masterAddress,
+        name,
+        routed: routed ?? '',
+        nameServerList,
+      }),
     ];
   });
 
@@ -67,37 +66,15 @@ export const inSync: Check = ({ replicaGroups, brokers, controllerList }) =>
     return [...group.inSync, ...group.notInSync].flatMap(({ brokerId, brokerAddress, alive, learner }): Finding[] => {
       const isInSync = group.inSync.some((one) => one.brokerId === brokerId);
       if (alive && isInSync) return [];
-      const left = group.inSync.length - (isInSync ? 1 : 0);
-      const why = `${name} has ${left} ${left === 1 ? 'copy' : 'copies'} of new messages without it`;
+      const count = group.inSync.filter((one) => one.alive && one.brokerId !== brokerId).length;
+      const values = { id: brokerId, name, address: brokerAddress, count, controllerList, cluster };
       const key = `replica ${name}/${brokerId}`;
       if (alive && hasExpiredLog(brokers, brokerAddress, group.masterAddress))
-        return [
-          {
-            key,
-            what: `replica ${brokerId} of ${name} at ${brokerAddress} cannot catch up: the master has deleted the log that it needs next`,
-            why,
-            remedy: 'stop it, delete everything in its store directory except brokerIdentity, and start it',
-          },
-        ];
+        return [finding('replica-expired', key, values)];
       // `learnersOf` shows its lag, and `replicationLag` reports a large one.
       if (alive && learner === true) return [];
-      if (alive)
-        return [
-          {
-            key,
-            what: `replica ${brokerId} of ${name} at ${brokerAddress} is up, but is not in sync`,
-            why,
-            remedy: `mqadmin haStatus -b ${brokerAddress}; if it is not catching up, check its log`,
-          },
-        ];
-      return [
-        {
-          key,
-          what: `replica ${brokerId} of ${name} at ${brokerAddress} is down`,
-          why,
-          remedy: `start it; or, if it is permanently lost: mqadmin cleanBrokerMetadata -a '${controllerList}' -bn ${name} -c ${cluster} -b ${brokerId}`,
-        },
-      ];
+      if (alive) return [finding('replica-behind', key, values)];
+      return [finding('replica-down', key, values)];
     });
   });
 
@@ -108,12 +85,14 @@ export const registeredReplicas: Check = ({ replicaGroups, brokers, nameServers,
     members
       .filter(({ alive, brokerAddress }) => alive && brokerAddress !== masterAddress)
       .filter(({ brokerAddress }) => !brokers.some(({ address }) => address === brokerAddress))
-      .map(({ brokerId, brokerAddress }) => ({
-        key: `registration of ${brokerAddress}`,
-        what: `replica ${brokerId} of ${name} at ${brokerAddress} is up, but is not registered with the name servers`,
-        why: 'it could not be checked, and clients will not find it if it becomes master',
-        remedy: `check that its namesrvAddr is ${nameServerList}, and that it reaches them`,
-      })),
+      .map(({ brokerId, brokerAddress }) =>
+        finding('replica-unregistered', `registration of ${brokerAddress}`, {
+          id: brokerId,
+          name,
+          address: brokerAddress,
+          nameServerList,
+        }),
+      ),
   );
 };
 
@@ -123,22 +102,17 @@ export const epochs: Check = ({ replicaGroups, brokers }) =>
     const masterEpoch = replicaGroups?.get(brokerName)?.masterEpoch;
     const newest = cache?.epochList.at(-1)?.epoch;
     if (masterEpoch === undefined || newest === undefined || newest === masterEpoch) return [];
-    const isAhead = newest > masterEpoch;
     // A Java slave learns of an epoch only with its first message.
     const master = brokers.find((one) => one.address === replicaGroups?.get(brokerName)?.masterAddress);
     const next = master?.epochs?.epochList.find(({ epoch }) => epoch > newest);
     if (next?.startOffset === cache?.maxOffset && next?.startOffset === master?.epochs?.maxOffset) return [];
     return [
-      {
-        key: `epoch of ${address}`,
-        what: `${address} is in epoch ${newest} of ${brokerName}, the controllers in ${masterEpoch}`,
-        why: isAhead
-          ? 'the controllers have lost state and may elect a replica that lacks messages'
-          : 'it is not replicating from the current master',
-        remedy: isAhead
-          ? 'check that controllerStorePath of the controllers is the old one, before anything else is restarted'
-          : `check that ${address} reaches the controllers and the master; restart it if it does`,
-      },
+      finding(newest > masterEpoch ? 'epoch-ahead' : 'epoch-behind', `epoch of ${address}`, {
+        address,
+        epoch: newest,
+        name: brokerName,
+        masterEpoch,
+      }),
     ];
   });
 
@@ -146,10 +120,7 @@ export const replicationLag: Check = ({ brokers }) =>
   brokers.flatMap(({ address, ha }) =>
     (ha?.master === true ? (ha.haConnectionInfo ?? []) : [])
       .filter(({ diff }) => diff > BEHIND_BYTES)
-      .map(({ addr, diff }) => ({
-        key: `lag of ${addr}`,
-        what: `the slave ${addr} is ${Math.round(diff / MIB)} MiB behind its master ${address}`,
-        why: 'it cannot become master, and causes heavy disk reads on the master',
-        remedy: `mqadmin haStatus -b ${address} -i 5: if the difference grows, its network or disk is too slow`,
-      })),
+      .map(({ addr, diff }) =>
+        finding('replication-lag', `lag of ${addr}`, { slave: addr, mib: Math.round(diff / MIB), address }),
+      ),
   );

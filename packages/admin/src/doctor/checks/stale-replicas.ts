@@ -1,12 +1,12 @@
 import type { EpochCache } from '@batonmq/protocol';
-import type { Check, Finding } from '../finding';
+import { finding, type Check, type Finding } from '../finding';
 
 /** The SyncStateSet has all acknowledged messages. It does not after its members were restored from an older backup. */
 export const staleReplicas: Check = ({ replicaGroups, brokers, controllerList }) =>
   [...(replicaGroups ?? [])].flatMap(([name, group]): Finding[] => {
     const withLogs = (replicas: typeof group.inSync) =>
       replicas.flatMap(({ brokerId, brokerAddress }) => {
-        const broker = brokers.find(({ address }) => address === brokerAddress);
+        const broker = brokers.find((one) => one.address === brokerAddress);
         return broker?.epochs === undefined ? [] : [{ ...broker, brokerId, log: broker.epochs }];
       });
     const hasMaster = group.masterAddress !== undefined;
@@ -17,25 +17,14 @@ export const staleReplicas: Check = ({ replicaGroups, brokers, controllerList })
       .sort((a, b) => lastEpoch(b.log) - lastEpoch(a.log) || b.log.maxOffset - a.log.maxOffset);
     const [stale] = members;
     if (ahead === undefined || stale === undefined) return [];
-    const elect = (id: number): string =>
-      `mqadmin electMaster -a '${controllerList}' -c ${ahead.cluster} -bn ${name} -b ${id} --unclean`;
-    const discard = `restart ${ahead.address} with haTruncateBelowConfirm=true`;
+    const { brokerId: id, address, cluster } = ahead;
+    const values = { staleId: stale.brokerId, name, id, address, cluster, controllerList };
     return [
-      {
-        key: `stale replicas of ${name}`,
-        what: `replica ${stale.brokerId} of ${name} lacks acknowledged messages that replica ${ahead.brokerId} at ${ahead.address} has; was it restored from a backup?`,
-        why: hasMaster
-          ? 'consumers cannot read these messages'
-          : `${name} has no master: the controllers elect neither replica`,
-        remedy: hasMaster
-          ? `to get them back, losing what the master has accepted since: ${elect(ahead.brokerId)}; to discard them: ${discard}`
-          : `elect the replica that has them: ${elect(ahead.brokerId)}`,
-        explains: [
-          `master of ${name}`,
-          `replica ${name}/${ahead.brokerId}`,
-          ...(hasMaster ? [ahead] : [...members, ...outsiders]).map(({ address }) => `epoch of ${address}`),
-        ],
-      },
+      finding(hasMaster ? 'stale-master' : 'stale-candidates', `stale replicas of ${name}`, values, [
+        `master of ${name}`,
+        `replica ${name}/${id}`,
+        ...(hasMaster ? [ahead] : [...members, ...outsiders]).map((one) => `epoch of ${one.address}`),
+      ]),
     ];
   });
 

@@ -1,6 +1,6 @@
 import type { AdminApis } from '../../admin-apis';
 import { mapLimited } from '../../concurrency';
-import type { Check } from '../finding';
+import { finding, type Check } from '../finding';
 import type { BrokerSnapshot, NameServerSnapshot } from '../snapshot';
 
 const WRITE = 2;
@@ -12,21 +12,24 @@ const acceptsWrites = ({ config }: BrokerSnapshot): boolean =>
 export const writable: Check = ({ brokers, nameServerList }) =>
   brokers
     .filter((broker) => broker.brokerId === 0 && !acceptsWrites(broker))
-    .map(({ address, brokerName, config }) => ({
-      key: `permission of ${address}`,
-      what: `${address} is not writable: its brokerPermission is ${config?.get('brokerPermission') ?? ''}`,
-      why: 'producers use other brokers, or fail if there are none',
-      remedy: `mqadmin updateBrokerConfig -n '${nameServerList}' -b ${address} -k brokerPermission -v 6; for ${brokerName} also addWritePerm`,
-    }));
+    .map(({ address, brokerName, config }) =>
+      finding('read-only', `permission of ${address}`, {
+        address,
+        name: brokerName,
+        permission: config?.get('brokerPermission') ?? '',
+        nameServerList,
+      }),
+    );
 
 /** wipeWritePerm is for maintenance, and easily forgotten. */
 export const writableRoutes: Check = ({ revokedWrites, nameServerList }) =>
-  [...revokedWrites].map(([name, nameServers]) => ({
-    key: `write permission of ${name}`,
-    what: `the write permission of ${name} is revoked at ${nameServers.join(', ')}`,
-    why: 'producers use other brokers, or fail if there are none',
-    remedy: `mqadmin addWritePerm -n '${nameServerList}' -b ${name}`,
-  }));
+  [...revokedWrites].map(([name, nameServers]) =>
+    finding('write-revoked', `write permission of ${name}`, {
+      name,
+      nameServers: nameServers.join(', '),
+      nameServerList,
+    }),
+  );
 
 /** Queries one route per master and name server, because wipeWritePerm affects all topics of a broker. */
 export async function findRevokedWrites(

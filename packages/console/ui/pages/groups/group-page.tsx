@@ -20,6 +20,10 @@ export function GroupPage({ name }: { name: string }) {
     <Page
       title={name}
       parent={{ label: t('Consumer groups'), href: '/groups' }}
+      subtitle={
+        query.data?.config &&
+        t('Retries before a dead letter: {count}', { count: formatNumber(query.data.config.retryMaxTimes) })
+      }
       actions={query.data && <Actions name={name} group={query.data} />}
     >
       <Loaded query={query}>
@@ -36,9 +40,8 @@ export function GroupPage({ name }: { name: string }) {
                   t('Lag in time'),
                   formatDuration(group.queues.reduce((most, { lagMs = 0 }) => Math.max(most, lagMs), 0)),
                 ],
-                [t('Consumed per second'), formatRate(group.consumeTps)],
+                [t('Committed per second'), formatRate(group.committedTps)],
                 [t('Members'), formatNumber(group.members.length)],
-                [t('Retries'), formatNumber(group.config?.retryMaxTimes)],
               ]}
             />
             <Queues {...group} />

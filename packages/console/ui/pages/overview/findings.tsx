@@ -1,13 +1,22 @@
-import { TriangleAlert } from 'lucide-react';
+import type { Finding } from '@batonmq/admin';
+import { CircleAlert, Info, TriangleAlert } from 'lucide-react';
 import { useState } from 'react';
+import { Link } from 'wouter';
 import { useApi, type OutputOf } from '../../api';
+import { HelpLink } from '../../components/help-link';
 import { Badge, Card } from '../../components/page';
 import { Loaded, Notice } from '../../components/states';
 import { formatNumber, formatTime } from '../../format';
-import { t } from '../../i18n';
+import { t, textsOf, type Text } from '../../i18n';
+import { links } from '../../links';
 
 type Report = NonNullable<OutputOf<'health'>['report']>;
 const FIRST_SHOWN = 3;
+const SEVERITIES = {
+  critical: { tone: 'bad', label: 'Critical', Icon: CircleAlert },
+  major: { tone: 'warning', label: 'Major', Icon: TriangleAlert },
+  minor: { tone: 'neutral', label: 'Minor', Icon: Info },
+} as const;
 
 /** The findings of `mqadmin doctor`. */
 export function Findings() {
@@ -15,8 +24,10 @@ export function Findings() {
   const report = health.data?.report;
   const note = report && (
     <>
-      {report.total > 0 && (
-        <Badge tone="warning">{t('Findings: {count}', { count: formatNumber(report.total) })}</Badge>
+      {report.findings[0] && (
+        <Badge tone={SEVERITIES[report.findings[0].severity].tone}>
+          {t('Findings: {count}', { count: formatNumber(report.total) })}
+        </Badge>
       )}
       {t('checked at {time}', { time: formatTime(report.atMs).slice(11) })}
     </>
@@ -53,19 +64,8 @@ function Result({ report: { findings, total, checked } }: { report: Report }) {
   return (
     <>
       <ul className="findings">
-        {shown.map(({ key, what, why, remedy }) => (
-          <li key={key}>
-            <TriangleAlert />
-            <div>
-              <strong lang="en">{what}</strong>
-              <dl>
-                <dt>{t('Impact')}</dt>
-                <dd lang="en">{why}</dd>
-                <dt>{t('Remedy')}</dt>
-                <dd lang="en">{remedy}</dd>
-              </dl>
-            </div>
-          </li>
+        {shown.map((finding) => (
+          <Item key={finding.key} finding={finding} />
         ))}
       </ul>
       {shown.length < total && (
@@ -81,4 +81,43 @@ function Result({ report: { findings, total, checked } }: { report: Report }) {
       )}
     </>
   );
+}
+
+function Item({ finding }: { finding: Finding }) {
+  const { tone, label, Icon } = SEVERITIES[finding.severity];
+  const [what, why, remedy] = textsOf(finding);
+  const page = pageOf(finding);
+  return (
+    <li className={tone}>
+      <Icon />
+      <div>
+        <div className="row">
+          <strong>{what}</strong>
+          <Badge tone={tone}>{t(label)}</Badge>
+        </div>
+        <dl>
+          <dt>{t('Impact')}</dt>
+          <dd>{why}</dd>
+          <dt>{t('Remedy')}</dt>
+          <dd>{remedy}</dd>
+        </dl>
+        <div className="row links">
+          {page && <Link href={page[1]}>{t(page[0])}</Link>}
+          <HelpLink section={finding.section} />
+        </div>
+      </div>
+    </li>
+  );
+}
+
+/** The page of the console that shows the problem, or fixes it. */
+function pageOf({
+  kind,
+  values: { group, address, name, controller, nameServer },
+}: Finding): [Text, string] | undefined {
+  if (kind === 'dead-letters') return ['Inspect and redrive', links.deadLetters(String(group))];
+  if (group !== undefined) return ['Open the consumer group', links.group(String(group))];
+  if (address !== undefined) return ['Open the broker', links.broker(String(address))];
+  if (name !== undefined) return ['See what happened', links.failovers(String(name))];
+  return (controller ?? nameServer) === undefined ? undefined : ['Open the topology', '/topology'];
 }

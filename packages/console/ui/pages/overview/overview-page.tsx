@@ -50,7 +50,7 @@ function Charts({ samples }: { samples: readonly Sample[] }) {
         <Chart
           timesMs={timesMs}
           format={formatRate}
-          series={[line(t('Produced'), 'incomingTps'), line(t('Consumed'), 'outgoingTps')]}
+          series={[line(t('Produced'), 'incomingTps'), line(t('Committed'), 'committedTps')]}
         />
       </Card>
       <Card title={t('Latency')} note={t('slowest master, in ms')}>

@@ -1,11 +1,11 @@
 import { useApi } from '../../api';
 import { Select } from '../../components/fields';
-import { Page } from '../../components/page';
+import { HelpLink } from '../../components/help-link';
+import { Card, Page } from '../../components/page';
 import { t } from '../../i18n';
 import { useUrlState } from '../../links';
-import { Timeline } from './timeline';
-
-const COUNT = 100;
+import { SyncStateChanges } from './sync-state-changes';
+import { HISTORY_COUNT, Timeline, WithHistory } from './timeline';
 
 export function FailoversPage() {
   const [{ broker }, setState] = useUrlState();
@@ -13,7 +13,7 @@ export function FailoversPage() {
   return (
     <Page
       title={t('Failovers')}
-      subtitle={t('The latest {count} elections, with each candidate’s state and log end', { count: COUNT })}
+      subtitle={t('The latest {count} elections and outages, with their cause and loss', { count: HISTORY_COUNT })}
     >
       <div className="card">
         <div className="toolbar">
@@ -23,9 +23,13 @@ export function FailoversPage() {
             onChange={({ target }) => setState({ broker: target.value })}
             options={[['', t('All')], ...names]}
           />
+          <HelpLink section="past-incidents" />
         </div>
-        <Timeline count={COUNT} brokerName={broker} />
+        <WithHistory brokerName={broker}>{(history) => <Timeline history={history} />}</WithHistory>
       </div>
+      <Card title={t('SyncStateSet changes')} note={t('an election also reduces the set to the new master')}>
+        <WithHistory brokerName={broker}>{({ changes }) => <SyncStateChanges changes={changes} />}</WithHistory>
+      </Card>
     </Page>
   );
 }

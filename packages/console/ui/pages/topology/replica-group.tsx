@@ -1,9 +1,11 @@
 import type { ReplicaGroupView, ReplicaView } from '@batonmq/admin';
 import { ArrowLeftRight, Crown, Server } from 'lucide-react';
+import { Link } from 'wouter';
 import { Action } from '../../components/action';
 import { Badge, Card, Values } from '../../components/page';
 import { formatBytes, formatList, formatNumber, formatRate } from '../../format';
 import { t } from '../../i18n';
+import { links } from '../../links';
 import { StateBadge } from './state-badge';
 import { SwitchForm } from './switch-form';
 
@@ -14,7 +16,9 @@ export function ReplicaGroupCard({ group }: { group: ReplicaGroupView }) {
   const note = (
     <>
       {cluster}
-      {!replicas.some(({ isMaster }) => isMaster) && <Badge tone="bad">{t('No master')}</Badge>}
+      {!replicas.some(({ isMaster, state }) => isMaster && state === 'up') && (
+        <Badge tone="bad">{t('No master')}</Badge>
+      )}
       {isControlled && <Badge>{t('Epoch {epoch}', { epoch: masterEpoch })}</Badge>}
       {isControlled && (
         <Badge tone={inSync.length < replicas.length ? 'warning' : 'neutral'}>SyncStateSet {formatList(inSync)}</Badge>
@@ -47,7 +51,9 @@ function Replica({ brokerId, address, isMaster, inSync, state, lagBytes, summary
     <li className={`replica ${state} ${isMaster ? 'master' : ''}`}>
       <div className="replica-title">
         {isMaster ? <Crown /> : <Server />}
-        <h3>{t('Replica {id}', { id: brokerId })}</h3>
+        <h3>
+          <Link href={links.broker(address)}>{t('Replica {id}', { id: brokerId })}</Link>
+        </h3>
         <StateBadge state={state} />
       </div>
       <div className="replica-role">

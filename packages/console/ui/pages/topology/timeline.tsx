@@ -1,83 +1,116 @@
-import type { Candidate, Election } from '@batonmq/admin';
+import type { Candidate, Election, Incident } from '@batonmq/admin';
 import { Timer } from 'lucide-react';
-import { useApi } from '../../api';
-import { Badge, type Tone } from '../../components/page';
+import type { ReactNode } from 'react';
+import { Link } from 'wouter';
+import { useApi, type OutputOf } from '../../api';
+import { Badge } from '../../components/page';
 import { Empty, Loaded } from '../../components/states';
 import { formatDuration, formatNumber, formatTime } from '../../format';
-import { t, type Text } from '../../i18n';
+import { t } from '../../i18n';
+import { links } from '../../links';
+import { causeOf, lossOf, resultOf, titleOf } from './incident-texts';
 
-const CAUSES: Partial<Record<string, readonly [Tone, Text]>> = {
-  'master-lost': ['bad', 'Master lost'],
-  'master-disconnected': ['bad', 'Master lost'],
-  'master-restarted': ['warning', 'Master restarted'],
-  'master-unconfirmed': ['warning', 'Elected broker did not confirm'],
-  'broker-request': ['neutral', 'Requested by a broker'],
-  'longer-log': ['neutral', 'Another replica had more messages'],
-  operator: ['accent', 'Planned switch'],
-  preferred: ['accent', 'Preferred master returned'],
-  adopted: ['neutral', 'Restored state'],
-};
+export type History = Extract<OutputOf<'incidents'>, { atMs: number }>;
+export const HISTORY_COUNT = 100;
+const MISSING = {
+  'no-controllers': 'No controller was found. If all brokers are down, start the console with -a.',
+  unsupported: 'Only BatonMQ controllers record elections.',
+} as const;
 
-/** Elections, newest first. */
-export function Timeline(input: { count: number; brokerName?: string | undefined }) {
+/** Reads the controllers' history, of all replica groups or of one. */
+export function WithHistory(props: { brokerName?: string | undefined; children: (history: History) => ReactNode }) {
+  const query = useApi('incidents', { brokerName: props.brokerName, count: HISTORY_COUNT }, { everyMs: 1000 });
   return (
-    <Loaded query={useApi('elections', input, { everyMs: 1000 })}>
-      {({ elections }) => {
-        if (elections === undefined)
-          return <Empty title={t('No election history')} hint={t('Only BatonMQ controllers record elections.')} />;
-        if (elections.length === 0) return <Empty title={t('No elections yet')} />;
-        return (
-          <ol className="timeline">
-            {elections.map((one) => (
-              <Entry key={`${one.brokerName} ${one.masterEpoch} ${one.timeMs}`} {...one} />
-            ))}
-          </ol>
-        );
-      }}
+    <Loaded query={query}>
+      {(result) =>
+        result.missing === undefined ? (
+          props.children(result)
+        ) : (
+          <Empty title={t('No election history')} hint={t(MISSING[result.missing])} />
+        )
+      }
     </Loaded>
   );
 }
 
-function outcomeOf({ brokerName: name, formerMasterBrokerId: from, masterBrokerId: to }: Election): string {
-  if (to === undefined) return t('{name}: no replica could be elected', { name });
-  if (from === undefined || from === to) return t('{name}: replica {to} became master', { name, to });
-  return t('{name}: replica {to} took over from replica {from}', { name, from, to });
+/** Incidents, newest first. With a `limit`, without their steps and candidates. */
+export function Timeline({ history: { incidents, atMs }, limit }: { history: History; limit?: number }) {
+  if (incidents.length === 0) return <Empty title={t('No elections yet')} />;
+  return (
+    <ol className="timeline">
+      {incidents.slice(0, limit).map((incident) => {
+        const [{ brokerName, sinceMs }] = incident.steps;
+        return <Entry key={`${brokerName} ${sinceMs}`} incident={incident} atMs={atMs} isBrief={limit !== undefined} />;
+      })}
+    </ol>
+  );
 }
 
-function Entry(election: Election) {
-  const { cause, masterEpoch, masterBrokerId, timeMs, durationMs, candidates } = election;
-  const [tone = 'neutral', label] = CAUSES[cause] ?? [];
+function Entry({ incident, atMs, isBrief }: { incident: Incident; atMs: number; isBrief: boolean }) {
+  const { steps } = incident;
+  const last = steps.at(-1) as Election;
+  const [cause, loss] = [causeOf(steps[0]), lossOf(incident)];
+  const isForced = steps.some(({ lossRisk }) => lossRisk === 'forced') && cause.label !== t('Forced election');
+  const durationMs = last.isOngoing ? Math.max(0, atMs - last.sinceMs) : last.durationMs;
   return (
-    <li className={tone}>
+    <li className={last.isOngoing || loss.tone === 'bad' ? 'bad' : cause.tone}>
       <div className="row">
-        <strong>{outcomeOf(election)}</strong>
-        <Badge tone={tone}>{label ? t(label) : cause}</Badge>
+        <strong>{titleOf(incident)}</strong>
+        <Badge tone={cause.tone}>{cause.label}</Badge>
+        {isForced && <Badge tone="bad">{t('Forced election')}</Badge>}
+        <Badge tone={loss.tone}>{loss.label}</Badge>
       </div>
       <div className="row muted">
-        <span>{formatTime(timeMs)}</span>
-        <span>{t('Epoch {epoch}', { epoch: masterEpoch })}</span>
+        <span>{formatTime(last.sinceMs)}</span>
+        <span>{t('Epoch {epoch}', { epoch: last.masterEpoch })}</span>
         {durationMs !== undefined && (
           <span className="duration">
             <Timer />
-            {t('Took {duration}', { duration: formatDuration(durationMs) })}
+            {t(last.isOngoing ? 'No master for {duration} so far' : 'No master for {duration}', {
+              duration: formatDuration(durationMs),
+            })}
           </span>
         )}
       </div>
-      <ul className="candidates" aria-label={t('Candidates')}>
-        {candidates.map((one) => (
-          <li key={one.brokerId} className={one.brokerId === masterBrokerId ? 'elected' : undefined}>
-            <strong>{t('Replica {id}', { id: one.brokerId })}</strong> {standingOf(one, masterEpoch)}
-          </li>
-        ))}
-      </ul>
+      {!isBrief && (
+        <>
+          <dl>
+            <dt>{t('Cause')}</dt>
+            <dd>{cause.text}</dd>
+            <dt>{t('Loss')}</dt>
+            <dd>{loss.text}</dd>
+            <dt>{t('Steps')}</dt>
+            <dd>
+              {steps.map((step, at) => (
+                <p key={at}>
+                  <span className="muted">{formatTime(step.timeMs).slice(11)}</span>{' '}
+                  {at > 0 && step.cause !== steps[at - 1]?.cause && causeOf(step).text} {resultOf(step)}
+                </p>
+              ))}
+            </dd>
+          </dl>
+          <Candidates {...last} />
+        </>
+      )}
     </li>
   );
 }
 
-function standingOf({ alive, inSync, maxOffset }: Candidate, masterEpoch: number): string {
-  if (!alive) return t('Down');
+function Candidates({ candidates, masterBrokerId, masterEpoch }: Election) {
   // There is no SyncStateSet before the first election.
-  if (masterEpoch === 1) return t('Up');
-  const state = t(inSync ? 'In sync' : 'Out of sync');
-  return maxOffset === undefined || maxOffset < 0 ? state : `${state} · ${formatNumber(maxOffset)} B`;
+  const isFirst = masterEpoch === 1 && masterBrokerId !== undefined;
+  const standingOf = ({ alive, inSync, maxOffset = -1 }: Candidate): string => {
+    if (isFirst) return t(alive ? 'Up' : 'Down');
+    const end = maxOffset < 0 ? [] : [t('log end {offset}', { offset: formatNumber(maxOffset) })];
+    return [...(alive ? [] : [t('Down')]), t(inSync ? 'In sync' : 'Out of sync'), ...end].join(' · ');
+  };
+  return (
+    <ul className="candidates" aria-label={t('Candidates')}>
+      {candidates.map((one) => (
+        <li key={one.brokerId} className={one.brokerId === masterBrokerId ? 'elected' : undefined}>
+          <Link href={links.broker(one.address)}>{t('Replica {id}', { id: one.brokerId })}</Link> {standingOf(one)}
+        </li>
+      ))}
+    </ul>
+  );
 }

@@ -8,10 +8,10 @@ import { formatNumber } from '../../format';
 import { t } from '../../i18n';
 import { ReplicaGroupCard } from './replica-group';
 import { StateBadge } from './state-badge';
-import { Timeline } from './timeline';
+import { Timeline, WithHistory } from './timeline';
 
 const ROLES = { leader: 'Leader', follower: 'Follower', learner: 'Learner' } as const;
-const RECENT_ELECTIONS = 3;
+const RECENT_INCIDENTS = 3;
 
 export function TopologyPage() {
   const query = useApi('topology', {}, { everyMs: 1000 });
@@ -39,8 +39,8 @@ export function TopologyPage() {
                 <NameServers {...topology} />
               </div>
               {topology.controllerProblem === undefined && (
-                <Card title={t('Latest elections')} actions={<Link href="/failovers">{t('All elections')}</Link>}>
-                  <Timeline count={RECENT_ELECTIONS} />
+                <Card title={t('Latest failovers')} actions={<Link href="/failovers">{t('All failovers')}</Link>}>
+                  <WithHistory>{(history) => <Timeline history={history} limit={RECENT_INCIDENTS} />}</WithHistory>
                 </Card>
               )}
             </div>

@@ -1,0 +1,30 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { finding } from './finding';
+import { FINDING_KINDS } from './finding-kinds';
+
+const read = (path: string): string => readFileSync(join(__dirname, '../../../..', path), 'utf8');
+const placeholdersOf = (text: string) => [...new Set(text.match(/(?<=\{)\w+/g))].sort();
+
+it('fills in the values, and the words that agree with them', () => {
+  const what = (count: number) => finding('corruption', 'key', { address: '{count}', count }).what;
+  expect([what(1), what(2)]).toEqual([
+    'the commit log of {count} has 1 corrupt range',
+    'the commit log of {count} has 2 corrupt ranges',
+  ]);
+});
+
+it('links each kind to a section of the troubleshooting page', () => {
+  const headings = read('docs/troubleshooting.md').match(/(?<=^## ).*/gm) ?? [];
+  const anchors = headings.map((heading) => heading.toLowerCase().replaceAll(' ', '-'));
+  expect(Object.values(FINDING_KINDS).filter(({ section }) => !anchors.includes(section))).toEqual([]);
+});
+
+it('has the same placeholders in the Chinese texts of the console', () => {
+  const [, ...entries] = read('packages/console/ui/i18n/chinese-findings.ts').split(/^ {2}'?([a-z-]+)'?: \[/m);
+  for (const [kind, { what, why, remedy }] of Object.entries(FINDING_KINDS))
+    expect([kind, placeholdersOf(entries[entries.indexOf(kind) + 1] ?? '')]).toEqual([
+      kind,
+      placeholdersOf(what + why + remedy),
+    ]);
+});

@@ -1,0 +1,43 @@
+import * as v from 'valibot';
+import { ConsoleError } from '../errors';
+import type { Workspace } from '../workspace/workspace';
+import { endpoint, text } from './endpoint';
+
+const input = v.strictObject({ address: text });
+/** RocketMQ's brokers return these with their configuration. */
+const SECRET_KEYS = /password|secret|credential|accessKey|AuthenticationUser|ExporterHeader/i;
+
+/** The console connects only to nodes that the cluster names. */
+async function replicaAt({ topology }: Workspace, address: string) {
+  for (const { replicas, ...group } of (await topology.get()).groups) {
+    const replica = replicas.find((one) => one.address === address);
+    if (replica !== undefined) return { group, replica };
+  }
+  throw new ConsoleError('NOT_FOUND', `there is no broker at ${address}`);
+}
+
+export const brokerQueries = {
+  /** From the topology, so it also works while the broker is down. */
+  broker: endpoint(input, (workspace, { address }) => replicaAt(workspace, address)),
+
+  /** The replication connections of a master. */
+  brokerSlaves: endpoint(input, async (workspace, { address }) => {
+    await replicaAt(workspace, address);
+    return { slaves: (await workspace.admin.brokers.haStatus(address)).haConnectionInfo };
+  }),
+
+  brokerConfig: endpoint(input, async (workspace, { address }) => {
+    await replicaAt(workspace, address);
+    const settings = [...(await workspace.admin.brokers.config(address))]
+      .filter(([key]) => !SECRET_KEYS.test(key))
+      .map(([key, value]) => ({ key, value }));
+    return { settings: settings.sort((a, b) => (a.key < b.key ? -1 : 1)) };
+  }),
+
+  /** The number of connected producers, by group. */
+  brokerProducers: endpoint(input, async (workspace, { address }) => {
+    await replicaAt(workspace, address);
+    const groups = Object.entries(await workspace.admin.brokers.producers(address));
+    return { groups: groups.map(([name, clients]) => ({ name, clients: clients.length })) };
+  }),
+};

@@ -1,0 +1,255 @@
+import type { Finding } from '@batonmq/admin';
+
+/** The findings of `mqadmin doctor` in Simplified Chinese, with the placeholders of the English texts. */
+export const chineseFindings: Record<Finding['kind'], readonly [what: string, why: string, remedy: string]> = {
+  'name-server-down': [
+    'NameServer {nameServer} 无响应：{problem}',
+    '只使用该 NameServer 的客户端拿不到路由，其余客户端失去冗余',
+    '启动它：mqnamesrv，listenPort={port}',
+  ],
+  'routes-differ': [
+    'NameServer {nameServer} 不知道 {missing}，而另一个 NameServer 知道',
+    '客户端从不同的 NameServer 得到不同的路由',
+    '在 Broker 的 namesrvAddr 中列出全部 NameServer，并确认它能连接 {nameServer}',
+  ],
+  'mixed-consensus': [
+    '部分 Controller 使用 etcd，而 {controllers} 使用 Raft',
+    '它们不属于同一个组，Broker 可能无法切换',
+    '为所有 Controller 设置相同的 controllerConsensus：见 docs/etcd.md 中的 “Moving between Raft and etcd”',
+  ],
+  'etcd-unusable': [
+    'Controller {controller} 无法使用 etcd：{problem}',
+    'Broker 无法切换，也无法变更 SyncStateSet；现有主节点继续服务',
+    '用 etcdctl endpoint health 检查 etcd，并检查该 Controller 的 controllerEtcd 配置项',
+  ],
+  'etcd-unusable-for-standby': [
+    'Controller {controller} 无法使用 etcd：{problem}',
+    '它无法接替当前的 Controller',
+    '用 etcdctl endpoint health 检查 etcd，并检查该 Controller 的 controllerEtcd 配置项',
+  ],
+  'controller-down': [
+    'Controller {controller} 无响应：{problem}',
+    'Controller 组能容忍的故障变少',
+    '重新启动它；除非使用 etcd，否则须使用原来的 controllerStorePath',
+  ],
+  'controller-down-no-reserve': [
+    'Controller {controller} 无响应：{problem}',
+    '{total} 个中有 {living} 个在线，至少需要 {needed} 个：再有故障就无法选举',
+    '重新启动它；除非使用 etcd，否则须使用原来的 controllerStorePath',
+  ],
+  'controller-damaged': [
+    'Controller {controller} 不参与投票：{problem}',
+    'Controller 组能容忍的故障变少',
+    '启动其他 Controller，它会从中复制存储；如果多数存储已丢失，见 docs/operations.md 中的 “Lost controller quorum”',
+  ],
+  'no-quorum': [
+    '没有活跃的 Controller；{total} 个中有 {living} 个有响应',
+    'Broker 无法切换',
+    '启动 Controller，直到有 {needed} 个在运行',
+  ],
+  'no-leader': [
+    '没有活跃的 Controller；{total} 个中有 {living} 个有响应',
+    'Broker 无法切换',
+    '查看 Controller 日志，找出 Leader 选举失败的原因',
+  ],
+  'several-leaders': [
+    '有多个 Controller 是 Leader：{controllers}',
+    '它们可能为同一个副本组选出不同的主节点',
+    '确认各 Controller 能互相连接或连接同一个 etcd 集群，且 {keys} 一致',
+  ],
+  'other-leader': [
+    'Controller {controller} 跟随 {followed}，但 Leader 是 {leader}',
+    'Controller 组能容忍的故障变少',
+    '确认各 Controller 能互相连接或连接同一个 etcd 集群，且 {keys} 一致',
+  ],
+  'without-leader': [
+    'Controller {controller} 没有跟随任何 Leader，但 Leader 是 {leader}',
+    'Controller 组能容忍的故障变少',
+    '确认各 Controller 能互相连接或连接同一个 etcd 集群，且 {keys} 一致',
+  ],
+  'controller-learner': [
+    'Controller {id}:{controller} 仍是 Learner',
+    '追平之前，它不能提高容错能力',
+    "以 controllerDLegerSelfId={id} 启动它，或将其移除：mqadmin removeControllerPeer -a '{controllerList}' -i {id}",
+  ],
+  'stale-master': [
+    '{name} 的副本 {staleId} 缺少副本 {id}（{address}）上已确认的消息；它是从备份恢复的吗？',
+    '消费者读不到这些消息',
+    "如要找回它们（会丢失主节点此后接收的消息）：mqadmin electMaster -a '{controllerList}' -c {cluster} -bn {name} -b {id} --unclean；如要放弃它们：以 haTruncateBelowConfirm=true 重启 {address}",
+  ],
+  'stale-candidates': [
+    '{name} 的副本 {staleId} 缺少副本 {id}（{address}）上已确认的消息；它是从备份恢复的吗？',
+    '{name} 没有主节点：Controller 不会选举其中任何一个副本',
+    "选举拥有这些消息的副本：mqadmin electMaster -a '{controllerList}' -c {cluster} -bn {name} -b {id} --unclean",
+  ],
+  'no-brokers': [
+    '未找到任何 Broker',
+    '客户端既不能发送也不能消费',
+    '启动 Broker，并确认其 namesrvAddr 为 {nameServerList}',
+  ],
+  'group-down': [
+    '{name} 的所有副本都已宕机：{addresses}',
+    '其队列既不能写入也不能读取',
+    "启动它们；如果该副本组已下线：mqadmin cleanBrokerMetadata -a '{controllerList}' -bn {name} -c {cluster}",
+  ],
+  'group-unknown': [
+    'Controller {controllerList} 不知道 {name}',
+    '它们无法为其切换主节点',
+    '检查其 controllerAddr；如果 Controller 丢失了状态：mqadmin restoreControllerState',
+  ],
+  'master-unregistered': [
+    '{name} 没有已注册的主节点',
+    '该副本组无法接收消息',
+    '启动其主节点，并确认它能连接 NameServer',
+  ],
+  'no-master': [
+    '{name} 没有主节点；其 SyncStateSet 为 [{ids}]',
+    '该副本组无法接收消息',
+    "启动一个已同步的副本：{addresses}；如果它们已永久丢失：mqadmin previewElection -a '{controllerList}' -b {name}",
+  ],
+  'wrong-route': [
+    'Controller 已选 {address} 为 {name} 的主节点，但客户端被路由到 {routed}',
+    '不是主节点的 Broker 会拒绝发送',
+    '确认 {address} 能连接 NameServer {nameServerList}（即其 namesrvAddr）；如果能连接，请重启它',
+  ],
+  'no-route': [
+    'Controller 已选 {address} 为 {name} 的主节点，但路由中没有主节点',
+    '生产者无法使用该副本组',
+    '确认 {address} 能连接 NameServer {nameServerList}（即其 namesrvAddr）；如果能连接，请重启它',
+  ],
+  'broker-unreachable': [
+    '{name} 的 Broker {address} 在路由中，但无响应：{problem}',
+    '在 NameServer 移除它之前，发往它的请求都会失败',
+    '启动它，或查明它为何挂起；最后一次心跳后 10 秒到 2 分钟，它会从路由中移除',
+  ],
+  'disk-unreadable': [
+    '无法检查 {address} 的磁盘：Broker 读不到磁盘使用率',
+    '该卷可能已满或未挂载',
+    '确认其 CommitLog 目录存在且可以访问',
+  ],
+  'disk-full': [
+    '{address} 的磁盘已使用 {percent} %',
+    'Broker 拒绝发送',
+    'mqadmin deleteExpiredCommitLog -b {address}；或扩容磁盘，或缩短 fileReservedTime',
+  ],
+  'disk-filling': [
+    '{address} 的磁盘已使用 {percent} %',
+    '消息会被提前删除；达到 90 % 时 Broker 拒绝发送',
+    'mqadmin deleteExpiredCommitLog -b {address}；或扩容磁盘，或缩短 fileReservedTime',
+  ],
+  corruption: [
+    '{address} 的 CommitLog 有 {count} 处损坏',
+    '无法从该 Broker 读取这些位置的消息',
+    '启动其他副本，它会自动从中修复；如果没有副本拥有这些消息，请查看 mqadmin listDamage -b {address}',
+  ],
+  'damaged-queues': [
+    '{address} 有损坏的压缩队列：{queues}',
+    '无法从该 Broker 读取其中的消息',
+    '启动其他副本，它会自动从中修复；如果没有副本拥有这些消息，请查看 mqadmin listDamage -b {address}',
+  ],
+  'tiered-failing': [
+    '{address} 的分级存储出错：{problem}',
+    '消费旧消息的消费者会等待；CommitLog 上传之前不会被删除，磁盘写满后发送会被拒绝',
+    '检查对象存储和 Broker 的 objectStore* 配置项；一次读取失败会持续报告 5 分钟',
+  ],
+  'uploads-behind': [
+    '{name} 的上传落后 {minutes} 分钟',
+    'CommitLog 上传之前不会被删除，磁盘写满后发送会被拒绝',
+    '确认 mqadmin brokerStatus 中的 tieredBehindBytes 在下降，并检查到对象存储的带宽',
+  ],
+  'replica-expired': [
+    '{name} 的副本 {id}（{address}）无法追平：主节点已删除它接下来需要的日志',
+    '不计该副本，{name} 的 SyncStateSet 中有 {count} 个存活的成员',
+    '停止它，删除其存储目录中除 brokerIdentity 外的所有内容，再启动它',
+  ],
+  'replica-behind': [
+    '{name} 的副本 {id}（{address}）在线，但未同步',
+    '不计该副本，{name} 的 SyncStateSet 中有 {count} 个存活的成员',
+    'mqadmin haStatus -b {address}；如果它没有在追赶，请查看其日志',
+  ],
+  'replica-down': [
+    '{name} 的副本 {id}（{address}）已宕机',
+    '不计该副本，{name} 的 SyncStateSet 中有 {count} 个存活的成员',
+    "启动它；如果它已永久丢失：mqadmin cleanBrokerMetadata -a '{controllerList}' -bn {name} -c {cluster} -b {id}",
+  ],
+  'replica-unregistered': [
+    '{name} 的副本 {id}（{address}）在线，但未向 NameServer 注册',
+    '无法检查它；它成为主节点后，客户端也找不到它',
+    '确认其 namesrvAddr 为 {nameServerList}，且它能连接这些地址',
+  ],
+  'epoch-ahead': [
+    '{address} 处于 {name} 的纪元 {epoch}，而 Controller 处于纪元 {masterEpoch}',
+    'Controller 丢失了状态，可能选出缺少消息的副本',
+    '在重启任何节点之前，确认 Controller 的 controllerStorePath 仍是原来的目录',
+  ],
+  'epoch-behind': [
+    '{address} 处于 {name} 的纪元 {epoch}，而 Controller 处于纪元 {masterEpoch}',
+    '它没有从当前主节点复制',
+    '确认 {address} 能连接 Controller 和主节点；如果能连接，请重启它',
+  ],
+  'replication-lag': [
+    '从节点 {slave} 落后其主节点 {address} {mib} MiB',
+    '它不能成为主节点，还会使主节点大量读盘',
+    'mqadmin haStatus -b {address} -i 5：如果差距在扩大，说明它的网络或磁盘太慢',
+  ],
+  'clock-ahead': [
+    '{address} 的时钟比其他节点快 {seconds} 秒',
+    '切换后延时消息的投递时间会出错，按时间查询也会漏掉消息',
+    '用 NTP 同步时钟（chronyc tracking）',
+  ],
+  'clock-behind': [
+    '{address} 的时钟比其他节点慢 {seconds} 秒',
+    '切换后延时消息的投递时间会出错，按时间查询也会漏掉消息',
+    '用 NTP 同步时钟（chronyc tracking）',
+  ],
+  'settings-differ': [
+    '{name} 各副本的 {key} 不一致：{settings}',
+    '主从切换后，副本组的行为会改变（{impact}）',
+    "统一取值：mqadmin updateBrokerConfig -b <address> -k {key} -v '{value}'；如果被拒绝，请修改配置文件并重启",
+  ],
+  'read-only': [
+    '{address} 不可写：其 brokerPermission 为 {permission}',
+    '生产者会改用其他 Broker；没有其他 Broker 时发送失败',
+    "mqadmin updateBrokerConfig -n '{nameServerList}' -b {address} -k brokerPermission -v 6；再为 {name} 执行 addWritePerm",
+  ],
+  'write-revoked': [
+    '{name} 的写权限已在 {nameServers} 上被撤销',
+    '生产者会改用其他 Broker；没有其他 Broker 时发送失败',
+    "mqadmin addWritePerm -n '{nameServerList}' -b {name}",
+  ],
+  'no-consumers': [
+    '消费者组 {group} 没有在线成员，{topics} 中有 {lag} 条消息在等待',
+    '保留期满后，它们会在未被消费的情况下被删除',
+    '启动其消费者；如果不再需要该组：mqadmin deleteSubGroup -c <cluster> -g {group} -r true',
+  ],
+  'group-stuck': [
+    '消费者组 {group} 在线，但在 {queues} 中已有 {seconds} 秒没有进展',
+    '处理函数挂起，或在某条消息上反复失败，阻塞了后续消息',
+    "mqadmin consumerStatus -g {group}；查看该消息：mqadmin queryMsgByOffset -t '{topic}' -b {brokerName} -i {queueId} -o {offset}",
+  ],
+  'dead-letters': [
+    '消费者组 {group} 有 {count} 条消息在死信队列中',
+    '它们不会再被重试',
+    "mqadmin printMsg -t '%DLQ%{group}'；排除原因后执行 mqadmin redriveDeadLetters -g {group}",
+  ],
+  unchecked: [
+    '无法检查 {subject}：{problem}',
+    '那里的问题不会被报告',
+    '先解决上面的问题；检查地址（-n、-a）和用户的权限',
+  ],
+  'replicas-together': [
+    '{name} 的整个 SyncStateSet 都位于 {domain}',
+    '该处故障后，将没有拥有全部已确认消息的副本可供选举',
+    '在别处运行 {name} 的一个已同步副本',
+  ],
+  'controllers-together': [
+    '位于 {domain} 的 Controller 太多，其余的不构成多数',
+    '该处故障后，那里的主节点无法被替换',
+    '在三个不同的位置各运行一个 Controller',
+  ],
+  'etcd-controllers-together': [
+    '所有 Controller 都位于 {domain}',
+    '该处故障后，那里的主节点无法被替换',
+    '在别处再运行一个 Controller',
+  ],
+};

@@ -54,8 +54,12 @@ export class Damager {
     const { node, path, fault } = this;
     if (path === undefined) return;
     const running = node.service?.core.host.files;
-    const at = damageFile(node.machine, running ?? node.machine.boot().files, path, fault.how, this.older, this.prng);
-    this.cluster.world.note(`damage: ${fault.how} at ${at} of ${path} on ${node.name}`);
+    const files = running ?? node.machine.boot().files;
+    // An empty directory looks like a disk that is not mounted, which stops the start.
+    const isOnlyLogFile = fault.isInLog && files.list('/store/commitlog').length === 1;
+    const how = fault.how === 'deletion' && isOnlyLogFile ? 'truncation' : fault.how;
+    const at = damageFile(node.machine, files, path, how, this.older, this.prng);
+    this.cluster.world.note(`damage: ${how} at ${at} of ${path} on ${node.name}`);
     if (running === undefined) node.kill();
   }
 

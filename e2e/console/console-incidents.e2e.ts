@@ -101,7 +101,7 @@ interopSuite('the console names the cause and the loss of', ['chromium'], () => 
     await soon('the changes', async () =>
       expect((await tab.rows('SyncStateSet changes')).slice(0, 2).map((row) => row.slice(3, 5))).toEqual([
         ['Caught up', master.address],
-        [expect.any(String), slave.address],
+        ['Graceful stop', slave.address],
       ]),
     );
     if (process.env['BATONMQ_E2E_WRITE'] === '1') await tab.page.screenshot({ path: PICTURE });

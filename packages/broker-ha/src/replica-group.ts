@@ -58,6 +58,8 @@ export interface ReplicaGroup extends Lifecycle {
    * @returns whether another replica became master within another `limitMs`
    */
   stepDown?(limitMs: number): Promise<boolean>;
+  /** Call as early as possible when stopping, so that the history does not take the stop of a slave for a failure. */
+  announceStop?(): void;
   /** Sets the master's HA address and client address, as returned by a name server. */
   setHaAddress(haAddress: string, masterAddress?: string): void;
   /** Handles NOTIFY_BROKER_ROLE_CHANGED (1008). */

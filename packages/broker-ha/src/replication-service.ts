@@ -211,6 +211,11 @@ export class ReplicationService implements ReplicaGroup {
     await this.client.whenIdle();
   }
 
+  /** Otherwise the master could report the closed connection first. A master announces its stop when it steps down. */
+  announceStop(): void {
+    if (this.roles.own.role === 'slave') this.session.announceStop();
+  }
+
   /**
    * Steps down as master, for example before a planned stop. First stop accepting sends. Waits until all members have
    * the whole log, whatever the ack rule, because any of them may be elected.

@@ -40,6 +40,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   /** Transfers leadership, drains clients and unregisters before rejecting requests. */
   async stop(): Promise<void> {
     const { registration, store, metadataSync, group } = this.core;
+    group.announceStop?.();
     await this.transferLeadership();
     await Promise.all(this.lifecycleHooks.map((one) => one.leave?.()));
     await registration.stop();

@@ -28,7 +28,7 @@ export interface BrokerSummary {
   readonly diskRatio: number | undefined;
   /** End of the commit log, in bytes. */
   readonly logEnd: number | undefined;
-  /** 99th percentile of the send time, if any. RocketMQ reports the last minute, BatonMQ the time since its start. */
+  /** 99th percentile of the send time in the last minute; undefined if there were no sends. */
   readonly sendP99Ms: number | undefined;
   /** In epoch ms. */
   readonly startedMs: number | undefined;

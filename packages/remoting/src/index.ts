@@ -54,7 +54,7 @@ export {
 } from './signature';
 export { type Peer, type PeerOptions } from './peer';
 export { RequestRouter, type RequestInterceptor, type RequestHandler, type TypedHandler } from './router';
-export { LATENCY_BOUNDS_MS, RequestStats, type ResponseStats } from './request-stats';
+export { LATENCY_BOUNDS_MS, RequestStats, percentileOf, type ResponseStats } from './request-stats';
 export { RemotingServer, type ProtocolDetector, type RemotingServerOptions } from './server';
 export { AddressFallback, type FallbackSource } from './address-fallback';
 export { RemotingClient, type RemotingClientOptions } from './client';

@@ -4,6 +4,24 @@ export const LATENCY_BOUNDS_MS: readonly number[] = [1, 3, 5, 7, 10, 100, 1000, 
 /** Exclusive upper bounds of the ranges in `putMessageDistributeTime`, in ms. @source StoreStatsService */
 const DISTRIBUTION_BOUNDS_MS = [1, 10, 50, 100, 200, 500, 1000, 2000, 3000, 4000, 5000, 10_000, Infinity];
 
+/** Percentiles come from buckets that grow by 9 %: eight for each doubling, from 1/8 ms to about a minute. */
+const STEPS_PER_DOUBLING = 8;
+const FIRST_STEP_MS = 1 / 8;
+const STEP_COUNT = 19 * STEPS_PER_DOUBLING;
+
+/**
+ * The latency that `share` of the requests did not exceed, in ms; up to 9 % too high.
+ * @param steps `ResponseStats.steps`, or a sum or difference of them
+ * @returns 0 if nothing was counted, Infinity beyond the last bucket
+ */
+export function percentileOf(steps: readonly number[], share: number): number {
+  const wanted = Math.ceil(steps.reduce((all, count) => all + count, 0) * share);
+  if (wanted === 0) return 0;
+  let seen = 0;
+  const at = steps.findIndex((count) => (seen += count) >= wanted);
+  return at === STEP_COUNT ? Infinity : FIRST_STEP_MS * 2 ** (at / STEPS_PER_DOUBLING);
+}
+
 /** Peers can send arbitrary request codes. Distinct codes beyond this limit are counted under -1. */
 const MAX_CODES = 512;
 
@@ -25,6 +43,8 @@ export interface ResponseStats {
   readonly buckets: number[];
   /** The same latencies in the 13 ranges of a broker's runtime info. */
   readonly distribution: number[];
+  /** The same latencies in fine buckets, for {@link percentileOf}. */
+  readonly steps: number[];
 }
 
 /** Low bits of a table key that hold the result and the long-polling flag. */
@@ -52,6 +72,9 @@ export class RequestStats {
     let range = 0;
     while (tookMs >= (DISTRIBUTION_BOUNDS_MS[range] as number)) range++;
     one.distribution[range] = (one.distribution[range] as number) + 1;
+    const doublings = tookMs > FIRST_STEP_MS ? Math.log2(tookMs / FIRST_STEP_MS) : 0;
+    const step = Math.min(STEP_COUNT, Math.ceil(doublings * STEPS_PER_DOUBLING));
+    one.steps[step] = (one.steps[step] as number) + 1;
   }
 
   /** Iterates over the cumulative statistics, one entry per combination that `record` has seen. Times are in ms. */
@@ -76,7 +99,8 @@ export class RequestStats {
     if (one === undefined) {
       const buckets = new Array<number>(LATENCY_BOUNDS_MS.length + 1).fill(0);
       const distribution = DISTRIBUTION_BOUNDS_MS.map(() => 0);
-      one = { result, isLongPolling, count: 0, totalMs: 0, maxMs: 0, buckets, distribution };
+      const steps = new Array<number>(STEP_COUNT + 1).fill(0);
+      one = { result, isLongPolling, count: 0, totalMs: 0, maxMs: 0, buckets, distribution, steps };
       responses.set(kind, one);
     }
     return one;

@@ -7,7 +7,7 @@ export interface Sample {
   readonly incomingTps: number | null;
   /** Messages per second by which the offsets of the application groups advance. */
   readonly committedTps: number | null;
-  /** Of the slowest master. */
+  /** Of the slowest master; the percentile is that of the last minute. */
   readonly sendP99Ms: number | null;
   readonly responseMs: number | null;
   /** Messages, over all application groups. */

@@ -95,7 +95,7 @@ export const chinese = {
   Committed: '已提交',
   'Committed per second': '每秒提交',
   'Retries before a dead letter: {count}': '进入死信前重试 {count} 次',
-  'slowest master, in ms': '最慢的主节点，毫秒',
+  'slowest master, in ms; p99 of the last minute': '最慢的主节点，毫秒；p99 为最近一分钟',
 
   // Topology and failovers
   'Updated every second': '每秒更新',
@@ -223,6 +223,7 @@ export const chinese = {
   'an election also reduces the set to the new master': '每次选举也会把集合缩小为新的主节点',
   'Latest failovers': '最近的切换',
   'All failovers': '全部切换',
+  'Send p99, last minute': '发送 p99（最近一分钟）',
   'Fetched per second': '每秒拉取',
   Status: '状态',
   Started: '启动时间',

@@ -1,5 +1,5 @@
 import { RequestCode, RequestStats, ResponseCode } from '@batonmq/remoting';
-import { requestTimes } from './request-times';
+import { requestTimes, sendLatencies } from './request-times';
 
 it('reports percentiles as bucket bounds that never exceed the exact maximum', () => {
   const counts = new RequestStats();
@@ -12,7 +12,7 @@ it('reports percentiles as bucket bounds that never exceed the exact maximum', (
   count(RequestCode.SEND_MESSAGE_V2, 2500, ResponseCode.SYSTEM_BUSY);
   count(RequestCode.PULL_MESSAGE, 2);
   expect(requestTimes(counts)).toEqual({
-    putLatency99: '5.00',
+    putLatency99: '4.00',
     putLatency999: '60.00',
     putMessageEntireTimeMax: '60',
     getMessageEntireTimeMax: '2',
@@ -30,4 +30,16 @@ it('reports finite numbers for requests that are slower than the last bucket', (
     putMessageEntireTimeMax: '4200',
     getMessageEntireTimeMax: '3500',
   });
+});
+
+it('reports the percentiles of the recent sends, within 9 %', () => {
+  const counts = new RequestStats();
+  const send = (tookMs: number): void => counts.record(RequestCode.SEND_MESSAGE_V2, ResponseCode.SUCCESS, tookMs);
+  send(900);
+  const before = sendLatencies(counts);
+  const p99 = (): number => Number(requestTimes(counts, sendLatencies(counts, before))['putLatency99']);
+  expect(p99()).toBe(0);
+  send(23);
+  expect(p99()).toBeGreaterThanOrEqual(23);
+  expect(p99()).toBeLessThan(23 * 1.091);
 });

@@ -16,7 +16,7 @@ it('counts the send latencies of the last minute only', () => {
   send(0.4);
   for (nowMs = 10_000; nowMs < 60_000; nowMs += 10_000) sample();
   send(20);
-  expect(rates.sendLatencies().slice(0, 3)).toEqual([1, 0, 1]);
+  expect(rates.sendLatencies().distribution.slice(0, 3)).toEqual([1, 0, 1]);
   nowMs = 70_000;
-  expect(rates.sendLatencies().slice(0, 3)).toEqual([0, 0, 1]);
+  expect(rates.sendLatencies().distribution.slice(0, 3)).toEqual([0, 0, 1]);
 });

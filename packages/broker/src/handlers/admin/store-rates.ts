@@ -1,7 +1,7 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Cancel, Host } from '@batonmq/host';
 import type { RequestStats } from '@batonmq/remoting';
-import { sendDistribution } from '../../core/traffic/request-times';
+import { sendLatencies, type SendLatencies } from '../../core/traffic/request-times';
 import type { Traffic } from '../../core/traffic/traffic';
 
 const SAMPLE_MS = 10_000;
@@ -18,7 +18,7 @@ interface Sample {
   readonly getFoundCount: number;
   readonly getMissCount: number;
   readonly getMessageCount: number;
-  readonly sendDistribution: readonly number[];
+  readonly sendLatencies: SendLatencies;
 }
 
 type Counter = keyof typeof NOTHING;
@@ -63,7 +63,7 @@ export class StoreRates {
     return {
       ...{ atMs: this.host.clock.monotonicMs(), putCount, putBytes },
       ...{ getCount: requests + getMissCount, getFoundCount: requests, getMissCount, getMessageCount: messages },
-      sendDistribution: sendDistribution(this.requests),
+      sendLatencies: sendLatencies(this.requests),
     };
   }
 
@@ -77,11 +77,9 @@ export class StoreRates {
     }).join(' ');
   }
 
-  /** The sends of the last minute by latency range, as in RocketMQ. */
-  sendLatencies(): number[] {
-    const { now } = this;
-    const base = this.startOf(60_000, now);
-    return now.sendDistribution.map((count, at) => count - (base.sendDistribution[at] ?? 0));
+  /** The sends of the last minute, as in RocketMQ. */
+  sendLatencies(): SendLatencies {
+    return sendLatencies(this.requests, this.startOf(60_000, this.now).sendLatencies);
   }
 
   private startOf(spanMs: number, now: Sample): Sample {

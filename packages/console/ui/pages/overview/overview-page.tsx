@@ -53,7 +53,7 @@ function Charts({ samples }: { samples: readonly Sample[] }) {
           series={[line(t('Produced'), 'incomingTps'), line(t('Committed'), 'committedTps')]}
         />
       </Card>
-      <Card title={t('Latency')} note={t('slowest master, in ms')}>
+      <Card title={t('Latency')} note={t('slowest master, in ms; p99 of the last minute')}>
         <Chart
           timesMs={timesMs}
           format={formatDuration}

@@ -75,7 +75,7 @@ function Status({ group, replica: { address, isMaster, lagBytes, responseMs, sum
   const ofRole: [string, string][] = isMaster
     ? [
         [t('Produced per second'), formatRate(summary?.incoming.tps)],
-        [t('Send p99'), formatDuration(summary?.sendP99Ms)],
+        [t('Send p99, last minute'), formatDuration(summary?.sendP99Ms)],
       ]
     : [[t('Replica lag'), formatBytes(lagBytes)]];
   return (

@@ -100,6 +100,8 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
     await run('rm data/filler; mount -o remount,size=2g data');
     await followAndCheck('Full disk');
 
+    await followAndCheck('Damaged disk');
+
     await run('mkdir backup; mqadmin saveControllerState -f backup/controllers.json');
     await run('for n in n1 n2; do stop controller-$n; rm -r $DATA/controller-$n; done');
     await until(DOCTOR, /no controller is active; 1 of 3/);

@@ -25,7 +25,7 @@ export class FileSeries {
   removals = 0;
   /** Ranges of files that were missing or short at load time and have been zero-filled. */
   readonly holes: { readonly from: number; readonly to: number }[] = [];
-  /** Set it if missing data can be fetched or rebuilt: a file that disappears is then logged and created again. */
+  /** Set it if missing data can be fetched or rebuilt: a file that disappears or shrinks is then filled with zeros. */
   repairLog: Logger | undefined;
   private unsyncedDirs: 'none' | 'file' | 'directory' = 'none';
 
@@ -226,7 +226,12 @@ export class FileSeries {
   read(target: Buffer, targetStart: number, length: number, position: number): number {
     const start = this.startOf(position);
     const count = Math.min(length, start + this.fileSize - position);
-    return this.file(start).readSync(target, targetStart, count, position - start);
+    const file = this.file(start);
+    const got = file.readSync(target, targetStart, count, position - start);
+    if (got === count || this.repairLog === undefined) return got;
+    this.repairLog.error({ path: this.path(start) }, 'the end of a file is missing and must be restored');
+    file.truncateSync(this.fileSize);
+    return file.readSync(target, targetStart, count, position - start);
   }
 
   /** Writes across file ends; all files must exist. */

@@ -98,7 +98,7 @@ export class IndexService implements RecordIndexer {
   }
 
   /** After recovery: begins a rebuild if one was interrupted, or a file of the manifest is missing or short. @throws HostError */
-  compareWith(rows: readonly IndexRow[], logStart: number): void {
+  compareWith(rows: readonly IndexRow[], logStart: number, reindexedFrom: number): void {
     const [, from, again] = /^(\d+) (\d+)$/.exec(String(this.host.files.readAll(this.markerPath))) ?? [];
     if (this.host.files.stat(this.markerPath) !== undefined)
       return this.beginRebuild(from === again ? Number(from ?? 0) : 0);
@@ -106,7 +106,8 @@ export class IndexService implements RecordIndexer {
     for (const [beginPhy, endPhy, beginMs, endMs, sum] of rows) {
       const found = left.findIndex((one) => one.beginPhy === beginPhy);
       const [file] = found < 0 ? [] : left.splice(found, 1);
-      if (endPhy < logStart) continue;
+      // Files that recovery has refilled can be divided differently.
+      if (endPhy < logStart || beginPhy >= reindexedFrom || (file !== undefined && endPhy >= reindexedFrom)) continue;
       const isComplete = file !== undefined && file.count >= sum[0] && file.endPhy >= endPhy;
       if (!isComplete || file.beginTimestamp !== beginMs || file.endTimestamp < endMs)
         return this.beginRebuild(beginPhy);

@@ -78,7 +78,7 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   services.log.rebuildQueueOffsets();
   const isListed = listed !== undefined && listed.position <= dispatcher.position;
   if (listed !== undefined && !isListed) deps.manifest.discardDurably();
-  index?.compareWith(isListed ? listed.index : [], log.min);
+  index?.compareWith(isListed ? listed.index : [], log.min, recovered.reindexedFrom);
   index?.tick();
   // Retention takes the index for synced as far as the queues are.
   if (!clean) await index?.sync();

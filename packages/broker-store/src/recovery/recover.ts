@@ -56,6 +56,8 @@ export interface Recovered {
   readonly queuesSyncedTo: number;
   /** Queue files that the previous process wrote for LMQs have the units of all records below this offset. */
   readonly lmqFilesCompleteTo: number;
+  /** The key index was written anew from this offset on; Infinity if it was kept. */
+  readonly reindexedFrom: number;
 }
 
 /**
@@ -145,8 +147,9 @@ export async function recover(
   if (way !== 'killed') await queues.sync();
   const queuesSyncedTo = way === 'killed' ? from : dispatcher.position;
   const lmqFilesCompleteTo = damaged.size > 0 ? 0 : way === 'stopped' ? Math.max(0, replay.dispatchFrom) : from;
+  const reindexedFrom = way === 'lost' ? from : Infinity;
   const confirmOffset = controllerMode ? seen : end;
-  return { end, confirmOffset, lastTimestamp, queuesSyncedTo, lmqFilesCompleteTo };
+  return { end, confirmOffset, lastTimestamp, queuesSyncedTo, lmqFilesCompleteTo, reindexedFrom };
 }
 
 /** After a clean stop, a valid record that a queue points to is evidence too: a Java broker leaves no mark. */
@@ -198,7 +201,7 @@ function recoverNothing({ log, queues, dispatcher }: RecoveryDeps): Recovered {
   queues.deleteAll();
   log.openAt(0);
   dispatcher.position = 0;
-  return { end: 0, confirmOffset: 0, lastTimestamp: 0, queuesSyncedTo: 0, lmqFilesCompleteTo: 0 };
+  return { end: 0, confirmOffset: 0, lastTimestamp: 0, queuesSyncedTo: 0, lmqFilesCompleteTo: 0, reindexedFrom: 0 };
 }
 
 function chooseStart(

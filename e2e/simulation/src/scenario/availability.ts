@@ -67,6 +67,8 @@ export class Availability {
       fail('the controllers have no leader');
     if (fault.how !== 'slow') return;
     if (fault.target !== 'replica') return cluster.isComplete() ? undefined : fail('a slave left the SyncStateSet');
+    // A slow controller leader cannot renew the lease, without which the master waits for all members.
+    if (fault.withMinority && !config.allAckInSyncStateSet && cluster.controllers.length > 2) return;
     // A lost packet can delay any single send.
     const medianMs = this.latenciesMs.sort((a, b) => a - b)[(this.latenciesMs.length - 1) >> 1] ?? 0;
     if (outrunsSlowSlave(config, replicas) && medianMs >= SLOW_ROUND_TRIP_MS)

@@ -32,11 +32,12 @@ interopSuite('the unpacked distribution', ['namespaces', 'script'], () => {
 
   beforeAll(async () => {
     directory = await temporaryDirectory('distribution');
-    home = join(directory, 'with space/batonmq');
     const build = [join(ROOT, 'tools/distribution/build.mjs'), '--out', directory, '--skip-packages'];
     await mustRun(process.execPath, build, { limitMs: 60_000 });
     const unpack = 'rm -r batonmq && mkdir "with space" && tar -xzf batonmq-*.tar.gz -C "with space"';
     await mustRun('sh', ['-c', unpack], { limitMs: 60_000, cwd: directory });
+    const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
+    home = join(directory, `with space/batonmq-${version}`);
   });
   beforeEach(async () => {
     sandbox = await Sandbox.open(home);
@@ -58,6 +59,16 @@ interopSuite('the unpacked distribution', ['namespaces', 'script'], () => {
     expect((await sandbox.run(`ln -s bin/${name} . && ./${name} --version`)).stdout).toMatch(/^\d+\.\d+\.\d+/);
     expect(readdirSync(join(home, 'bin'))).toContain(`${name}.cmd`);
   });
+
+  it.each(['@batonmq/otlp', '@batonmq/controller-etcd', '@aws-sdk/client-s3'])(
+    'includes the optional %s',
+    async (name) => {
+      // The temporary directory may be inside the clone, whose packages Node.js would find.
+      const outside = `Object.keys(require.cache).filter((file) => !file.startsWith(process.cwd()))`;
+      const result = await sandbox.run(`(cd lib && node -p 'require("${name}"); ${outside}')`);
+      expect(result).toMatchObject({ code: 0, stdout: expect.stringMatching(/^\[\]/) });
+    },
+  );
 
   it('has the command that a rollback needs', async () => {
     expect((await sandbox.run('bin/broker-store --help')).stdout).toContain('export-lmq');

@@ -34,15 +34,19 @@ function locate(name, from) {
   return from === ROOT ? undefined : locate(name, dirname(from));
 }
 
-/** Returns the directories of the packages and all their runtime dependencies. */
+/** Returns the directories of the packages and all their runtime dependencies, with the optional peers of ours. */
 function withDependencies(directories) {
   const found = new Set(directories);
   for (const directory of found) {
-    const { dependencies = {}, optionalDependencies } = manifestOf(directory);
-    for (const name of Object.keys({ ...dependencies, ...optionalDependencies })) {
+    const manifest = manifestOf(directory);
+    const { dependencies = {}, optionalDependencies = {}, peerDependencies = {}, peerDependenciesMeta } = manifest;
+    const peers = Object.keys(peerDependencies).filter(
+      (name) => manifest.name.startsWith('@batonmq/') || !peerDependenciesMeta?.[name]?.optional,
+    );
+    for (const name of [...Object.keys({ ...dependencies, ...optionalDependencies }), ...peers]) {
       const path = locate(name, directory);
       if (path !== undefined) found.add(path);
-      else if (name in dependencies) throw new Error(`${name} is not installed: run npm ci`);
+      else if (!(name in optionalDependencies)) throw new Error(`${name} is not installed: run npm ci`);
     }
   }
   return found;
@@ -86,19 +90,22 @@ for (const directory of withDependencies(programs)) copyPackage(directory);
 for (const directory of programs) writeScripts(manifestOf(directory));
 for (const [name, source] of Object.entries(COPIED)) cpSync(join(ROOT, source), join(home, name), { recursive: true });
 
-const tarball = join(out, `batonmq-${manifestOf(programs[0]).version}.tar.gz`);
+// The version in the directory's name keeps an upgrade from overwriting a running installation.
+const prefix = `batonmq-${manifestOf(programs[0]).version}`;
+const tarball = join(out, `${prefix}.tar.gz`);
 await create(
   {
     file: tarball,
-    cwd: out,
+    cwd: home,
+    prefix,
     gzip: true,
     portable: true,
     // Windows has no executable bit to copy.
     onWriteEntry: (entry) => {
-      if (entry.path.startsWith('batonmq/bin/')) entry.stat.mode |= 0o755;
+      if (entry.path.startsWith('bin/')) entry.stat.mode |= 0o755;
     },
   },
-  contents.map((name) => `batonmq/${name}`),
+  contents,
 );
 console.log(`${home}\n${tarball}`);
 

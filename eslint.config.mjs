@@ -236,14 +236,6 @@ export default [
     rules: hostOnlyRules,
   },
   {
-    // etcd3 has its own sockets and is loaded on demand. Simulations replace this file's class.
-    files: ['packages/controller-etcd/src/etcd3-client.ts'],
-    rules: {
-      '@typescript-eslint/no-require-imports': ['error', { allow: ['^etcd3$', '^cockatiel$', '^@grpc/grpc-js$'] }],
-      'no-restricted-syntax': hostOnlyRules['no-restricted-syntax'].filter((one) => !one.selector?.includes('require')),
-    },
-  },
-  {
     // The simulation's wire client checks responses independently of the declarations.
     files: ['packages/{remoting,protocol}/src/**/*.ts', 'e2e/simulation/src/clients/wire-client.ts'],
     ignores: ['**/*.spec.ts'],

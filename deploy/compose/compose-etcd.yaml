@@ -1,7 +1,7 @@
 # compose.yaml with the controllers on a three-member etcd (docs/etcd.md). The name servers then store no controller state.
 #   docker compose -f deploy/compose/compose.yaml -f deploy/compose/compose-etcd.yaml up --build
 x-etcd: &etcd
-  image: gcr.io/etcd-development/etcd:v3.4.23
+  image: gcr.io/etcd-development/etcd:v3.7.5
   command: /usr/local/bin/etcd
   read_only: true
   cap_drop: [ALL]

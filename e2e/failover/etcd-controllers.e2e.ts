@@ -211,7 +211,7 @@ interopSuite('controllers on etcd', ['etcd', 'etcdctl'], () => {
       reportMeasurements('etcd-failover-ms', times);
 
       const probe = join(directory, 'loaded.cjs');
-      const script = `process.on('exit', () => console.log('etcd3 files:', Object.keys(require.cache).filter((one) => /node_modules.(etcd3|cockatiel)/.test(one)).length));`;
+      const script = `process.on('exit', () => console.log('gRPC files:', Object.keys(require.cache).filter((one) => /node_modules.@grpc/.test(one)).length));`;
       writeFileSync(probe, script);
       for (const [engine, { controllers }] of Object.entries(groups)) {
         const [one] = controllers as [ServerProcess];
@@ -219,11 +219,7 @@ interopSuite('controllers on etcd', ['etcd', 'etcdctl'], () => {
         one.env['NODE_OPTIONS'] = `--require ${probe}`;
         await one.start();
         await one.kill('SIGTERM');
-        const [, count] = await eventually(
-          LIMIT_MS,
-          'it reports',
-          () => /etcd3 files: (\d+)/.exec(one.output) ?? false,
-        );
+        const [, count] = await eventually(LIMIT_MS, 'it reports', () => /gRPC files: (\d+)/.exec(one.output) ?? false);
         expect({ engine, isLoaded: Number(count) > 0 }).toEqual({ engine, isLoaded: engine === 'etcd' });
       }
     }),

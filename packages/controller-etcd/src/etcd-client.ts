@@ -40,7 +40,7 @@ export interface Lease {
 }
 
 /**
- * The part of etcd's API that the controllers use. All requests are linearizable, are attempted once and have a timeout.
+ * The part of etcd's API that the controllers use. All requests are linearizable and have a timeout; callers retry.
  * They throw EtcdError ETCD_UNAVAILABLE, ETCD_DENIED or ETCD_REJECTED.
  */
 export interface EtcdClient extends Lifecycle {

@@ -17,7 +17,7 @@ import type { EtcdClient } from './etcd-client';
 import { EtcdError, isTransient } from './etcd-error';
 import { EtcdHealth } from './etcd-health';
 import { EtcdLog } from './etcd-log';
-import { Etcd3Client } from './etcd3-client';
+import { GrpcEtcdClient } from './grpc-etcd-client';
 import { PendingRequests, type Pending } from './pending-requests';
 import { checkNoRaftStore } from './raft-leftovers';
 import { MAX_VALUE_BYTES, keysUnder, type LeaderRecord } from './records';
@@ -88,7 +88,7 @@ export class EtcdConsensus implements Consensus {
       throw new ConfigError('CONFIG_INVALID', 'expected controllerConsensus=etcd, found raft');
     const { controllerEtcdPrefix: prefix, controllerEtcdLeaseSecs: leaseSeconds } = this.config;
     const keys = keysUnder(`${prefix.replace(/\/$/, '')}/${this.group.group}/`);
-    const configured = new Etcd3Client(host, settings);
+    const configured = new GrpcEtcdClient(host, settings);
     const etcd = (this.etcd = options.client?.(configured) ?? configured);
     const changed = (): void => this.announce();
     this.log = new EtcdLog(host, etcd, keys, state);

@@ -2,6 +2,7 @@ export { isHostName, listenHost, parseAddress, splitAddresses, type HostAndPort 
 export { DecayingBackoff } from './decaying-backoff';
 export { BatonError, HostError, codeOf, textOf, type HostErrorCode } from './errors';
 export { freePorts } from './free-ports';
+export { missingPeer } from './missing-peer';
 export { parentDirectory } from './path';
 export { resolveServers } from './resolve';
 export { Scope, isScopeEnded } from './scope';

@@ -5,10 +5,6 @@ import { program } from './program';
 const compose = (text: string) =>
   program.compose(nodeHost(silentLog), { map: parseProperties(text), source: 'test', machine: anyMachine });
 
-jest.mock('etcd3', () => {
-  throw new Error('the etcd client must not be loaded before a controller on etcd starts');
-});
-
 describe('mqcontroller', () => {
   it.each([
     ['DLeger', 'controllerDLegerGroup=g\ncontrollerDLegerPeers=n0-127.0.0.1:9877\ncontrollerDLegerSelfId=n0'],
@@ -27,6 +23,21 @@ describe('mqcontroller', () => {
     const { monitoring } = compose(`${keys}\ncontrollerConsensus=etcd`);
     expect([...(monitoring?.metrics ?? [])].map(({ name }) => name)).toContain('batonmq_etcd_usable');
     expect(() => compose(keys)).toThrow(/controllerEtcdEndpoints has no effect/);
+  });
+
+  it('needs the etcd package only on etcd, and then names the install command', () => {
+    const keys = 'controllerDLegerPeers=n0-a:1\ncontrollerDLegerSelfId=n0';
+    jest.doMock('@batonmq/controller-etcd', () => {
+      throw Object.assign(new Error('not installed'), { code: 'MODULE_NOT_FOUND' });
+    });
+    try {
+      expect(compose(keys).components).toHaveLength(1);
+      expect(() => compose(`${keys}\ncontrollerConsensus=etcd\ncontrollerEtcdEndpoints=http://a:2379`)).toThrow(
+        /npm install @batonmq\/controller-etcd@\d/,
+      );
+    } finally {
+      jest.dontMock('@batonmq/controller-etcd');
+    }
   });
 
   it('names the key that is missing', () => {

@@ -10,10 +10,10 @@ import {
   type ControllerPeers,
 } from '@batonmq/config';
 import { Controller, raftConsensus } from '@batonmq/controller';
-import { etcdConsensus } from '@batonmq/controller-etcd';
 import type { Host } from '@batonmq/host';
 import { isSafeToStop } from '@batonmq/admin-node';
 import type { Composition, Program, Properties, MonitoringOptions } from '@batonmq/launcher';
+import { loadEtcd } from './load-etcd';
 
 /**
  * The standalone controller, with the flags and keys of RocketMQ's `mqcontroller`.
@@ -51,7 +51,7 @@ function compose(host: Host, { map, source, file, machine }: Properties): Compos
   const { values } = readConfig([controllerConfig, remotingServerConfig], stored, source, machine);
   const keys = readConfig(accessConfig, map, source, machine).values;
   const access = NodeAccess.of(host, keys, values);
-  const engine = values.controllerConsensus === 'etcd' ? etcdConsensus : raftConsensus;
+  const engine = values.controllerConsensus === 'etcd' ? loadEtcd().etcdConsensus : raftConsensus;
   const consensus = engine(host, values, { sign: access?.sign });
   const controller = new Controller(host, values, consensus, { guard: access?.interceptor, sign: access?.sign });
   const peers = controllerPeers(values);

@@ -10,12 +10,12 @@ import {
   remotingServerConfig,
 } from '@batonmq/config';
 import { Controller, raftConsensus } from '@batonmq/controller';
-import { etcdConsensus } from '@batonmq/controller-etcd';
 import type { Host, Lifecycle } from '@batonmq/host';
 import { isSafeToStop } from '@batonmq/admin-node';
 import type { Composition, Program, Properties } from '@batonmq/launcher';
 import { NameServer } from '@batonmq/namesrv';
 import { nameServerAccess } from './access';
+import { loadEtcd } from './load-etcd';
 
 /**
  * The `mqnamesrv` command, for `launch` of `@batonmq/launcher`. With enableControllerInNamesrv=true it also runs an
@@ -65,7 +65,7 @@ function compose(host: Host, { map, source, file, machine }: Properties): Compos
     const { values } = readConfig([controllerConfig, remotingServerConfig], stored, source, machine);
     const own = NodeAccess.of(host, keys, config);
     if (own !== undefined) components.push(own);
-    const engine = values.controllerConsensus === 'etcd' ? etcdConsensus : raftConsensus;
+    const engine = values.controllerConsensus === 'etcd' ? loadEtcd().etcdConsensus : raftConsensus;
     const consensus = engine(host, values, { sign: own?.sign });
     controller = new Controller(host, values, consensus, { guard: own?.interceptor, sign: own?.sign });
     components.push(controller);

@@ -1,7 +1,8 @@
 import { monitoringConfig, readConfig } from '@batonmq/config';
-import type { Host, Lifecycle } from '@batonmq/host';
+import { missingPeer, type Host, type Lifecycle } from '@batonmq/host';
 import { MetricRegistry, LoopDelay, readPairs, type Metric, type Labels } from '@batonmq/metrics';
 import type { Properties } from '../launch';
+import { version } from '../version';
 import { OperatorPort } from './operator-port';
 
 /** The metrics and health checks that a program exposes. */
@@ -77,7 +78,13 @@ export function monitoringOf(
     watchers.push(new OperatorPort(host, monitored, { ...address, health: false }));
   }
   if (exporter === 'OTLP_GRPC' || exporter === 'LOG') {
-    watchers.push(loaded(async () => new (await import('@batonmq/otlp')).OtlpExport(host, monitored, keys)));
+    const load = async (): Promise<Lifecycle> => {
+      const { OtlpExport } = await import('@batonmq/otlp').catch((cause: unknown) => {
+        throw missingPeer(cause, `@batonmq/otlp@${version()}`, `metricsExporterType=${exporter}`);
+      });
+      return new OtlpExport(host, monitored, keys);
+    };
+    watchers.push(loaded(load));
   }
   return [...watchers, ...components, health];
 }

@@ -12,14 +12,30 @@ jobs:
   ci:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [22, 24, 26]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           # The rolling-upgrade suite builds the latest release, once there is one.
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: ${{ matrix.node }}
       # Network namespaces need root.
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run
+  oldest-node:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 20.19.0
+      - run: npm ci && npm run demo
+      - run: npm ci && npm test

@@ -1,7 +1,7 @@
 # The BatonMQ distribution, with the layout and user of RocketMQ's image.
 #   docker build -f deploy/docker/Dockerfile -t batonmq .
 # BASE: any Linux with glibc, a shell, Node.js 20.19 or later, and npm.
-ARG BASE=node:22-bookworm-slim
+ARG BASE=node:24-bookworm-slim
 
 FROM ${BASE} AS build
 WORKDIR /src
@@ -10,6 +10,10 @@ RUN npm ci --ignore-scripts \
  && npm run dist -- --skip-packages
 
 FROM ${BASE}
+LABEL org.opencontainers.image.title="BatonMQ" \
+      org.opencontainers.image.description="A RocketMQ-compatible cluster with automatic failover" \
+      org.opencontainers.image.licenses="Apache-2.0" \
+      org.opencontainers.image.version="0.1.0"
 ENV ROCKETMQ_HOME=/home/rocketmq/batonmq \
     HOME=/home/rocketmq \
     BATONMQ_LOG_OUTPUT=stderr \

@@ -110,6 +110,7 @@ export const english = {
       collapsed: true,
       items: items({
         contributing: 'Contributing',
+        releasing: 'Releasing',
         'e2e/index': 'End-to-end tests',
         'e2e/simulation/index': 'Simulation',
         security: 'Security policy',

@@ -30,7 +30,7 @@ const newerNode = (major) => ({
 /** Independent checks that need a build, longest first. */
 export const checks = [
   { name: 'long tests', command: 'npm run test:long' },
-  { name: 'packages', command: 'node tools/publishing/check.mjs' },
+  { name: 'release', command: 'node --test tools/publishing/rehearsal.test.mjs' },
   examples,
   { name: 'lint', command: 'npm run lint' },
   { name: 'site', command: 'npm run docs:build' },

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { readmeWithLinks, webAddressOf } from './package-page.mjs';
+import { ROOT, VERSION_FIELDS, publicPackages, readJson } from './workspace.mjs';
+
+const WEB = 'https://example.com/Shop/mq';
+const read = (...path) => readFileSync(join(ROOT, ...path), 'utf8');
+const { version } = readJson(ROOT, 'package.json');
+const packages = publicPackages();
+
+test('the packages, the chart and the image have one version', () => {
+  for (const { manifest } of packages) assert.equal(manifest.version, version, manifest.name);
+  for (const { file, field } of VERSION_FIELDS) assert.equal(read(file).match(field)?.at(-1), version, file);
+});
+
+test('no program depends on OpenTelemetry, etcd or the AWS SDK, except as an optional peer', () => {
+  const optional = /^@(batonmq\/(otlp|controller-etcd)$|aws-sdk|grpc|opentelemetry)/;
+  for (const { manifest } of packages.filter(({ manifest }) => !optional.test(manifest.name))) {
+    const required = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }).filter(
+      (name) => optional.test(name) && !manifest.peerDependenciesMeta?.[name]?.optional,
+    );
+    assert.deepEqual(required, [], manifest.name);
+  }
+});
+
+test('a package is published after its dependencies', () => {
+  const names = packages.map(({ manifest }) => manifest.name);
+  for (const [at, { manifest }] of packages.entries())
+    for (const name of Object.keys(manifest.dependencies ?? {})) assert.ok(names.indexOf(name) < at, manifest.name);
+});
+
+test('every form of a remote gives the web address, without credentials', () => {
+  for (const remote of [
+    WEB,
+    `${WEB}.git`,
+    'https://user:secret@example.com/Shop/mq.git/',
+    'git@example.com:Shop/mq.git',
+    'ssh://git@example.com:2222/Shop/mq.git',
+  ])
+    assert.equal(webAddressOf(remote), WEB, remote);
+  for (const remote of ['/srv/mq.git', '../mq', 'file:///srv/mq.git', 'C:/mq'])
+    assert.throws(() => webAddressOf(remote), /git remote set-url/, remote);
+});
+
+test('only relative links outside code are changed', () => {
+  const one = { directory: 'packages/a', manifest: { name: 'a', version: '1.2.3' } };
+  const kept = '[a](#top) [b](https://example.org) `list[0](x)`\n```ts\nlist[0](x);\n```\n';
+  assert.equal(
+    readmeWithLinks(`${kept}[\`c\`](../../examples/c.mjs#d) ![e](e.png)`, one, WEB),
+    `${kept}[\`c\`](${WEB}/blob/v1.2.3/examples/c.mjs#d) ![e](${WEB}/raw/v1.2.3/packages/a/e.png)`,
+  );
+});
+
+test('the links of each package page lead to files of the repository, and none says that it is unpublished', () => {
+  for (const one of packages) {
+    const page = readmeWithLinks(read(one.directory, 'README.md'), one, WEB);
+    assert.doesNotMatch(page, /\]\(\.|not (yet |published )+on npm/i, one.directory);
+    for (const [, path] of page.matchAll(/example\.com\/Shop\/mq\/\w+\/v[^/]+\/([^#)]*)/g))
+      assert.ok(existsSync(join(ROOT, path)), `${one.directory}: ${path}`);
+  }
+});

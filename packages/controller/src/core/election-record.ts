@@ -98,7 +98,7 @@ const MAX_ADDRESS_LENGTH = 100;
 export const addressIn = (set: BrokerSet, brokerId: number): string =>
   set.members.get(brokerId)?.address.slice(0, MAX_ADDRESS_LENGTH) ?? '';
 
-export const departureOf = (live: LiveView, brokerId: number | undefined): Departure | undefined =>
+const departureOf = (live: LiveView, brokerId: number | undefined): Departure | undefined =>
   live.departures?.find((one) => one.brokerId === brokerId);
 
 /** A Java broker does not announce its stop, so its closed connection tells nothing. */

@@ -105,7 +105,7 @@ export class AccessInterceptor implements Publishers {
     const { code } = request;
     const requiresAuthorization = this.requiresAuthorization(code);
     if (!requiresAuthorization && options.authenticationWhitelist.has(code)) return undefined;
-    if (this.trusted?.trusts(accessKeyOf(request), peer.remote)) return void options.onUser?.(peer.remote, '');
+    if (this.trusted?.trusts(accessKeyOf(request), peer.remote)) return void this.identify(peer, '');
     const account = this.signerOf(request);
     if (typeof account !== 'string') return this.authorize(request, peer, account, requiresAuthorization);
     const refreshed = accessKeyOf(request) ? this.accounts.refresh?.() : undefined;
@@ -120,7 +120,7 @@ export class AccessInterceptor implements Publishers {
 
   /** Like `check`, for a user that was authenticated by other means. */
   checkAs(account: Account, request: RemotingCommand, peer: Sender): Response | undefined {
-    if (this.trusted?.trusts(account.user.username, peer.remote)) return void this.options.onUser?.(peer.remote, '');
+    if (this.trusted?.trusts(account.user.username, peer.remote)) return void this.identify(peer, '');
     return this.authorize(request, peer, account, this.requiresAuthorization(request.code));
   }
 
@@ -211,6 +211,11 @@ export class AccessInterceptor implements Publishers {
     return this.options.authorizationEnabled && !this.options.authorizationWhitelist.has(code);
   }
 
+  private identify(peer: Sender, user: string): void {
+    peer.user ??= user;
+    this.options.onUser?.(peer.remote, user);
+  }
+
   private authorize(
     request: RemotingCommand,
     peer: Sender,
@@ -218,7 +223,7 @@ export class AccessInterceptor implements Publishers {
     requiresAuthorization: boolean,
   ): Response | undefined {
     const { username, userType } = account.user;
-    this.options.onUser?.(peer.remote, username);
+    this.identify(peer, username);
     const denied = this.isExempt(account, request.code)
       ? undefined
       : this.missing(request, account, peer, requiresAuthorization);
@@ -292,6 +297,6 @@ export class AccessInterceptor implements Publishers {
   }
 }
 
-type Sender = Pick<Peer, 'remote'>;
+type Sender = Pick<Peer, 'remote' | 'user'>;
 
 const noPermission = (remark: string): Response => ({ code: ResponseCode.NO_PERMISSION, remark });

@@ -135,8 +135,9 @@ function partsOf(core: BrokerCore): PopDeps {
     recordStart: (start) => core.offsetChanges.start(start),
     makeTopic: (name, queues) => {
       const topic = ensureTopic(topics, name, queues);
-      if (queues > Math.max(1, topic.readQueueNums))
-        topics.put({ ...topic, readQueueNums: queues, writeQueueNums: queues });
+      // Whoever created the topic may have left it without the queue that this record needs.
+      if (queues > topic.readQueueNums)
+        topics.put({ ...topic, readQueueNums: queues, writeQueueNums: Math.max(queues, topic.writeQueueNums) });
     },
     // Without a controller no slave takes over, so a dead one must not stop consumers.
     whenConfirmed: (logEnd, done) =>

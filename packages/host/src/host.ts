@@ -244,6 +244,8 @@ export interface Network {
    * @returns a function that names the user of the inbound connection from `remote` (`ip:port`). The first name counts
    */
   shareConnections?(): (remote: string, user: string) => void;
+  /** How many inbound connections the connection limits have rejected or closed. Absent if the network has no limit. */
+  connectionsOverLimit?(): number;
 }
 
 /** Options for `Network.listen`. */

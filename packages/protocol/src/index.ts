@@ -46,7 +46,15 @@ export {
   type RetryMark,
   type RetryVersion,
 } from './pop/retry-topic';
-export { ORDERED, ackKey, formatPopHandle, renewalKey, parsePopHandle, type PopHandle } from './pop/handle';
+export {
+  ORDERED,
+  ackKey,
+  formatPopHandle,
+  hasReceiptKey,
+  renewalKey,
+  parsePopHandle,
+  type PopHandle,
+} from './pop/handle';
 export { OffsetInfo, withHandles, type PopResponse, type PoppedMessage } from './pop/offset-info';
 export { batchAcksOf, decodeBatchAcks, encodeBatchAcks, type BatchAck, type BatchAckBody } from './pop/batch-ack';
 export { StaticTopicHeader } from './shared-fields';

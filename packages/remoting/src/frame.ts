@@ -39,10 +39,14 @@ export class FrameReader {
   /** Length of the largest frame that this connection has completed across reads. */
   private largestBytes = 0;
 
-  /** @param onCapacity called with the bytes allocated for the partial frame, or 0 on release; may throw */
+  /**
+   * @param onCapacity called with the bytes allocated for the partial frame, or 0 on release; may throw
+   * @param mayPreallocate whether the peer is trusted to complete a frame like its earlier ones
+   */
   constructor(
     private readonly maxFrameBytes: number = MAX_FRAME_BYTES,
     private readonly onCapacity: (bytes: number) => void = () => {},
+    private readonly mayPreallocate: () => boolean = () => true,
   ) {}
 
   /**
@@ -99,13 +103,14 @@ export class FrameReader {
   }
 
   /**
-   * Grows by a factor of 4, so each byte is copied about 4/3 times. A peer that has completed a frame of similar size
+   * Grows by a factor of 4, so each byte is copied about 4/3 times. A trusted peer that has completed a frame of similar size
    * gets the whole buffer at once, and its bytes are copied once.
    */
   private ensureCapacity(bytes: number): void {
     const { partial } = this;
     if (partial !== undefined && partial.length >= bytes) return;
-    const capacity = Math.min(this.wantedBytes, Math.max(INITIAL_CAPACITY_BYTES, bytes * 4, this.largestBytes * 2));
+    const expected = this.mayPreallocate() ? this.largestBytes * 2 : 0;
+    const capacity = Math.min(this.wantedBytes, Math.max(INITIAL_CAPACITY_BYTES, bytes * 4, expected));
     this.onCapacity(capacity);
     this.partial = Buffer.allocUnsafe(capacity);
     partial?.copy(this.partial, 0, 0, this.partialBytes);

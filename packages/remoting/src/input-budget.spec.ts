@@ -1,6 +1,9 @@
 import { InputBudget, type FrameHolder } from './input-budget';
 
-const gatherer = (name: string, gone: string[]): FrameHolder => ({ abort: () => void gone.push(name) });
+const gatherer = (name: string, gone: string[], user?: string): FrameHolder => ({
+  user,
+  abort: () => void gone.push(name),
+});
 
 describe('InputBudget', () => {
   it('aborts the oldest frames first', () => {
@@ -20,6 +23,23 @@ describe('InputBudget', () => {
     budget.release(busy);
     budget.release(old);
     expect(budget.usedBytes).toBe(30);
+  });
+
+  it.each([undefined, 'hostile'])('spares the older frames of others when %s fills it', (user) => {
+    const gone: string[] = [];
+    const budget = new InputBudget(100);
+    budget.hold(gatherer('first request', gone), 1);
+    budget.hold(gatherer('honest', gone, 'honest'), 30);
+    for (const name of ['a', 'b', 'c']) budget.hold(gatherer(name, gone, user), 30);
+    expect(gone).toEqual(['a']);
+  });
+
+  it('allocates little in advance for anonymous connections', () => {
+    const budget = new InputBudget(100);
+    const [anonymous, known] = [gatherer('a', []), gatherer('b', [], 'user')];
+    expect(budget.mayPreallocate(anonymous)).toBe(true);
+    budget.hold(gatherer('c', []), 13);
+    expect([budget.mayPreallocate(anonymous), budget.mayPreallocate(known)]).toEqual([false, true]);
   });
 
   it('aborts a single frame that exceeds the budget', () => {

@@ -2,16 +2,31 @@ import { RemotingError } from './errors';
 
 /** A connection that buffers a partial frame. It can be aborted when the budget is exceeded. */
 export interface FrameHolder {
+  /** Undefined until the connection has sent an authenticated request. */
+  readonly user?: string | undefined;
   abort(reason: RemotingError): void;
 }
 
+/** The partial frames of one user, or of all anonymous connections. */
+interface Share {
+  readonly user: string | undefined;
+  /** Oldest first. */
+  readonly frames: Map<FrameHolder, number>;
+  bytes: number;
+}
+
+/** Anonymous connections are aborted first, and get no memory in advance, while they hold more than this part. */
+const ANONYMOUS_SHARE = 1 / 8;
+/** Relative to the average frame of the same user. */
+const SMALL_FRAME = 1 / 16;
+
 /**
- * Limits the total bytes of partial frames across connections. When the limit is exceeded, the oldest frames are
- * aborted with FRAME_UNFINISHED: a well-behaved peer completes a frame quickly.
+ * Limits the total bytes of partial frames across connections. When the limit is exceeded, frames of anonymous connections
+ * or of the user that holds most are aborted with FRAME_UNFINISHED, oldest first: a well-behaved peer completes a frame quickly.
  */
 export class InputBudget {
-  /** Oldest frame first. */
-  private readonly held = new Map<FrameHolder, number>();
+  private readonly shares = new Map<string | undefined, Share>();
+  private readonly shareOf = new Map<FrameHolder, Share>();
   private total = 0;
 
   constructor(private readonly maxBytes: number) {}
@@ -21,14 +36,26 @@ export class InputBudget {
     return this.total;
   }
 
+  /** Whether a holder may allocate a whole frame before its bytes arrive. Without access control, all are anonymous. */
+  mayPreallocate({ user }: FrameHolder): boolean {
+    return user !== undefined || this.anonymousExcess() === undefined;
+  }
+
   /** Sets a holder's usage to `bytes`. May abort any holder, including this one. */
   hold(holder: FrameHolder, bytes: number): void {
-    this.total += bytes - (this.held.get(holder) ?? 0);
-    this.held.set(holder, bytes);
+    const { user } = holder;
+    const share = this.shareOf.get(holder) ??
+      this.shares.get(user) ?? { user, frames: new Map<FrameHolder, number>(), bytes: 0 };
+    const growth = bytes - (share.frames.get(holder) ?? 0);
+    this.shares.set(share.user, share);
+    this.shareOf.set(holder, share);
+    share.frames.set(holder, bytes);
+    share.bytes += growth;
+    this.total += growth;
     while (this.total > this.maxBytes) {
-      const [first] = this.held.keys() as Iterable<FrameHolder> as [FrameHolder];
-      this.release(first);
-      first.abort(
+      const evicted = this.nextToAbort();
+      this.release(evicted);
+      evicted.abort(
         new RemotingError('FRAME_UNFINISHED', `unfinished frames of all connections hold more than ${this.maxBytes} B`),
       );
     }
@@ -36,7 +63,26 @@ export class InputBudget {
 
   /** Returns all of a holder's bytes to the budget. Does nothing for an unknown holder. */
   release(holder: FrameHolder): void {
-    this.total -= this.held.get(holder) ?? 0;
-    this.held.delete(holder);
+    const share = this.shareOf.get(holder);
+    if (share === undefined) return;
+    const bytes = share.frames.get(holder) ?? 0;
+    share.bytes -= bytes;
+    this.total -= bytes;
+    share.frames.delete(holder);
+    this.shareOf.delete(holder);
+    if (share.frames.size === 0) this.shares.delete(share.user);
+  }
+
+  private anonymousExcess(): Share | undefined {
+    const share = this.shares.get(undefined);
+    return share !== undefined && share.bytes > this.maxBytes * ANONYMOUS_SHARE ? share : undefined;
+  }
+
+  /** Spares small frames, such as the first request of a connection: aborting them frees little. */
+  private nextToAbort(): FrameHolder {
+    const { frames, bytes } =
+      this.anonymousExcess() ?? [...this.shares.values()].reduce((most, one) => (one.bytes > most.bytes ? one : most));
+    for (const [holder, held] of frames) if (held >= (SMALL_FRAME * bytes) / frames.size) return holder;
+    throw new Error('all frames are below their average size');
   }
 }

@@ -9,9 +9,10 @@ import {
   type Response,
 } from './command';
 import { RemotingError, type RequestRejected } from './errors';
-import { FrameReader, MAX_FRAME_BYTES, encodeFrame } from './frame';
+import { FrameReader, MAX_FRAME_BYTES, encodeFrame, type OutgoingFrame } from './frame';
 import type { FrameHolder, InputBudget } from './input-budget';
 import type { LargeBodyParser } from './large-body-parser';
+import type { MemoryBudget, Reservation } from './memory-budget';
 import { ResponseCode } from './response-code';
 import type { RequestRouter } from './router';
 
@@ -21,6 +22,8 @@ export interface Peer {
   readonly id: number;
   /** `ip:port` */
   readonly remote: string;
+  /** The first user that authenticated on this connection. Set by access control. */
+  user?: string | undefined;
   readonly closed: boolean;
   /** Backpressure: unsent output exceeds the high-water mark. Defer or shrink large responses. */
   readonly busy: boolean;
@@ -30,6 +33,7 @@ export interface Peer {
   fail(request: RemotingCommand, error: unknown): void;
   /** @throws RemotingError REQUEST_TIMEOUT, CONNECTION_CLOSED, TOO_MANY_REQUESTS */
   invoke(request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand>;
+  /** Sends nothing if the connection is closed, or if `invoke` would fail because too much is unread. */
   oneway(request: OutgoingRequest): void;
   close(reason?: Error): void;
   /** Like `close` without a reason, but ends with a TCP reset where possible. See `Connection.end`. */
@@ -46,6 +50,8 @@ export interface PeerOptions {
   readonly highWaterBytes?: number | undefined;
   /** Memory limit for partial frames, shared between connections. */
   readonly inputBudget?: InputBudget | undefined;
+  /** Memory limit for requests that the other end has not read, shared between connections. Default: none. */
+  readonly pushBudget?: MemoryBudget | undefined;
   /** Shared by the connections of a server: one large JSON body is read at a time. */
   readonly largeBodyParser?: LargeBodyParser | undefined;
 }
@@ -55,6 +61,9 @@ interface Pending {
   reject(error: Error): void;
   cancelTimer: Cancel;
 }
+
+/** One connection's limit in `pushBudget`. */
+const MAX_UNREAD_BYTES = 2 * MAX_FRAME_BYTES;
 
 let lastPeerId = 0;
 export const nextPeerId = (): number => (lastPeerId += 1);
@@ -80,6 +89,7 @@ export class RemotingPeer implements Peer, FrameHolder {
   readonly id = nextPeerId();
   /** Monotonic time of the last byte in or out. */
   lastActiveMs: number;
+  user: string | undefined;
   private readonly reader: FrameReader;
   private readonly pending = new Map<number, Pending>();
   private readonly maxPending: number;
@@ -89,6 +99,8 @@ export class RemotingPeer implements Peer, FrameHolder {
   /** Requests decoded after reading was paused; dispatched once the output drains. */
   private deferredRequests: RemotingCommand[] = [];
   private isClosed = false;
+  /** The requests in the output buffer, at most. */
+  private unread: { readonly bytes: number; readonly reservation: Reservation } | undefined;
 
   constructor(
     private readonly host: { readonly clock: Clock; readonly timers: Timers; readonly log: Logger },
@@ -97,10 +109,14 @@ export class RemotingPeer implements Peer, FrameHolder {
     private readonly onClosed: (peer: RemotingPeer, reason: Error | undefined) => void,
     private readonly options: PeerOptions = {},
   ) {
-    this.reader = new FrameReader(options.maxFrameBytes ?? MAX_FRAME_BYTES, (bytes) => {
-      if (bytes === 0) options.inputBudget?.release(this);
-      else options.inputBudget?.hold(this, bytes);
-    });
+    this.reader = new FrameReader(
+      options.maxFrameBytes ?? MAX_FRAME_BYTES,
+      (bytes) => {
+        if (bytes === 0) options.inputBudget?.release(this);
+        else options.inputBudget?.hold(this, bytes);
+      },
+      () => options.inputBudget?.mayPreallocate(this) ?? true,
+    );
     this.maxPending = options.maxPending ?? 65535;
     this.highWaterBytes = options.highWaterBytes ?? 4 * 1024 * 1024;
     this.lastActiveMs = host.clock.monotonicMs();
@@ -113,7 +129,10 @@ export class RemotingPeer implements Peer, FrameHolder {
         this.lastActiveMs = this.host.clock.monotonicMs();
         this.reader.push(bytes, this.onCommand);
       },
-      drain: () => this.resumeReading(),
+      drain: () => {
+        this.releaseUnread();
+        this.resumeReading();
+      },
       close: (reason) => this.finish(reason),
     });
   }
@@ -183,7 +202,8 @@ export class RemotingPeer implements Peer, FrameHolder {
       });
       this.pending.set(opaque, { resolve, reject, cancelTimer });
       try {
-        encodeFrame({ ...request, opaque, flag: 0 }, this.send);
+        if (!this.sendRequest({ ...request, opaque, flag: 0 }))
+          throw new RemotingError('TOO_MANY_REQUESTS', `${this.remote} or its user has not read the earlier requests`);
       } catch (error) {
         this.settle(opaque)?.reject(error as Error);
       }
@@ -191,7 +211,8 @@ export class RemotingPeer implements Peer, FrameHolder {
   }
 
   oneway(request: OutgoingRequest): void {
-    if (!this.closed) encodeFrame({ ...request, opaque: this.takeOpaque(), flag: FLAG_ONEWAY }, this.send);
+    if (!this.closed && !this.sendRequest({ ...request, opaque: this.takeOpaque(), flag: FLAG_ONEWAY }))
+      this.host.log.debug({ peer: this.remote, request: request.code }, 'dropped a request: earlier ones are unread');
   }
 
   /** Fails pending requests immediately. Without a reason, buffered output is still sent. */
@@ -208,6 +229,31 @@ export class RemotingPeer implements Peer, FrameHolder {
 
   abort(reason: Error): void {
     this.close(reason);
+  }
+
+  /**
+   * Pausing the input limits responses, but not requests, which other connections cause.
+   * @returns false if `pushBudget` has no room. The connection stays open, because its peer may be the one who is flooded
+   */
+  private sendRequest(frame: OutgoingFrame): boolean {
+    const { pushBudget } = this.options;
+    const parts: Buffer[] = [];
+    encodeFrame(frame, (part) => parts.push(part));
+    if (pushBudget !== undefined) {
+      const earlier = Math.min(this.unread?.bytes ?? 0, this.connection.bufferedBytes);
+      const bytes = parts.reduce((sum, part) => sum + part.length, earlier);
+      if (bytes > MAX_UNREAD_BYTES) return false;
+      const reservation = pushBudget.payer(this.user, this.id).tryReserve(bytes, this.unread?.reservation);
+      if (reservation === undefined) return false;
+      this.unread = { bytes, reservation };
+    }
+    for (const part of parts) this.send(part);
+    return true;
+  }
+
+  private releaseUnread(): void {
+    this.unread?.reservation.release();
+    this.unread = undefined;
   }
 
   private readonly send = (bytes: Buffer, onFlushed?: () => void): void => {
@@ -291,6 +337,7 @@ export class RemotingPeer implements Peer, FrameHolder {
 
   private finish(reason: Error | undefined): void {
     this.options.inputBudget?.release(this);
+    this.releaseUnread();
     this.failAll(reason);
     this.deferredRequests = [];
     this.onClosed(this, reason);

@@ -10,6 +10,7 @@ import {
 import { RemotingError } from './errors';
 import { InputBudget } from './input-budget';
 import { LargeBodyParser } from './large-body-parser';
+import { MemoryBudget } from './memory-budget';
 import { RemotingPeer, type Peer, type PeerOptions } from './peer';
 import { RequestRouter, type RequestHandler } from './router';
 
@@ -38,6 +39,9 @@ export interface RemotingServerOptions extends PeerOptions {
 
 /** Default budget for partial frames per server: 16 frames of the maximum size. */
 const UNFINISHED_BYTES = 256 * 1024 * 1024;
+
+/** Default budget for requests that clients have not read, per server. One user gets half. */
+const UNREAD_BYTES = 256 * 1024 * 1024;
 
 /** How long `stop` lets buffered responses drain. */
 const DRAIN_TIMEOUT_MS = 1000;
@@ -73,6 +77,7 @@ export class RemotingServer implements Lifecycle {
   ) {
     this.options = {
       inputBudget: new InputBudget(UNFINISHED_BYTES),
+      pushBudget: new MemoryBudget(UNREAD_BYTES),
       largeBodyParser: new LargeBodyParser(host.timers),
       ...options,
     };

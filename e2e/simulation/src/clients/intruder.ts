@@ -9,6 +9,7 @@ export const INTRUDER = 'intruder';
 /** A property of every message that the intruder sends. */
 export const FORGED = 'FORGED';
 
+const OWN_NAMES = { topic: INTRUDER, consumerGroup: INTRUDER };
 const REVIVE_PREFIX = 'rmq_sys_REVIVE_LOG_';
 /** The bytes of a record before its body, with IPv4 hosts. */
 const HEAD_BYTES = 88;
@@ -50,7 +51,7 @@ export class Intruder {
     private readonly client: WireClient,
   ) {}
 
-  /** Requests that name the topic or the group of another tenant. None of them may succeed. */
+  /** Requests that name the topic or the group of another tenant, or a queue that no topic has. None of them may succeed. */
   useNames({ record, topic, group, handle, queue }: Target): Promise<Reply>[] {
     const names = this.context.random.pick([
       { topic, consumerGroup: group },
@@ -77,6 +78,7 @@ export class Intruder {
       ].map((code) => this.client.call(code, header)),
       this.client.call(RequestCode.VIEW_MESSAGE_BY_ID, { topic: INTRUDER, offset: record.physicalOffset }),
       this.client.call(RequestCode.LOCK_BATCH_MQ, {}, { consumerGroup: group, clientId: INTRUDER, mqSet }),
+      this.client.call(RequestCode.UPDATE_CONSUMER_OFFSET, { ...header, ...OWN_NAMES, queueId: 2 ** 30 }),
       this.send(names.topic, Buffer.from(FORGED), {}),
     ];
   }

@@ -1,4 +1,4 @@
-import { decodeMessages, pair } from '@batonmq/message';
+import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC, decodeMessages, pair, parseOffsetMessageId } from '@batonmq/message';
 import {
   RemotingClient,
   RequestCode,
@@ -10,7 +10,8 @@ import {
 import { settle } from '../raw-client';
 import { SecuredProxy } from './secured-proxy';
 
-const { SUCCESS, NO_PERMISSION, SYSTEM_ERROR, POLLING_FULL, LITE_SUBSCRIPTION_QUOTA_EXCEEDED } = ResponseCode;
+const { SUCCESS, INVALID_PARAMETER, NO_PERMISSION, SYSTEM_ERROR, POLLING_FULL, LITE_SUBSCRIPTION_QUOTA_EXCEEDED } =
+  ResponseCode;
 const USERS = ['honest', 'hostile'];
 
 /** Each user has a topic and a group of its own name. */
@@ -125,6 +126,28 @@ describe("a tenant whose group is named like another's pop retry topic", () => {
       expect((await hostile.invoke(request)).code).not.toBe(NO_PERMISSION);
   });
 
+  it('cannot prepare that topic to drop retries', async () => {
+    const { at, honest, world } = await startTenants({});
+    const create = (more: Record<string, string | number>): OutgoingRequest => ({
+      code: RequestCode.UPDATE_AND_CREATE_TOPIC,
+      header: { topic: SHARED, defaultTopic: 'TBW102', readQueueNums: 0, writeQueueNums: 0, perm: 0, ...more },
+    });
+    await at.user(
+      'honest',
+      ...['Topic:honest', 'Group:honest*'].map((resource) => ({ resource, actions: ['All'], decision: 'Allow' })),
+    );
+    for (const more of [{ attributes: '+cleanup.policy=COMPACTION' }, { readQueueNums: 1025 }] as Record<
+      string,
+      string | number
+    >[])
+      expect((await honest.invoke(create(more))).code).toBe(INVALID_PARAMETER);
+    expect((await honest.invoke(create({}))).code).toBe(SUCCESS);
+    await honest.invoke(send('honest', ''));
+    expect((await honest.invoke(pop)).code).toBe(SUCCESS);
+    await world.run(10_000);
+    expect((await honest.invoke(pop)).code).toBe(SUCCESS);
+  });
+
   it('cannot send messages to the other group', async () => {
     const { honest, hostile, world } = await share('honest_honest');
     for (const properties of ['', pair('1ST_POP_TIME', '1'), pair('DELAY', '1')])
@@ -135,6 +158,56 @@ describe("a tenant whose group is named like another's pop retry topic", () => {
 });
 
 describe('a tenant cannot use up', () => {
+  it('the frames that carry offsets and groups', async () => {
+    const { at, hostile } = await startTenants({});
+    await at.user(
+      'hostile',
+      ...['Topic:hostile', 'Group:hostile'].map((resource) => ({ resource, actions: ['All'], decision: 'Allow' })),
+    );
+    const commit = (queueId: number) =>
+      hostile.invoke({
+        code: RequestCode.UPDATE_CONSUMER_OFFSET,
+        header: { ...queueOf('hostile'), queueId, commitOffset: 0 },
+      });
+    expect((await commit(0)).code).toBe(SUCCESS);
+    for (const queueId of [-1, 16]) expect((await commit(queueId)).code).toBe(INVALID_PARAMETER);
+    for (const settings of [{ retryQueueNums: 1025 }, { groupRetryPolicy: { type: 'x'.repeat(8000) } }]) {
+      const body = writeJson({ groupName: 'hostile', ...settings });
+      expect((await hostile.invoke({ code: RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, body })).code).toBe(
+        INVALID_PARAMETER,
+      );
+    }
+  });
+
+  it('transactions, timers or LMQs with the copies of dead letters and replies', async () => {
+    const { at, hostile, world } = await startTenants({ enableLmq: 'true', enableMultiDispatch: 'true' });
+    const { store, core } = at.cluster.master?.service ?? {};
+    const half = pair('TRAN_MSG', 'true') + pair('PGROUP', 'nobody');
+    const retried = send('hostile', half + pair('DELAY', '0'));
+    const { extFields } = await hostile.invoke({ ...retried, header: { ...retried.header, j: 1 } });
+    const offset = parseOffsetMessageId(String(extFields['msgId'])).physicalOffset;
+    const header = { offset, group: 'hostile', delayLevel: -1, originTopic: 'hostile' };
+    expect((await hostile.invoke({ code: RequestCode.CONSUMER_SEND_MSG_BACK, header })).code).toBe(SUCCESS);
+    await at.user('hostile', { resource: 'Topic:%LMQ%other', actions: ['Pub'], decision: 'Allow' });
+    await hostile.join('me', 'p');
+    const replyTopic = `${core?.config.brokerClusterName}_REPLY_TOPIC`;
+    for (const more of [
+      half,
+      pair('DELAY', '9'),
+      pair('TIMER_DELAY_SEC', '60'),
+      pair('INNER_MULTI_DISPATCH', '%LMQ%other'),
+    ])
+      await hostile.invoke({
+        ...send(replyTopic, pair('REPLY_TO_CLIENT', 'me#user=hostile') + more),
+        code: RequestCode.SEND_REPLY_MESSAGE_V2,
+      });
+    await world.run(500);
+    const counts = ['%DLQ%hostile', replyTopic, HALF_TOPIC, TIMER_TOPIC, '%LMQ%other'].map((topic) =>
+      store?.maxOffsetInQueue(topic, 0),
+    );
+    expect([...counts, store?.maxOffsetInQueue(SCHEDULE_TOPIC, 8)]).toEqual([1, 4, 0, 0, 0, 0]);
+  });
+
   it('the bytes of a round of transaction checks', async () => {
     const store = { mappedFileSizeCommitLog: String(32 << 20), maxMessageSize: String(4 << 20) };
     const { honest, hostile, world } = await startTenants(store);

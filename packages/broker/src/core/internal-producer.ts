@@ -1,5 +1,5 @@
 import type { MessageInput, MessageStore } from '@batonmq/broker-store';
-import type { Response } from '@batonmq/remoting';
+import type { Payer, Response } from '@batonmq/remoting';
 import type { AckWaiter } from './ack-waiter';
 import type { PutHooks } from './put-hooks';
 import type { BrokerProperties } from './broker-properties';
@@ -12,22 +12,34 @@ export interface InternalProducerDeps {
   readonly brokerProperties: BrokerProperties;
 }
 
-/** Stores broker-generated messages with the same properties, put hooks and acknowledgement rules as a send. */
+/** The one put hook that may redirect a message, and who is charged for it. */
+interface Redirection {
+  /** A trigger property of the hook. */
+  readonly by: string;
+  readonly payer: Payer;
+}
+
+/**
+ * Stores broker-generated messages with the same properties and acknowledgement rules as a send. Most are copies whose
+ * properties a client chose, so no put hook runs unless the caller names it.
+ */
 export class InternalProducer {
   constructor(private readonly deps: InternalProducerDeps) {}
 
-  send(message: MessageInput): Promise<Response> {
-    return this.put({ ...message, properties: this.deps.brokerProperties.add(message.properties) });
+  send(message: MessageInput, redirection?: Redirection): Promise<Response> {
+    return this.put({ ...message, properties: this.deps.brokerProperties.add(message.properties) }, redirection);
   }
 
-  /** Like `send`, without adding the broker's properties. */
-  put(message: MessageInput): Promise<Response> {
+  /** Like `send`, without adding the broker's properties. @throws RequestRejected as `PutMessageHook.charge` */
+  put(message: MessageInput, redirection?: Redirection): Promise<Response> {
     const { acks, putHooks, store } = this.deps;
     const unready = acks.rejection();
     if (unready !== undefined) return Promise.resolve(unready);
-    const placed = putHooks.place(message);
+    const placed = redirection ? putHooks.place(message, redirection.by) : message;
     if ('code' in placed) return Promise.resolve(placed);
-    const result = store.put(placed);
+    const result = redirection
+      ? putHooks.storeCharged(placed, redirection.payer, (one) => store.put(one))
+      : store.put(placed);
     if (result.status !== 'PUT_OK') return Promise.resolve(rejectionOf(result.status, result.reason));
     return new Promise((resolve) => acks.whenSafe(result.endOffset, true, resolve));
   }

@@ -72,13 +72,17 @@ export class PutHooks {
     this.annotators.push(note);
   }
 
-  /** @returns the message to store (the same object if unchanged), or an error response */
-  place(message: MessageInput): MessageInput | Response {
+  /**
+   * @param only runs only the hook with this trigger property
+   * @returns the message to store (the same object if unchanged), or an error response
+   */
+  place(message: MessageInput, only?: string): MessageInput | Response {
     if (!this.triggerPattern.test(message.properties)) return message;
     // Hooks copy the topic into a property, and LMQ names have not been validated.
     if (!isPropertyValue(message.topic))
       return { code: ResponseCode.MESSAGE_ILLEGAL, remark: 'the name of the topic has the character 0x02 in it' };
     for (const hook of this.hooks) {
+      if (only !== undefined && !hook.triggerProperties.includes(only)) continue;
       const placed = hook.place(message);
       if (placed !== message) return placed;
     }

@@ -3,6 +3,7 @@ import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../core/core';
 import { subscriptionGroup, type SubscriptionGroup } from '../core/groups/subscription-groups';
+import { MAX_RETRY_QUEUES } from '../core/topics/topic-config';
 import type { MetadataChange } from '../core/metadata/metadata-table';
 import { fullTableResponse } from '../core/replicated-table';
 import { pageResponse } from '../core/table-pages';
@@ -12,6 +13,9 @@ export type GroupRequestDeps = Pick<
   BrokerCore,
   'host' | 'topics' | 'groups' | 'offsetChanges' | 'role' | 'metadataLog'
 >;
+
+/** As JSON. A page of 2,000 groups must fit in a frame. */
+const MAX_GROUP_BYTES = 8000;
 
 /** Consumer groups (broker.md 4). @source AdminBrokerProcessor */
 export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps): void {
@@ -27,7 +31,12 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
     const present = groups.get(wanted.groupName as string)?.attributes;
     const attributes = groups.attributes.changed(present, wanted.attributes ?? {});
-    return groups.update(subscriptionGroup(wanted.groupName as string, { ...wanted, attributes }));
+    const group = subscriptionGroup(wanted.groupName as string, { ...wanted, attributes });
+    if (group.retryQueueNums > MAX_RETRY_QUEUES || Buffer.byteLength(JSON.stringify(group)) > MAX_GROUP_BYTES) {
+      const remark = `a group may have at most ${MAX_RETRY_QUEUES} retry queues and ${MAX_GROUP_BYTES} B of settings`;
+      throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
+    }
+    return groups.update(group);
   };
 
   router.handle(Requests.UpdateAndCreateSubscriptionGroup, async ({ body }) => {

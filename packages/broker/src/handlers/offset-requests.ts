@@ -1,3 +1,4 @@
+import { isLmqTopic } from '@batonmq/broker-store';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../core/core';
@@ -9,6 +10,9 @@ export type OffsetRequestDeps = Pick<
   BrokerCore,
   'host' | 'store' | 'queues' | 'topics' | 'groups' | 'offsets' | 'offsetChanges' | 'slaveCommits' | 'role'
 >;
+
+/** RocketMQ accepts a commit for any queue id. These few are accepted for every topic, and cannot make a row large. */
+const MIN_QUEUE_IDS = 16;
 
 const MAX_LONG = 2n ** 63n - 1n;
 
@@ -46,8 +50,14 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
     // Only the master would have created the group, at the consumer's first heartbeat.
     if ((slaveCommits.isWithoutMaster ? groups.find(consumerGroup) : groups.get(consumerGroup)) === undefined)
       throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `Group ${consumerGroup} not exist!`);
-    if (topics.get(topic) === undefined)
-      throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `Topic ${topic} not exist!`);
+    const config = topics.get(topic);
+    if (config === undefined) throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `Topic ${topic} not exist!`);
+    // A consumer may still commit in a queue that was removed when the topic shrank.
+    const hasQueue =
+      (queueId >= 0 && queueId < Math.max(config.readQueueNums, config.writeQueueNums, MIN_QUEUE_IDS)) ||
+      offsets.query(topic, consumerGroup, queueId) !== undefined ||
+      (!isLmqTopic(topic) && store.maxOffsetInQueue(topic, queueId) > 0);
+    if (!hasQueue) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `Topic ${topic} has no queue ${queueId}`);
     if (commitOffset < 0)
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `offset ${commitOffset}: at least 0 is expected`);
     if (deps.offsetChanges.isOfDeletedTopic(topic, queueId, commitOffset))

@@ -7,7 +7,13 @@ import { fullTableResponse } from '../core/replicated-table';
 import { pageResponse } from '../core/table-pages';
 import type { MetadataChange } from '../core/metadata/metadata-table';
 import { readAttributeChanges } from '../core/topics/topic-attributes';
-import { attributesFrom, toTopicConfig, type TopicConfig } from '../core/topics/topic-config';
+import {
+  MAX_RETRY_QUEUES,
+  attributesFrom,
+  hasBatchQueues,
+  toTopicConfig,
+  type TopicConfig,
+} from '../core/topics/topic-config';
 
 export type TopicRequestDeps = Pick<
   BrokerCore,
@@ -16,6 +22,9 @@ export type TopicRequestDeps = Pick<
 
 /** Bounded because clients enumerate all queues of a topic. */
 const MAX_QUEUES = 65_536;
+
+/** As JSON. Pages and registrations have thousands of topics in one frame. */
+const MAX_TOPIC_BYTES = 1024;
 
 /** How long the creation of a topic waits for the name servers. */
 const REGISTER_MS = 3000;
@@ -111,6 +120,16 @@ function rejectSharedRetryTopic({ groups, offsets }: TopicRequestDeps, topic: st
   throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
 }
 
+/** A group that is created later may share the topic, and must get all of its retries. @throws RequestRejected */
+function requirePlainRetryTopic(topic: TopicConfig): void {
+  const { attributes, readQueueNums, writeQueueNums } = topic;
+  const isSpecial =
+    hasBatchQueues(topic) || attributes['cleanup.policy'] === 'COMPACTION' || attributes['message.type'] === 'LITE';
+  if (!isSpecial && Math.max(readQueueNums, writeQueueNums) <= MAX_RETRY_QUEUES) return;
+  const remark = `a retry topic cannot be COMPACTION, BatchCQ or LITE, nor have more than ${MAX_RETRY_QUEUES} queues`;
+  throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
+}
+
 /** @throws RequestRejected unless this broker is master */
 export function masterOnly(role: BrokerRole): void {
   if (!role.isMaster) {
@@ -146,6 +165,12 @@ export async function changeTopics(
       const remark = `queue numbers must be from 0 to ${MAX_QUEUES} and perm from 0 to 7`;
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
     }
+    if (Buffer.byteLength(JSON.stringify(topic)) > MAX_TOPIC_BYTES)
+      throw new RequestRejected(
+        ResponseCode.INVALID_PARAMETER,
+        `a topic may have at most ${MAX_TOPIC_BYTES} B of settings`,
+      );
+    if (topic.topicName.startsWith(RETRY_PREFIX)) requirePlainRetryTopic(topic);
   }
   await deps.metadataLog.commit([...related, ...deps.topics.updates(wanted)]);
   await deps.registration.registered(REGISTER_MS);

@@ -28,6 +28,7 @@ describe('connection admission', () => {
     const first = arrive(admission, 10);
     for (let count = 0; count < 100; count += 1) expect(arrive(admission, 11).isIn).toBe(false);
     expect(lines).toEqual([{ address: '10.0.0.1', reason: '1 connections are open', rejected: 1 }]);
+    expect(admission.overLimit).toBe(100);
     first.leave();
     expect(arrive(admission, 11).isIn).toBe(true);
   });

@@ -20,6 +20,8 @@ const REPORT_EVERY_MS = 10_000;
 
 /** Enforces connection limits. Rejected connections are closed immediately. */
 export class Admission {
+  /** All connections that were rejected or closed. */
+  overLimit = 0;
   private readonly byAddress = new Map<string, number>();
   private readonly open = new InboundConnections<Socket>();
   private isShared = false;
@@ -105,6 +107,7 @@ export class Admission {
 
   /** Logs rejections at a limited rate. */
   private report(fields: Record<string, string>, message: string): void {
+    this.overLimit += 1;
     this.rejected += 1;
     const now = performance.now();
     if (now - this.reportedMs < REPORT_EVERY_MS) return;

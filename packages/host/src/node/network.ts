@@ -155,6 +155,10 @@ export class NodeNetwork implements Network {
     return this.admission.share();
   }
 
+  connectionsOverLimit(): number {
+    return this.admission.overLimit;
+  }
+
   connect(address: ConnectAddress): Promise<Connection> {
     const { host, port, timeoutMs, readBufferBytes } = address;
     return new Promise((resolve, reject) => {

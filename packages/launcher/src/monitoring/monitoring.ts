@@ -89,15 +89,28 @@ export function monitoringOf(
   return [...watchers, ...components, health];
 }
 
-/** The event loop delay and the memory of this process. The delay is measured between `start` and `stop`. */
+/** The event loop delay, memory and connection limit of this process. The delay is measured between `start` and `stop`. */
 export function processMetrics(host: Host): Lifecycle & { readonly metrics: readonly Metric[] } {
   const delay = new LoopDelay(host);
-  return { metrics: [delay.metric, memory(host)], start: async () => delay.start(), stop: async () => delay.stop() };
+  return {
+    metrics: [delay.metric, memory(host), connectionLimit(host)],
+    start: async () => delay.start(),
+    stop: async () => delay.stop(),
+  };
 }
 
 const memory = ({ machine }: Host): Metric => ({
   ...{ name: 'batonmq_resident_memory', kind: 'gauge', unit: 'bytes', help: 'resident memory of this process' },
   read: () => machine.residentBytes(),
+});
+
+const connectionLimit = ({ network }: Host): Metric => ({
+  ...{
+    name: 'batonmq_connections_over_limit_total',
+    kind: 'counter',
+    help: 'connections rejected or closed by a limit',
+  },
+  read: () => network.connectionsOverLimit?.() ?? 0,
 });
 
 /** Loads a component lazily, so that it costs no startup time when unused. */

@@ -65,3 +65,12 @@ export const renewalKey = (topic: string, group: string, queueId: number, queueO
  */
 export const ackKey = (topic: string, group: string, queueId: number, offset: number, handle: PopHandle): string =>
   `${topic}@${queueId}@${offset}@${group}@${handle.popTime}@${handle.brokerName}@ack`;
+
+/** Whether encoded properties contain a word of the form of {@link renewalKey} or {@link ackKey}. */
+export const hasReceiptKey = (properties: string): boolean =>
+  properties.includes('@') &&
+  properties
+    .replaceAll('\u0001', ' ')
+    .replaceAll('\u0002', ' ')
+    .split(' ')
+    .some((word) => (word.startsWith('longer@') || word.endsWith('@ack')) && word.split('@').length >= 5);

@@ -53,7 +53,7 @@ export class ReceiptLookup {
     });
     const response = await this.brokers.invoke(handle.brokerName, request, { deadlineMs: context.deadlineMs });
     if (response.code !== ResponseCode.SUCCESS || response.body === undefined) return undefined;
-    // Any producer can schedule a message with this key, but not for the revive topic.
+    // A Java broker lets any producer schedule a message with this key, but not for the revive topic.
     return decodeMessages(response.body).findLast(({ properties }) =>
       properties.get('REAL_TOPIC')?.startsWith(`${SYSTEM_PREFIX}REVIVE_LOG_`),
     );

@@ -78,7 +78,7 @@ export interface RecallOptions {
  */
 export class Recall {
   constructor(
-    private readonly deps: Pick<BrokerCore, 'host' | 'role' | 'topics' | 'internalProducer'>,
+    private readonly deps: Pick<BrokerCore, 'host' | 'role' | 'topics' | 'tenants' | 'internalProducer'>,
     private readonly options: RecallOptions,
   ) {}
 
@@ -96,7 +96,7 @@ export class Recall {
         'recall failed, handle or group has the character 0x02 in it',
       );
     const nowMs = this.deps.host.clock.wallMs();
-    const response = await this.deps.internalProducer.send({
+    const marker = {
       topic,
       queueId: 0,
       flag: 0,
@@ -114,7 +114,9 @@ export class Recall {
         pair('TIMER_DELIVER_MS', String(handle.dueMs)) +
         pair('BORN_TIMESTAMP', String(nowMs)) +
         (producerGroup === undefined || producerGroup === '' ? '' : pair('PGROUP', producerGroup)),
-    });
+    };
+    const payer = this.deps.tenants.payerOf(request, peer);
+    const response = await this.deps.internalProducer.send(marker, { by: 'TIMER_DELIVER_MS', payer });
     // Unlike in RocketMQ, a flush or replication timeout is an error: a failover could still lose the marker.
     if (response.code !== ResponseCode.SUCCESS)
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `recall failed, ${response.remark ?? 'execute error'}`);

@@ -3,13 +3,14 @@ import { ForwardingHeader, Requests, replyRequests, sendRequests, variantOf } fr
 import {
   RequestRejected,
   ResponseCode,
+  entryBytes,
   type Incoming,
   type Peer,
   type RemotingCommand,
   type RequestHeader,
   type Response,
 } from '@batonmq/remoting';
-import { propertyOf, withProperty } from '@batonmq/message';
+import { PROPERTY, SYS_FLAG, propertyOf, withProperty, withoutProperty } from '@batonmq/message';
 import { capability } from '../../capability';
 import { bornHostOf } from '../../core/born-host';
 import { withUser } from './reply-address';
@@ -73,7 +74,7 @@ export const replies = capability(declaration, (core, settings) => {
     return remark === undefined ? { code: ResponseCode.SUCCESS } : { code: ResponseCode.SYSTEM_ERROR, remark };
   });
 
-  const push = (request: RemotingCommand, peer: Peer, reply: Reply): Promise<string | undefined> => {
+  const push = async (request: RemotingCommand, peer: Peer, reply: Reply): Promise<string | undefined> => {
     const born = bornHostOf(request, peer);
     const nowMs = host.clock.wallMs();
     const header = {
@@ -101,7 +102,10 @@ export const replies = capability(declaration, (core, settings) => {
     const unready = acks.rejection();
     if (unready !== undefined) return unready;
 
-    const problem = await push(request, peer, reply);
+    // The reply stays in memory until the requester responds, which it may never do.
+    const bytes = entryBytes(reply.properties) + (request.body?.length ?? 0);
+    const reservation = core.tenants.payerOf(request, peer).reserve(bytes);
+    const problem = await push(request, peer, reply).finally(() => reservation.release());
     const { regionId, traceOn } = core.config;
     const { header } = Requests.SendReplyMessage.reply({
       msgId: '0',
@@ -117,9 +121,10 @@ export const replies = capability(declaration, (core, settings) => {
         topic,
         queueId,
         flag,
-        sysFlag,
+        // The copy is a plain message: a reply has passed none of the checks of a send.
+        sysFlag: sysFlag & ~(SYS_FLAG.transactionMask | SYS_FLAG.innerBatch),
         bornTimestamp,
-        properties,
+        properties: [PROPERTY.lmqNames, PROPERTY.lmqOffsets].reduce(withoutProperty, properties),
         body: request.body ?? Buffer.alloc(0),
       };
       const stored = await internalProducer.send({

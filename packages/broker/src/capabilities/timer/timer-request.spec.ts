@@ -84,3 +84,13 @@ it.each([
   const asked = message(pair('TIMER_DELAY_SEC', '5'), { sysFlag });
   expect(redirectTimed(asked, RULES, NOW, () => false)).toMatchObject({ topic });
 });
+
+it("reserves the keys of pop receipts for the broker's own records", () => {
+  const timed = pair('TIMER_DELAY_SEC', '5');
+  for (const key of [pair('KEYS', 'a longer@T@0@7@g'), pair('UNIQ_KEY', 'T@0@7@g@1700@broker-a@ack')]) {
+    expect(place(timed + key)).toMatchObject({ code: ResponseCode.MESSAGE_ILLEGAL });
+    const own = message(timed + key, { topic: 'rmq_sys_REVIVE_LOG_main' });
+    expect(redirectTimed(own, RULES, NOW, () => false)).toMatchObject({ topic: TIMER_TOPIC });
+  }
+  expect(place(timed + pair('KEYS', 'longer@example.com'))).toMatchObject({ topic: TIMER_TOPIC });
+});

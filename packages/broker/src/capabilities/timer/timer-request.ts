@@ -1,6 +1,7 @@
 import { type MessageInput } from '@batonmq/broker-store';
+import { hasReceiptKey } from '@batonmq/protocol';
 import { ResponseCode, type Response } from '@batonmq/remoting';
-import { numberOf, propertyOf, TIMER_TOPIC, withProperty } from '@batonmq/message';
+import { numberOf, propertyOf, SYSTEM_PREFIX, TIMER_TOPIC, withProperty } from '@batonmq/message';
 import { isUndecided } from '../../core/put-hooks';
 import { TIMED_BY, wantsTimer } from '../../core/timed-properties';
 import { withDestination } from '../../core/destination';
@@ -37,6 +38,9 @@ export function redirectTimed(
       : illegal('the message to delete is already due');
   }
   if (dueMs - nowMs > rules.timerMaxDelaySec * 1000) return illegal(`the delay exceeds ${rules.timerMaxDelaySec} s`);
+  // Proxies look up the newest record with such a key in the timer topic, so this one would hide a receipt.
+  if (!message.topic.startsWith(`${SYSTEM_PREFIX}REVIVE_LOG_`) && hasReceiptKey(properties))
+    return illegal('keys of the form longer@... and ...@ack are reserved');
   const { timerPrecisionMs: precision } = rules;
   const slotMs = dueMs % precision === 0 ? dueMs - precision : dueMs - (dueMs % precision);
   if (isCongested(slotMs)) {

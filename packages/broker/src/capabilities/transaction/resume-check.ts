@@ -25,8 +25,8 @@ const CHECK_STATE = ['TRANSACTION_CHECK_TIMES', 'TRAN_PREPARED_QUEUE_OFFSET'];
  * @source AdminBrokerProcessor.resumeCheckHalfMessage
  */
 export async function resumeCheck(
-  core: Pick<BrokerCore, 'store' | 'queues' | 'topics' | 'internalProducer'>,
-  { header: { msgId, topic: named }, request }: Incoming<typeof Requests.ResumeCheckHalfMessage>,
+  core: Pick<BrokerCore, 'store' | 'queues' | 'topics' | 'tenants' | 'internalProducer'>,
+  { header: { msgId, topic: named }, request, peer }: Incoming<typeof Requests.ResumeCheckHalfMessage>,
 ): Promise<Response> {
   const notFound = new RequestRejected(
     ResponseCode.SYSTEM_ERROR,
@@ -41,7 +41,8 @@ export async function resumeCheck(
   if (message === undefined || ![undefined, TRANS_CHECK_MAX_TIME_TOPIC, message.topic].includes(named)) throw notFound;
   if (isForDeletedTopic(core.topics, message.topic, physicalOffset))
     throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `the topic ${message.topic} was deleted`);
-  const { code, remark } = await core.internalProducer.put(message);
+  const payer = core.tenants.payerOf(request, peer);
+  const { code, remark } = await core.internalProducer.put(message, { by: 'TRAN_MSG', payer });
   return remark === undefined ? { code } : { code, remark };
 }
 

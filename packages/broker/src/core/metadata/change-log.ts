@@ -2,6 +2,8 @@
 interface Batch {
   readonly number: number;
   readonly keys: Set<string>;
+  /** Of each key. A heavier key than 1 has a batch of its own. */
+  readonly weight: number;
 }
 
 export interface Changes {
@@ -30,9 +32,10 @@ export class ChangeLog {
   /** A reader before this position may have missed an evicted tombstone. */
   private horizon = 0;
 
-  touch(key: string): void {
+  /** @param weight how many keys this one counts as in {@link after}, because its row is large */
+  touch(key: string, weight = 1): void {
     if (this.tombstones.size > 0) this.tombstones.delete(key);
-    this.move(key);
+    this.move(key, weight);
   }
 
   remove(key: string): void {
@@ -50,7 +53,8 @@ export class ChangeLog {
 
   /** Records the key's last change or deletion again. An unknown key is recorded as deleted. */
   repeat(key: string): void {
-    if (this.batchOf.has(key)) this.move(key);
+    const batch = this.batchOf.get(key);
+    if (batch !== undefined) this.move(key, batch.weight);
     else this.remove(key);
   }
 
@@ -71,19 +75,21 @@ export class ChangeLog {
     const keys: string[] = [];
     let at = this.firstAfter(position);
     let reached = position;
-    for (; at < this.batches.length && keys.length < limit; at += 1) {
+    for (let weight = 0; at < this.batches.length && weight < limit; at += 1) {
       const batch = this.batches[at] as Batch;
       keys.push(...batch.keys);
+      weight += batch.keys.size * batch.weight;
       reached = batch.number;
     }
     const more = at < this.batches.length;
     return { keys, position: more ? reached : this.number, more };
   }
 
-  private move(key: string): void {
+  private move(key: string, weight = 1): void {
     const former = this.batchOf.get(key);
-    if (this.open === undefined || (this.open.keys.size >= BATCH_KEYS && former !== this.open)) {
-      this.open = { number: (this.number += 1), keys: new Set() };
+    const capacity = weight > 1 ? 1 : BATCH_KEYS;
+    if (this.open?.weight !== weight || (this.open.keys.size >= capacity && former !== this.open)) {
+      this.open = { number: (this.number += 1), keys: new Set(), weight };
       this.batches.push(this.open);
       if (this.batches.length > this.compactAt) this.compact();
     }

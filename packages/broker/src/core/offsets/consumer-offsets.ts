@@ -26,6 +26,10 @@ export const resetKey = (topic: string, group: string, queueId: number): string 
 
 /** Keys per journal line: about a millisecond of work. */
 const SAVED_AT_ONCE = 250;
+/** More than any topic has. Even a row from a file or a Java master then fits in a frame, at up to 31 B per queue. */
+const MAX_ROW_QUEUES = 131_072;
+/** A row counts as one key in a page or a journal line for each so many queues. */
+const QUEUES_PER_KEY = 256;
 /** Pairs of LMQ and group in metrics and overviews. There may be millions. */
 export const MAX_REPORTED_LMQ_PAIRS = 10_000;
 
@@ -111,11 +115,14 @@ export class ConsumerOffsets {
   }
 
   private set(key: string, queueId: number, offset: number, isCopied: boolean): void {
-    if (!this.table.has(key)) this.count(key, 1);
+    const width = this.table.width(key);
+    if (width === 0) this.count(key, 1);
+    if (width >= MAX_ROW_QUEUES && this.table.get(key, queueId) === undefined) return;
     const old = isCopied ? this.table.get(key, queueId) : undefined;
     if (old !== undefined && old !== offset)
       for (const listener of this.overwriteListeners) listener(`${key}@${queueId}`, old);
-    if (this.table.set(key, queueId, offset)) this.share.changed(key, true, isCopied);
+    if (this.table.set(key, queueId, offset))
+      this.share.changed(key, true, isCopied, Math.ceil((width + 1) / QUEUES_PER_KEY));
   }
 
   private count(key: string, more: number): void {

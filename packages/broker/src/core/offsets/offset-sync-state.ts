@@ -42,9 +42,12 @@ export class OffsetSyncState {
     this.term = random.bytes(6).toString('hex');
   }
 
-  /** @param isCopied whether the change came from the master */
-  changed(key: string, isThere: boolean, isCopied: boolean): void {
-    if (isThere) this.order.touch(key);
+  /**
+   * @param isCopied whether the change came from the master
+   * @param weight see `ChangeLog.touch`
+   */
+  changed(key: string, isThere: boolean, isCopied: boolean, weight = 1): void {
+    if (isThere) this.order.touch(key, weight);
     else this.order.remove(key);
     if (isCopied) this.own.delete(key);
     else if (this.copied !== undefined) this.own.add(key);

@@ -37,6 +37,12 @@ export class OffsetTable {
     return at < endOf(cells, row % BLOCK) && cells[at] === queueId ? cells[at + 1] : undefined;
   }
 
+  /** The number of queues of a key. */
+  width(key: string): number {
+    const row = this.rows.get(key);
+    return row === undefined ? 0 : (this.cellsOf(row)[row % BLOCK] as number);
+  }
+
   /** The queues of a key, in order. */
   *queues(key: string): IterableIterator<[queueId: number, offset: number]> {
     const row = this.rows.get(key);

@@ -39,3 +39,11 @@ it('discards offsets from the other side of a reset or deletion, and fetches the
   expect([await copy(master, slave, '2'), slave.query('Orders', 'billing', 0)]).toEqual([undefined, undefined]);
   expect([await copy(master, slave), slave.query('Orders', 'billing', 0)]).toEqual([1, 20]);
 });
+
+it('limits rows and pages, however many queues there are', () => {
+  const [master, slave] = [replica(), replica()];
+  for (const topic of ['a', 'b'])
+    for (let queueId = 0; queueId <= 131_072; queueId += 1) master.commit(topic, 'billing', queueId, 1);
+  expect([master.query('a', 'billing', 131_071), master.query('a', 'billing', 131_072)]).toEqual([1, undefined]);
+  expect(master.share.deltaSince(slave.share.token, 500)).toMatchObject({ keys: ['a@billing'], more: true });
+});

@@ -1,5 +1,5 @@
 import { DEFAULT_TOPIC, RETRY_PREFIX } from '@batonmq/message';
-import { PERM_INHERIT, PERM_READ, PERM_WRITE, topicConfig, type TopicConfig } from './topic-config';
+import { MAX_RETRY_QUEUES, PERM_INHERIT, PERM_READ, PERM_WRITE, topicConfig, type TopicConfig } from './topic-config';
 import type { TopicTable } from './topic-table';
 
 export interface WantedTopic {
@@ -25,7 +25,8 @@ export function topicForSend(table: TopicTable, wanted: WantedTopic, autoCreate:
     (template.perm & PERM_INHERIT) !== 0 &&
     (wanted.defaultTopic !== DEFAULT_TOPIC || autoCreate);
   if (inheritable) {
-    const queues = Math.max(0, Math.min(wanted.defaultTopicQueueNums, template.writeQueueNums));
+    const limit = wanted.topic.startsWith(RETRY_PREFIX) ? MAX_RETRY_QUEUES : Infinity;
+    const queues = Math.max(0, Math.min(wanted.defaultTopicQueueNums, template.writeQueueNums, limit));
     const made = {
       ...topicConfig(wanted.topic, queues, template.perm & ~PERM_INHERIT),
       topicFilterType: template.topicFilterType,

@@ -3,6 +3,9 @@ export const PERM_INHERIT = 1;
 export const PERM_WRITE = 2;
 export const PERM_READ = 4;
 
+/** Every pop visits all queues of its retry topic, whose name may also belong to another tenant's group. */
+export const MAX_RETRY_QUEUES = 1024;
+
 /** A topic's configuration, in its disk and wire format (broker.md 3.1). */
 export interface TopicConfig {
   readonly topicName: string;

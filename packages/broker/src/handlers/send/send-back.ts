@@ -1,6 +1,13 @@
 import type { MessageInput } from '@batonmq/broker-store';
 import type { Requests } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode, type Incoming, type RemotingCommand, type Response } from '@batonmq/remoting';
+import {
+  RequestRejected,
+  ResponseCode,
+  type Incoming,
+  type Payer,
+  type RemotingCommand,
+  type Response,
+} from '@batonmq/remoting';
 import {
   decodeMessages,
   DLQ_PREFIX,
@@ -33,24 +40,25 @@ export class SendBack {
   constructor(
     private readonly deps: Pick<
       BrokerCore,
-      'host' | 'queues' | 'config' | 'store' | 'role' | 'topics' | 'groups' | 'internalProducer' | 'traffic'
+      'host' | 'queues' | 'config' | 'store' | 'role' | 'topics' | 'groups' | 'internalProducer' | 'traffic' | 'tenants'
     >,
   ) {}
 
   readonly handle = (incoming: Incoming<typeof Requests.ConsumerSendMsgBack>) =>
-    readThrough(incoming, () => this.sendBack(incoming.header, incoming.request));
+    readThrough(incoming, () => this.sendBack(incoming));
 
-  private sendBack(header: Header, request: RemotingCommand): Promise<Response> {
+  private sendBack({ header, request, peer }: Incoming<typeof Requests.ConsumerSendMsgBack>): Promise<Response> {
     if (!this.deps.role.isMaster)
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'no master available along with this broker');
 
-    return Promise.all(this.build(header, request).map((message) => this.put(message, header.group))).then(
+    const payer = this.deps.tenants.payerOf(request, peer);
+    return Promise.all(this.build(header, request).map((message) => this.put(message, header.group, payer))).then(
       (responses) => responses.find(({ code }) => code !== ResponseCode.SUCCESS) ?? { code: ResponseCode.SUCCESS },
     );
   }
 
-  private async put(message: MessageInput, group: string): Promise<Response> {
-    const { code, remark } = await this.deps.internalProducer.put(message);
+  private async put(message: MessageInput, group: string, payer: Payer): Promise<Response> {
+    const { code, remark } = await this.deps.internalProducer.put(message, { by: 'DELAY', payer });
     if (code !== ResponseCode.SUCCESS) return { code: ResponseCode.SYSTEM_ERROR, remark: remark ?? '' };
     this.count(message, group);
     return { code };

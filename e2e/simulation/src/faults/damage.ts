@@ -71,7 +71,7 @@ export function filesByKind(files: Files): Map<FileKind, string[]> {
 
 /**
  * Damages a file durably and in place, so that open handles see it.
- * @param older an earlier content of the file
+ * @param older an earlier content of the file; what was appended since is not chosen for damage
  * @returns the position of the damage, where it has one
  */
 export function damageFile(
@@ -85,7 +85,7 @@ export function damageFile(
   const content = files.readAll(path);
   if (content === undefined) return 0;
   // Most files are created at their full size.
-  const at = prng.int(usedBytes(content) || 1);
+  const at = prng.int(Math.min(usedBytes(content), usedBytes(older ?? content)) || 1);
   if (how === 'a read error') machine.disk.breakSector(path, at);
   else if (how === 'deletion') files.remove(path);
   else {

@@ -27,7 +27,7 @@ export class Damager {
     const kinds = [...filesByKind(files)].filter(([kind]) => isFit(kind));
     if (kinds.length === 0) return;
     this.path = this.prng.pick(this.prng.pick(kinds)[1]);
-    if (fault.how === 'an older version') this.older = files.readAll(this.path);
+    if (fault.how === 'an older version' || fault.isInLog) this.older = files.readAll(this.path);
   }
 
   /** Whether the broker runs, and another member of the SyncStateSet has all that the damage can destroy. */

@@ -17,6 +17,7 @@ import { chooseNode, chooseNodes, controllerLeader } from './targets';
 import { UntrustedPeer } from './untrusted-peer';
 
 const STRANGER = 'stranger';
+const CHECKSUM_LAG_MS = 1500;
 /** What the model is told about each node of a lasting fault. */
 const LASTING = {
   dead: { kind: 'kill', target: 'replica', downMs: Infinity },
@@ -314,7 +315,8 @@ export class FaultRunner {
       // Another fault may restart the broker first.
       void node.stop().then(() => node.machine.running || applyAndRestart());
     };
-    this.later(fault.ms, attempt);
+    // Until its checksum is written, a crash leaves a record with only the CRC of its body.
+    this.later(fault.ms + (fault.isInLog && fault.how === 'a flipped bit' ? CHECKSUM_LAG_MS : 0), attempt);
   }
 
   private electWhenInSync(node: SimulatedNode): void {

@@ -138,7 +138,13 @@ const APPLY: Record<keyof typeof DEPLOYMENT_SETTINGS, (plan: ScenarioPlan, prng:
     );
     const dropped = workloads.filter(({ requires }) => requires && costly.includes(requires)).map(({ name }) => name);
     const cluster = { ...plan.cluster, controllers: Math.min(1, plan.cluster.controllers as number), nameServers: 1 };
-    return { ...without(plan, dropped), cluster, settings, rounds: [first, later(last), later(first)] };
+    // Hours of drift would set the clocks apart, which is a fault of its own.
+    return {
+      ...without(plan, dropped),
+      cluster: { ...cluster, clockDrift: {} },
+      settings,
+      rounds: [first, later(last), later(first)],
+    };
   },
 };
 

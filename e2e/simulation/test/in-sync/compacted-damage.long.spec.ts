@@ -154,3 +154,18 @@ it('if every copy is damaged, the rest is served until the operator gives up the
   await group.powerCycle();
   expect(group.count('Prices')).toBe(MESSAGES + 2 - 1);
 });
+
+it('a consumer is not moved back while copying waits at a damaged record of the log', async () => {
+  const group = await filled({ fileReservedTime: '72' }, 1);
+  allowErrorLogs(/corrupt range/);
+  const { master, cluster } = group;
+  const position = group.store.logOffsetOf('Prices', 0, 10) + 88;
+  await settle(cluster, master.stop());
+  const { files } = master.machine.boot();
+  files.open(`/store/commitlog/${'0'.repeat(20)}`, 'write').writeSync(Buffer.from('?'), 0, 1, position);
+  files.removeTree('/store/compaction');
+  master.kill();
+  master.start();
+  await group.inSync(1);
+  expect(decodeMessages(read(master, 20).records)).toHaveLength(MESSAGES - 25);
+});

@@ -47,6 +47,15 @@ describe('a consumer keeps its offset', () => {
     expect(await pull(group, slave, 1)).toMatchObject({ code: ResponseCode.SUCCESS });
   });
 
+  it('at a master that has messages up to it, but may not show them yet', async () => {
+    const group = await start();
+    await group.send('Orders');
+    group.slave.machine.freeze(500);
+    for (let count = 0; count < 2; count++) await group.send('Orders', 1, { WAIT: 'false' });
+    const stays = { code: ResponseCode.PULL_NOT_FOUND, extFields: { nextBeginOffset: '3', maxOffset: '1' } };
+    expect(await pull(group, group.master, 3)).toMatchObject(stays);
+  });
+
   it('at a slave whose compacted queue is empty', async () => {
     const group = await start(COMPACTED);
     expect(await pull(group, group.slave, 7)).toMatchObject(retryAt(7));

@@ -87,6 +87,9 @@ export class Queues {
     const source = this.find(topic, queueId);
     if (source !== undefined) return source.get(offset, maxCount, maxBytes, filter);
     const local = this.store.getMessages(topic, queueId, offset, maxCount, maxBytes, filter);
+    // An acknowledged message can wait behind a record that all replicas must have first. Its offset is not a wrong one.
+    if (offset > local.maxOffset && offset <= this.store.recoveredEndOfQueue(topic, queueId))
+      return { ...local, status: 'OFFSET_OVERFLOW_ONE', nextBeginOffset: offset };
     const archived = this.archived(topic, queueId);
     if (archived === undefined) return local;
     const { minOffset } = archived;

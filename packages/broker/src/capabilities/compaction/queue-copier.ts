@@ -104,8 +104,11 @@ export class QueueCopier {
    */
   caughtUpQueue(topic: string, queueId: number): QueueSource {
     const { store } = this.deps;
-    const hasBacklog = this.catchUp(topic, queueId);
+    this.catchUp(topic, queueId);
     const { queue, position } = this.open(topic, queueId);
+    // Also if copying waits at a damaged record.
+    const hasBacklog =
+      position < store.maxOffsetInQueue(topic, queueId) && position >= store.minOffsetInQueue(topic, queueId);
     return {
       minOffset: queue.isDamaged ? 0 : queue.minOffset,
       get: (offset, ...limits) => {

@@ -70,7 +70,8 @@ describe('20.2 the end of a log file', () => {
       const kept = ends.filter((end) => end <= LOG_FILE).length;
       await world.leave(how);
       world.remove(LOG + '/0000000000000000');
-      world.remove('/store/checksums');
+      // These would prove that the second file had records.
+      for (const path of ['/store/checksums', '/store/checkpoint']) world.remove(path);
       const { world: source } = await filled(30);
       await source.leave('stop');
       world.disk.set(logFile(0), source.disk.content(logFile(0)) as Buffer);

@@ -17,7 +17,7 @@ const CRC32C = Int32Array.from({ length: 256 }, (_, crc) => {
  *     entry    | shared | unshared | value length | key bytes | value |      lengths and handles are varints
  *     handle   | offset | size |                       the values in the two index blocks are handles
  *
- * @source LevelDB's doc/table_format.md
+ * @source the table format of LevelDB
  */
 export function hasDamagedBlock(table: Buffer): boolean {
   if (table.length < FOOTER_BYTES || !table.subarray(-MAGIC.length).equals(MAGIC)) return false;

@@ -111,6 +111,8 @@ export class Environment {
         const service = masters[0]?.service;
         const epoch = service?.role.epoch;
         if (masters.length !== 1 || service !== last.service || epoch !== last.epoch) this.disruptions.masterChanged();
+        // Until a classic slave has found its master again, it answers with its own, older consumer offsets.
+        else if (this.has('classic') && !this.isHealthy()) this.disruptions.masterChanged();
         last = { service, epoch };
       };
       this.disruptions.beforeEachCheck.push(poll);

@@ -302,7 +302,7 @@ export default [
             '{projectRoot}/jest.config.*',
             // The console's UI is bundled at build time.
             '{projectRoot}/ui/**',
-            '{projectRoot}/scripts/build-ui.mjs',
+            '{projectRoot}/scripts/{build-ui,help-pages}.mjs',
           ],
         },
       ],

@@ -79,7 +79,13 @@ describe('LevelStorage', () => {
   });
 
   it('rejects another format and reports the remedy', async () => {
-    const storage = await damaged((db) => db.batch().put(Key.version, Buffer.from([1])).del(Key.lastBatch).write());
+    const storage = await damaged((db) =>
+      db
+        .batch()
+        .put(Key.version, Buffer.from([1]))
+        .del(Key.lastBatch)
+        .write(),
+    );
     const hint = expect.stringContaining('restore that into an empty directory') as string;
     await expect(storage.open()).rejects.toMatchObject({ code: 'STORAGE', hint });
   });

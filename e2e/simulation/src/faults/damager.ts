@@ -53,6 +53,8 @@ export class Damager {
   apply(): void {
     const { node, path, fault } = this;
     if (path === undefined) return;
+    // Damage is made by writing to the file.
+    node.machine.disk.heal();
     const running = node.service?.core.host.files;
     const files = running ?? node.machine.boot().files;
     // An empty directory looks like a disk that is not mounted, which stops the start.

@@ -83,6 +83,11 @@ export class MessageStore extends StoreReader implements Lifecycle {
     return this.services.directoryLock.wasOurs;
   }
 
+  /** Known after `takeLock`: whether a Java broker has left its mark. A missing or damaged `lock` is no such evidence. */
+  get wasJavas(): boolean {
+    return this.services.directoryLock.wasJavas;
+  }
+
   /** Changes the address in later records and message ids. @param ip 4 or 16 bytes, from `parseIp` */
   setStoreIp(ip: Buffer): void {
     this.services.deps.appender.setStoreIp(ip);

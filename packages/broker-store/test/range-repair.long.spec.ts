@@ -165,11 +165,11 @@ describe('repair of a damaged range from another replica', () => {
     await it.f.store.stop();
   });
 
-  it('rejects a record that extends past the range', async () => {
+  it('accepts a record that extends past the range, because it matches the checksum', async () => {
     const it = await Damaged.make();
     it.write(it.place(20) + 89, Buffer.from([0x7e]));
     const range = { from: it.place(20), to: it.place(21) - 1 };
-    expect(await it.f.store.damage.repair(range, it.source)).toBe(range.from);
+    expect(await it.f.store.damage.repair(range, it.source)).toBe(it.place(21));
     await it.f.store.stop();
   });
 

@@ -205,7 +205,7 @@ it.each(IN_GROUP.filter((_, n) => IS_DEEP || n % 27 === 0))(
     await commit(3);
     if (situation.startsWith('stopped')) await member.start();
     // A running controller reads its store again only after a failure.
-    else member.consensus['node']['fail'](new Error('a write failed'));
+    else member.consensus['node']['driver']['fail'](new Error('a write failed'));
     await commit(1);
     await whole();
     await lead(member);

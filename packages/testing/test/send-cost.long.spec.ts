@@ -117,14 +117,15 @@ async function costsOfSends(bodyBytes: number, count: number): Promise<Costs> {
 }
 
 /**
- * A body is checksummed once. It is copied into the cache of each replica, and once more if its frame spans reads. Each
+ * Each replica checksums a body twice: for RocketMQ's CRC, and for that of the whole record. It is copied into the cache of each
+ * replica, once more if its frame spans reads, and by each slave that validates it across frames. Each
  * replica writes the log and the confirm offset; a slave writes once per read, which the simulator limits to 64 KiB. The
  * master sends a header and a body to each slave, which reports once per tick. A slave reads a record back if it spans two
- * segments of its cache.
+ * segments of its cache, and verifies it again.
  */
-const LIMITS = { checksummedBytes: 1.01, copiedBytes: 4.05, allocatedBytes: 0.05 };
+const LIMITS = { checksummedBytes: 6.2, copiedBytes: 6.05, allocatedBytes: 0.05 };
 /** No send can cost less, so a lower count means that the test has missed calls. */
-const MINIMUMS: Partial<Costs> = { fileWrites: 3, socketWrites: 5, checksummedBytes: 1, copiedBytes: 3 };
+const MINIMUMS: Partial<Costs> = { fileWrites: 3, socketWrites: 5, checksummedBytes: 6, copiedBytes: 3 };
 
 it.each<[string, number, number, Costs]>([
   // The record's header and the producer's own copy are significant at this size.
@@ -132,10 +133,18 @@ it.each<[string, number, number, Costs]>([
     '1 KiB',
     KIB,
     100,
-    { ...LIMITS, copiedBytes: 4.6, allocatedBytes: 0.5, fileWrites: 6.5, socketWrites: 7.5, fileBytesRead: 0 },
+    {
+      ...LIMITS,
+      checksummedBytes: 6.75,
+      copiedBytes: 4.6,
+      allocatedBytes: 0.5,
+      fileWrites: 6.5,
+      socketWrites: 7.5,
+      fileBytesRead: 0,
+    },
   ],
   ['64 KiB', 64 * KIB, 90, { ...LIMITS, fileWrites: 8.5, socketWrites: 7.5, fileBytesRead: 0.15 }],
-  ['1 MiB', MIB, 6, { ...LIMITS, fileWrites: 48, socketWrites: 21, fileBytesRead: 2.01 }],
+  ['1 MiB', MIB, 6, { ...LIMITS, checksummedBytes: 8.05, fileWrites: 48, socketWrites: 21, fileBytesRead: 2.01 }],
 ])('a replicated send of %s stays within its costs', async (_, bodyBytes, count, limits) => {
   const costs = await costsOfSends(bodyBytes, count);
   const isOutside = (name: keyof Costs): boolean => costs[name] > limits[name] || costs[name] < (MINIMUMS[name] ?? 0);

@@ -88,7 +88,7 @@ describe('a replica joins once its derived state has caught up', () => {
 
   /** Reads of timer messages return nothing, also in later processes. @returns a function that resumes them */
   function stallTimerReads(node: BrokerNode): () => void {
-    allowErrorLogs(/cannot be read/);
+    allowErrorLogs(/rmq_sys_wheel_timer is damaged/);
     let isStalled = true;
     const stall = ({ store }: Broker): void => {
       const scan = store.scan.bind(store);

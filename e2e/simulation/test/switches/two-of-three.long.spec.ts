@@ -7,7 +7,8 @@ const DEFAULTS = { allAckInSyncStateSet: 'false', fileReservedTime: '72' };
 const TWO = { ...DEFAULTS, inSyncReplicas: '2', minInSyncReplicas: '2' };
 
 async function started(keys: Record<string, string>) {
-  const group = await Group.start(keys, { brokers: 3, pace: 'default' });
+  // A lost packet is sent again later than these tests allow for a failover.
+  const group = await Group.start(keys, { brokers: 3, pace: 'default', network: { lossRate: 0 } });
   const { cluster, master } = group;
   await group.createTopic('Orders');
   await group.send('Orders', 5);

@@ -42,10 +42,11 @@ describe.each([
     const { one, offset } = await withProgress(lost);
     const end = logOf(one).maxOffset();
     one.kill();
-    const file = one.world
-      .machine('broker')
-      .boot()
-      .files.open(`/store/commitlog/${'0'.repeat(20)}`, 'create');
+    const { files } = one.world.machine('broker').boot();
+    // With these, the zeros would be damage, which is kept.
+    files.remove('/store/checkpoint');
+    files.removeTree('/store/checksums');
+    const file = files.open(`/store/commitlog/${'0'.repeat(20)}`, 'create');
     file.writeSync(Buffer.alloc(end - offset), 0, end - offset, offset);
     file.close();
     one.kill();

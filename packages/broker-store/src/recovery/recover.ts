@@ -117,7 +117,7 @@ export async function recover(
   const limit = (log.series.last as number) + log.fileSize;
   log.openAt(limit);
   const scanner = new LogScanner(log, deps.check);
-  if (!clean) scanner.tornFrom = checkpoint.durableEnd;
+  scanner.tornFrom = Math.max(checkpoint.durableEnd, clean ? queues.lastDispatched().end : 0);
   const start = chooseStart(deps, scanner, clean, controllerMode, mark);
   const { way, from } = start;
   // Rebuilt units are not durable until synced again, so the checkpoint must stop covering them.

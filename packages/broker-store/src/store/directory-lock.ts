@@ -4,6 +4,7 @@ import { WrittenMark } from './written-mark';
 
 /** Our content of `lock`. A Java broker overwrites it with `lock` at every start (DefaultMessageStore.start). */
 const OURS = Buffer.from('BTMQ');
+const JAVAS = Buffer.from('lock');
 
 /** Like `MessageStore.wasOurs`, for offline tools. Reading `lock` would release a lock that this process has on it. */
 export function wasLastUsedByUs(files: Files, root: string): boolean {
@@ -14,6 +15,8 @@ export function wasLastUsedByUs(files: Files, root: string): boolean {
 export class DirectoryLock {
   /** Whether the last broker that ran on this directory was BatonMQ. Known after `take`. */
   wasOurs = false;
+  /** Whether it was a Java broker. Neither is true of a new store, or if `lock` is missing or damaged. */
+  wasJavas = false;
   private readonly abortPath: string;
   private lock: FileLock | undefined;
   /** Stays open, because closing any descriptor of a file drops the process's lock on it. */
@@ -47,6 +50,7 @@ export class DirectoryLock {
     this.lockFile = files.open(path, 'create');
     this.lockFile.readSync(head, 0, head.length, 0);
     this.wasOurs = head.equals(OURS);
+    this.wasJavas = head.equals(JAVAS);
   }
 
   /** Call when nothing remains that a Java broker could have made stale. @throws HostError */

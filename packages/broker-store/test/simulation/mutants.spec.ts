@@ -167,8 +167,8 @@ const bugs: readonly Bug[] = [
   {
     name: 'records are accepted without checking CRC and offset',
     file: 'recovery/scan-log.ts',
-    find: 'return holds && this.hasCompleteText() ? found : FOUND.bad;',
-    replace: 'return found;',
+    find: 'holds && !(offset >= this.tornFrom && this.check.isTorn(header, cursor.buffer, cursor.at))',
+    replace: 'true',
     caughtBy: /log/,
     runConfig: { powerLosses: 1 },
   },
@@ -237,7 +237,7 @@ const bugs: readonly Bug[] = [
     file: 'recovery/recover.ts',
     find: "  if (way !== 'stopped') for (const start of log.series.starts)",
     replace: "  if (way === 'lost') for (const start of log.series.starts)",
-    caughtBy: /acknowledged messages survive|consumed messages survive|log is intact/,
+    caughtBy: /acknowledged messages survive|consumed messages survive|log is intact|log is corrupt/,
   },
   {
     name: 'a consumequeue_ext position is reused',

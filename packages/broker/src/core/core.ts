@@ -269,7 +269,7 @@ export class BrokerCore implements Lifecycle {
     this.tables.start();
     this.store.fence(true);
     await this.store.start();
-    if (!this.store.wasOurs || this.metadata.isForeign) await this.state.importFiles();
+    if (this.store.wasJavas || this.metadata.isForeign) await this.state.importFiles();
     this.cancelStoreHost = await trackStoreHost(this.host, this.store, this.config.brokerIP1);
     this.cancelExpiry = this.host.timers.every(EXPIRE_CLIENTS_MS, () => {
       this.clients.expire();

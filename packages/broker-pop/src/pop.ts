@@ -135,7 +135,7 @@ function partsOf(core: BrokerCore): PopDeps {
     recordStart: (start) => core.offsetChanges.start(start),
     makeTopic: (name, queues) => {
       const topic = ensureTopic(topics, name, queues);
-      // Whoever created the topic may have left it without the queue that this record needs.
+      // The creator of the topic may have left it without the queue that this record needs.
       if (queues > topic.readQueueNums)
         topics.put({ ...topic, readQueueNums: queues, writeQueueNums: Math.max(queues, topic.writeQueueNums) });
     },

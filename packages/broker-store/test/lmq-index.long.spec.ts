@@ -163,6 +163,21 @@ describe('the LMQ index', () => {
     await one.store.stop();
   });
 
+  it('lets the log be truncated after one of its files was deleted, and is rebuilt at the next start', async () => {
+    const root = tempRoot();
+    let one = await Fixture.open(root);
+    const kept = await one.put(to(LONG, 0));
+    await one.put(to(LONG, 'truncated'));
+    await one.store.syncQueues();
+    rmSync(join(root, 'lmqindex/00000000000000000000'));
+    await one.store.log.truncate(kept);
+    await one.put(to(LONG, 1));
+    await one.store.stop();
+    one = await Fixture.open(root);
+    expect(read(one.store, LONG)).toEqual(numbers(0, 2));
+    await one.store.stop();
+  });
+
   it('is rebuilt if a broker that does not know it has replaced the end of the log', async () => {
     const [root, saved] = [tempRoot(), tempRoot()];
     let one = await Fixture.open(root);

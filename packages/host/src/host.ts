@@ -239,7 +239,7 @@ export interface Network {
   /** Whether connecting with `tls: 'host'` uses TLS. If absent, it never does. */
   connectsWithTls?(): boolean;
   /**
-   * From now on, the connection limit closes connections of whoever holds most, instead of rejecting new ones. Absent if
+   * From now on, the connection limit closes connections of the user with the most, instead of rejecting new ones. Absent if
    * the network has no limit.
    * @returns a function that names the user of the inbound connection from `remote` (`ip:port`). The first name counts
    */

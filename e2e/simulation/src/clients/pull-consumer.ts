@@ -29,7 +29,7 @@ export async function consumeByPull(
 }
 
 export function pullQueue(
-  { context, name: topic }: TestTopic,
+  { context, name: topic, isCompacted }: TestTopic,
   client: WireClient,
   model: GroupModel,
   queue: Fields,
@@ -82,8 +82,11 @@ export function pullQueue(
     for (const { name, address } of context.cluster.brokers) {
       const { messages } = await client.to(address).readAll(queue);
       const bodies = new Map(messages.map(({ queueOffset, body }) => [queueOffset, String(body)]));
+      // Compaction keeps only the later copy of a message that was sent again.
+      const isSuperseded = (at: number, body: string): boolean =>
+        isCompacted && !bodies.has(at) && [...bodies].some(([later, one]) => later > at && one === body);
       for (const [at, { body }] of expected)
-        if (bodies.get(at) !== body)
+        if (bodies.get(at) !== body && !isSuperseded(at, body))
           problems.push(`${name} has ${bodies.get(at) ?? 'nothing'} at offset ${at}, where ${body} was consumed`);
     }
     return problems;

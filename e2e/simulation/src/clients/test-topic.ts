@@ -20,6 +20,7 @@ export class TestTopic {
     readonly name: string,
     readonly queues: number,
     readonly producer: WireClient,
+    readonly isCompacted: boolean,
   ) {
     this.model = new MessageModel(context);
   }
@@ -31,7 +32,13 @@ export class TestTopic {
     const { name } = context;
     for (const admin of allGroups ? context.admins : [context.admin])
       await expectOk(admin.createTopic(name, queues, attributes));
-    return new TestTopic(context, name, queues, await context.user(`${name}-producer`, 'Pub', [`Topic:${name}`]));
+    return new TestTopic(
+      context,
+      name,
+      queues,
+      await context.user(`${name}-producer`, 'Pub', [`Topic:${name}`]),
+      attributes?.includes('COMPACTION') === true,
+    );
   }
 
   /** Creates a consumer group. @returns a client that has only Sub on this topic and that group */

@@ -1,10 +1,10 @@
 import { type Steps, TaskScheduler, textOf } from '@batonmq/host';
 import type { LmqQueue } from '../lmq/lmq-queue';
 import type { StoreComponents } from '../store/store-components';
-import { LmqStandIn } from './lmq-stand-in';
+import { LmqFallback } from './lmq-fallback';
 import { RecordFinder } from './record-finder';
 
-const MAX_STAND_INS = 256;
+const MAX_FALLBACKS = 256;
 
 interface Entry {
   /** The start of the LMQ's first record, which changes if it is deleted and created again. */
@@ -12,7 +12,7 @@ interface Entry {
   /** Of the commit log. */
   readonly removals: number;
   isReady: boolean;
-  readonly standIn: LmqStandIn;
+  readonly fallback: LmqFallback;
 }
 
 /** Serves the LMQs that have a corrupt unit from the log. Their units are linked, so one cannot be replaced in place. */
@@ -32,30 +32,30 @@ export class LmqRepair {
   }
 
   /** @returns undefined while the log is being searched */
-  standInAt(queue: LmqQueue, offset: number): LmqStandIn | undefined {
+  fallbackAt(queue: LmqQueue, offset: number): LmqFallback | undefined {
     const { topic, maxOffset, records } = queue;
     const { commitLog, host } = this.deps;
     const { removals } = commitLog.series;
     const known = this.entries.get(topic);
     if (known?.removals === removals && known.firstPhy === records.first) {
       if (!known.isReady) return undefined;
-      if (known.standIn.covers(offset)) return known.standIn;
+      if (known.fallback.covers(offset)) return known.fallback;
     }
     if (offset < 0 || offset >= maxOffset) return undefined;
     const entry = {
       firstPhy: records.first,
       removals,
       isReady: false,
-      standIn: new LmqStandIn(topic, offset, maxOffset),
+      fallback: new LmqFallback(topic, offset, maxOffset),
     };
     this.entries.delete(topic);
     this.entries.set(topic, entry);
     const [oldest = ''] = this.entries.keys();
-    if (this.entries.size > MAX_STAND_INS) this.entries.delete(oldest);
+    if (this.entries.size > MAX_FALLBACKS) this.entries.delete(oldest);
     const isWanted = (): boolean =>
       this.isRunning() && this.entries.get(topic) === entry && commitLog.series.removals === removals;
     const steps = this.search(entry, records.last);
-    if (steps.next().done === true && entry.isReady) return entry.standIn;
+    if (steps.next().done === true && entry.isReady) return entry.fallback;
     void this.tasks
       .run(steps, isWanted)
       .catch((error: unknown) => host.log.error({ topic, error: textOf(error) }, 'failed to rebuild units'))
@@ -66,20 +66,20 @@ export class LmqRepair {
   /** Gives up at a damaged record, which may be one of this LMQ. The next read tries again. */
   private *search(entry: Entry, lastPhy: number): Steps<void> {
     const { commitLog, dispatcher, damage } = this.deps;
-    const { standIn } = entry;
+    const { fallback } = entry;
     for (let at = Math.max(entry.firstPhy, commitLog.min); at <= lastPhy;) {
       this.finder.cursor.reset();
       const end = this.finder.run(at, lastPhy + 1, (bytes, header) =>
         dispatcher.lmqUnitsOf(bytes, header, (name, offset) => {
-          if (name === standIn.topic)
-            standIn.add(offset, header.physicalOffset, header.size, dispatcher.tagsCodeOf(bytes, header));
+          if (name === fallback.topic)
+            fallback.add(offset, header.physicalOffset, header.size, dispatcher.tagsCodeOf(bytes, header));
         }),
       );
       if (end === at) return void damage.checkRecord(at);
       at = end;
       if (at <= lastPhy) yield;
     }
-    standIn.minOffset = Math.min(standIn.minOffset, standIn.maxOffset);
+    fallback.minOffset = Math.min(fallback.minOffset, fallback.maxOffset);
     entry.isReady = true;
   }
 }

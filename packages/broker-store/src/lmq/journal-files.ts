@@ -81,6 +81,8 @@ export class JournalFiles {
     this.isDirectorySynced = true;
     try {
       for (const start of this.starts.filter((each) => each >= from)) {
+        // A deleted file must not fail every later sync and truncation. The next start finds the gap, and rebuilds.
+        if (this.files.stat(this.path(start)) === undefined) continue;
         const file = this.files.open(this.path(start), 'write');
         await file.datasync().finally(() => file.close());
       }

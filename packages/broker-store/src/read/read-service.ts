@@ -76,9 +76,9 @@ export class ReadService {
           : getBatches(this.deps, this.reader, this.unitRepair, limits, batch, offset, maxCount, maxBytes, filter);
     } catch (error) {
       if (codeOf(error) !== 'STORE_CORRUPT' || !(queue instanceof LmqQueue)) throw error;
-      const standIn = this.lmqRepair.standInAt(queue, offset);
-      const found = this.getter.get(limits, standIn, undefined, offset, maxCount, maxBytes, filter);
-      const waiting = standIn === undefined && { status: 'DAMAGED' as const, nextBeginOffset: offset };
+      const fallback = this.lmqRepair.fallbackAt(queue, offset);
+      const found = this.getter.get(limits, fallback, undefined, offset, maxCount, maxBytes, filter);
+      const waiting = fallback === undefined && { status: 'DAMAGED' as const, nextBeginOffset: offset };
       result = { ...found, ...waiting, maxOffset: queue.maxOffset };
     }
     this.getCount++;

@@ -56,7 +56,7 @@ export interface Recovered {
   readonly queuesSyncedTo: number;
   /** Queue files that the previous process wrote for LMQs have the units of all records below this offset. */
   readonly lmqFilesCompleteTo: number;
-  /** The key index was written anew from this offset on; Infinity if it was kept. */
+  /** The key index was rebuilt from this offset on; Infinity if it was kept. */
   readonly reindexedFrom: number;
 }
 

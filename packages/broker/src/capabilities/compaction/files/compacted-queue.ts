@@ -327,7 +327,7 @@ export class CompactedQueue {
     }
   }
 
-  /** Durably puts the synced files of `staged` in place. The queue must then be loaded anew. @throws HostError */
+  /** Durably puts the synced files of `staged` in place. The queue must then be reloaded. @throws HostError */
   replaceWith(staged: CompactedQueue): void {
     const { files, layout } = this;
     if (staged.isDamaged) throw new BrokerError('QUEUE_DAMAGED', `the new files in ${staged.layout.log} are damaged`);

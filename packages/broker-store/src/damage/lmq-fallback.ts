@@ -5,7 +5,7 @@ import type { UnitView } from '../queue/unit-view';
 const MAX_UNITS = 16_384;
 
 /** Some units of an LMQ, taken from the log. They serve reads until the next start has rebuilt a corrupt LMQ index. */
-export class LmqStandIn implements ReadableQueue {
+export class LmqFallback implements ReadableQueue {
   readonly queueId = 0;
   minOffset = Infinity;
   readonly maxOffset: number;

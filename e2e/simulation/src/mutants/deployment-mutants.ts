@@ -117,7 +117,7 @@ export const deploymentMutants: readonly DeploymentMutant[] = [
   },
   {
     name: 'compacted queues copy at most 256 messages a second',
-    seed: 17,
+    seed: 94,
     isPromising: ({ settings, workloads }) => settings.includes('high-rate') && workloads.includes('compaction'),
     mutate: ({ store }) => {
       const scan = store.scan.bind(store);
@@ -126,12 +126,17 @@ export const deploymentMutants: readonly DeploymentMutant[] = [
     },
     patch: () => {
       const { prototype } = QueueCopier;
-      const original = Object.getOwnPropertyDescriptor(prototype, 'catchUp') as PropertyDescriptor;
+      const original = Object.getOwnPropertyDescriptors(prototype);
       prototype.catchUp = function (this: QueueCopier, ...queue) {
-        (original.value as QueueCopier['catchUp']).apply(this, queue);
+        original.catchUp.value?.apply(this, queue);
         return false;
       };
-      return () => void Object.defineProperty(prototype, 'catchUp', original);
+      // Readers got only what had been copied, not the rest from the log.
+      prototype.caughtUpQueue = function (this: QueueCopier, ...queue) {
+        this.catchUp(...queue);
+        return this.open(...queue).queue;
+      };
+      return () => void Object.defineProperties(prototype, original);
     },
     detectedBy: /^compaction: .* was moved back/,
   },

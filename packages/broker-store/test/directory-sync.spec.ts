@@ -7,7 +7,7 @@ afterAll(removeTempRoots);
  * Found by the cluster simulation: a power loss dropped the unsynced directory entries of queue files. Recovery trusts
  * queues below the checkpoint, so the replica never served those messages.
  */
-it('syncs the directory entries of new queue files before treating them as durable', async () => {
+it('syncs the directory entries of new queue and index files before treating them as durable', async () => {
   const root = tempRoot();
   const host = nodeHost(silentLog);
   const steps: string[] = [];
@@ -27,10 +27,10 @@ it('syncs the directory entries of new queue files before treating them as durab
     },
   });
   const fixture = await Fixture.open(root, {}, { ...host, files });
-  await fixture.put(message('T', 0, 'a'), message('T', 1, 'b'));
+  await fixture.put(message('T', 0, 'a'), message('T', 1, 'b', { properties: 'KEYS\u0001k\u0002' }));
   steps.length = 0;
   await fixture.store.stop();
   const before = steps.slice(0, steps.indexOf('remove /abort'));
-  for (const path of ['/consumequeue/T/0', '/consumequeue/T/1', '/consumequeue/T', '/consumequeue', ''])
+  for (const path of ['/consumequeue/T/0', '/consumequeue/T/1', '/consumequeue/T', '/consumequeue', '/index', ''])
     expect(before).toContain(path);
 });

@@ -175,6 +175,31 @@ it('a changed topics.json on the last master is found by verifyStore, and undone
     expect(['Orders', 'Offers'].filter((name) => service!.core.topics.get(name) !== undefined)).toEqual(['Orders']);
 });
 
+it('a former master whose disk brings back the tail that it truncated rejoins', async () => {
+  const group = await Group.start(RECOMMENDED, { brokers: 3 });
+  const { cluster, master } = group;
+  await group.send('Orders', 10);
+  await cluster.world.run(1500);
+  cluster.partition(
+    [master.name],
+    [...cluster.brokers, ...cluster.controllers].flatMap(({ name }) => (name === master.name ? [] : name)),
+  );
+  await group.trySend('Orders', {}, { body: 'never confirmed' });
+  const older = Buffer.from(master.service!.core.host.files.readAll(FIRST_SEGMENT)!);
+  const end = master.service!.store.log.maxOffset();
+  await group.inSync(2);
+  cluster.heal();
+  await group.inSync(3);
+  expect(master.service!.store.log.maxOffset()).toBeLessThan(end);
+  master.kill();
+  await group.inSync(2);
+  await group.send('Orders', 10);
+  onDisk(master, (files) => files.replace(FIRST_SEGMENT, older));
+  master.start();
+  await group.inSync(3);
+  expect(master.service!.store.log.read(0, end)).toEqual(group.store.log.read(0, end));
+});
+
 describe('a replica stays out of the SyncStateSet, untruncated,', () => {
   it.each([
     ['with the log of another installation', {}, /records there differ/],

@@ -2,6 +2,7 @@ import { encodeBatch, liteQueueName, pair } from '@batonmq/message';
 import { prometheusText } from '@batonmq/metrics';
 import { Requests } from '@batonmq/protocol';
 import { RemotingClient, RequestCode, type OutgoingRequest } from '@batonmq/remoting';
+import { allowErrorLogs } from '../error-logs';
 import { EXPIRING, PARENT, liteFixture, numbers } from './fixture';
 
 describe('a lite topic', () => {
@@ -50,6 +51,30 @@ describe('a lite topic', () => {
     await cluster.start();
     expect(ends('a')).toEqual([0, 0]);
     await until(() => cluster.brokers.every(({ service }) => service?.store.lmqs.count() === 0));
+  });
+
+  it('stays expired on a replica that rebuilds its LMQ index and has to repair the log for that', async () => {
+    const { cluster, send, run, until, ends } = await liteFixture({}, EXPIRING);
+    allowErrorLogs(/corrupt range in the commit log/);
+    await send('a', 'damaged', 'intact');
+    await until(() => ends('a').every((end) => end === 0));
+    await send('b', 'later');
+    await cluster.world.run(100);
+    const slave = cluster.brokers.find((one) => one !== cluster.master)!;
+    await run(slave.stop());
+    const { files } = slave.machine.boot();
+    const path = `/store/commitlog/${'0'.repeat(20)}`;
+    const segment = Buffer.from(files.readAll(path)!);
+    segment.write('D', segment.indexOf('damaged'));
+    files.replace(path, segment);
+    files.removeTree('/store/lmqindex');
+    slave.kill();
+    slave.start();
+    await until(() => cluster.isComplete());
+    expect([ends('a'), ends('b')]).toEqual([
+      [0, 0],
+      [1, 1],
+    ]);
   });
 
   it('continues on a replica that RocketMQ ran without indexing it', async () => {

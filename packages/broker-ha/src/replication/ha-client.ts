@@ -286,12 +286,19 @@ export class HaClient {
     });
   }
 
-  /** Equal epochs prove nothing between installations: every log begins with epoch 1 at offset 0. */
-  private compare({ address }: Master, point: number): Promise<void> | undefined {
+  /**
+   * Equal epochs prove nothing between installations: every log begins with epoch 1 at offset 0. A difference above the
+   * confirmed end is only a tail that this replica once truncated, and that a disk has brought back.
+   */
+  private compare({ address }: Master, point: number): Promise<number> | undefined {
     const own = this.log.checksumBefore?.(point);
     if (own === undefined) return undefined;
-    return this.ports.fetchChecksum(address, point).then((theirs) => {
-      if (theirs === undefined || theirs === own) return;
+    const confirmed = this.log.confirmedEnd?.() ?? point;
+    const ownConfirmed = confirmed < point ? this.log.checksumBefore?.(confirmed) : undefined;
+    return this.ports.fetchChecksum(address, point).then(async (theirs) => {
+      if (theirs === undefined || theirs === own) return point;
+      if (ownConfirmed !== undefined && ownConfirmed === (await this.ports.fetchChecksum(address, confirmed)))
+        return confirmed;
       throw new HaError('HA_FOREIGN_HISTORY', `the epochs are equal up to ${point}, but the records there differ`, {
         hint: 'this store is from another installation, and is left as it is; to let it join, empty the store directory',
       });

@@ -22,8 +22,8 @@ export interface MasterLinkOptions {
    * @throws HaError to reject this master
    */
   align(response: HandshakeResponse): { point: number; epoch: number };
-  /** Called before the truncation. Rejects with HaError if the logs differ below `point`. */
-  compareContent(point: number): Promise<void> | undefined;
+  /** Resolves to the truncation point that the records allow, at most `point`. Rejects with HaError if there is none. */
+  compareContent(point: number): Promise<number> | undefined;
   /** Called when the transfer starts. */
   onTransfer(): void;
   /** Called once the log ends at the truncation point, which may have been its end already. */
@@ -121,15 +121,15 @@ export class MasterLink {
     this.state = 'truncating';
     this.connection.pause();
     const { point, epoch } = this.options.align(response);
-    const truncate = (): void => {
+    const truncate = (commonEnd: number): void => {
       if (this.state !== 'truncating') return;
-      this.truncation = this.truncateTo(point, epoch).then(
+      this.truncation = this.truncateTo(commonEnd, epoch).then(
         () => this.prepareTransfer(response),
         (error: Error) => this.close(error),
       );
     };
     const compared = this.options.compareContent(point);
-    if (compared === undefined) truncate();
+    if (compared === undefined) truncate(point);
     else compared.then(truncate, (error: Error) => this.close(error));
   }
 

@@ -57,14 +57,28 @@ export class DeletionLog {
 
   private async replayAll(): Promise<void> {
     const { host, store } = this.core;
-    const steps = this.replay(store.maxOffsetInQueue(DELETION_TOPIC, 0));
+    const end = store.maxOffsetInQueue(DELETION_TOPIC, 0);
     try {
-      for (let count = 0; count < REPLAYED_AT_START; count++) if (steps.next().done) return;
-      await new TaskScheduler(host.timers).run(steps, () => this.isRunning);
+      const lastAt =
+        end > store.minOffsetInQueue(DELETION_TOPIC, 0) ? store.logOffsetOf(DELETION_TOPIC, 0, end - 1) : -1;
+      // A rebuild of the LMQ index waits at a damaged record, although this topic's queue goes further.
+      const isRebuilding = lastAt >= store.dispatchedOffset();
+      await this.run(this.replay(end));
+      if (isRebuilding) {
+        await store.whenDispatched(lastAt + 1);
+        await this.run(this.replay(store.maxOffsetInQueue(DELETION_TOPIC, 0)));
+      }
+      this.isReplayed = true;
     } catch (error) {
+      if (!this.isRunning) return;
       host.log.warn({ error: textOf(error) }, 'failed to replay deletions of lite topics; retrying');
       this.cancelRetry = host.timers.after(RETRY_MS, () => void this.replayAll());
     }
+  }
+
+  private async run(steps: Steps<void>): Promise<void> {
+    for (let count = 0; count < REPLAYED_AT_START; count++) if (steps.next().done) return;
+    await new TaskScheduler(this.core.host.timers).run(steps, () => this.isRunning);
   }
 
   stop(): void {
@@ -103,7 +117,6 @@ export class DeletionLog {
       this.delete(deletion);
       yield;
     }
-    this.isReplayed = true;
   }
 
   /** A hash of what the retained deletions have yet to delete. A replica may lack more: a truncation restores no LMQ. */

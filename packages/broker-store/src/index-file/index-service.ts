@@ -256,10 +256,14 @@ export class IndexService implements RecordIndexer {
     if (last === undefined || this.broken) return;
     try {
       await Promise.all([last.sync(), this.sealing]);
-      await this.host.files.syncDirs([this.directory, parentDirectory(this.directory)]);
+      await this.syncDirectories();
     } catch (error) {
       this.fail(error);
     }
+  }
+
+  private syncDirectories(): Promise<void> {
+    return this.host.files.syncDirs([this.directory, parentDirectory(this.directory)]);
   }
 
   /** After a crash: the lowest record whose entries had to be dropped although they may have been synced. */
@@ -315,7 +319,8 @@ export class IndexService implements RecordIndexer {
   async close(): Promise<void> {
     const last = this.list.at(-1);
     if (last === undefined || this.broken) return;
-    await last.seal();
+    await Promise.all([last.seal(), this.sealing]);
+    await this.syncDirectories();
     this.savedTimestamp = Math.max(this.savedTimestamp, last.endTimestamp);
   }
 

@@ -37,6 +37,13 @@ describe('a send that is retried at the next master', () => {
     expect(retry).toEqual(first);
   });
 
+  it('is delivered once without the key index', async () => {
+    cluster = await startOrders({ messageIndexEnable: 'false' });
+    client = new RawClient(cluster);
+    await sendTwice('');
+    expect(await delivered()).toEqual(['order']);
+  });
+
   it('is not delivered after a successful recall', async () => {
     const [, { recallHandle }] = await sendTwice(TIMER);
     const recall = client.invoke(RequestCode.RECALL_MESSAGE, { topic: 'Orders', recallHandle });

@@ -136,7 +136,7 @@ export class StoreReader {
 
   /**
    * Finds the latest `maxNum` records of any topic with this UNIQ_KEY that `queryByKey` cannot return yet, because they
-   * are not confirmed or not dispatched. Returns them oldest first.
+   * are not confirmed or not dispatched. Without a working index, also those in the last 16 MiB. Returns them oldest first.
    */
   queryUnindexed(uniqueKey: string, maxNum: number): Buffer[] {
     return this.services.readService.queryUnindexed(uniqueKey, maxNum);

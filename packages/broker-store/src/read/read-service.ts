@@ -17,6 +17,9 @@ import { LmqQueue } from '../lmq/lmq-queue';
 import { BatchQueue } from '../queue/batch-queue';
 import { ConsumeQueue } from '../queue/consume-queue';
 
+/** Without a key index, this much of the dispatched log is searched for unique keys. */
+const RECENT_BYTES = 16 << 20;
+
 /** Implements the read methods of `MessageStore`, which documents them. */
 export class ReadService {
   getCount = 0;
@@ -202,8 +205,15 @@ export class ReadService {
     } catch {
       // The log keeps its failure, and the end of the tick reports it to every pending put.
     }
-    const offsets = this.unindexedKeys.find(uniqueKey, this.deps.dispatcher.position).slice(-maxNum);
+    const offsets = this.unindexedKeys.find(uniqueKey, this.unindexedFrom()).slice(-maxNum);
     return offsets.flatMap((offset) => this.reader.recordAt(offset) ?? []);
+  }
+
+  private unindexedFrom(): number {
+    const { index, dispatcher, commitLog, damage } = this.deps;
+    if (index?.isBroken === false) return dispatcher.position;
+    const from = dispatcher.position - RECENT_BYTES;
+    return from <= commitLog.min ? Math.max(0, commitLog.min) : damage.finder.startBefore(from);
   }
 
   /** Called after log files are deleted or repaired. */

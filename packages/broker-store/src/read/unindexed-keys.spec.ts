@@ -24,3 +24,13 @@ it('finds a record from its append until its dispatch, across files and truncati
   expect([find('a'), find('c')]).toEqual([[], ['fourth']]);
   await store.stop();
 });
+
+it('finds the records of the last 16 MiB if there is no key index', async () => {
+  const { store } = await Fixture.open(tempRoot(), { messageIndexEnable: false, mappedFileSizeCommitLog: 32 << 20 });
+  const put = (key: string) => store.put(message('T', 0, Buffer.alloc(3 << 20), { properties: pair('UNIQ_KEY', key) }));
+  const keys = [...'abcdefg'];
+  for (const key of keys) put(key);
+  await store.whenDispatched(store.log.maxOffset());
+  expect(keys.filter((key) => store.queryUnindexed(key, 9).length === 1).join('')).toBe('bcdefg');
+  await store.stop();
+});

@@ -5,7 +5,7 @@ import { LogCursor } from '../log/log-cursor';
 const WINDOW_BYTES = 64 << 10;
 
 /**
- * Finds records by UNIQ_KEY in the part of the log that is not dispatched yet, which the key index does not cover.
+ * Finds records by UNIQ_KEY at the end of the log, which the key index does not cover.
  * It reads that part on demand, each record once, so appends cost nothing extra.
  */
 export class UnindexedKeys {
@@ -19,11 +19,11 @@ export class UnindexedKeys {
     this.cursor = new LogCursor(log, WINDOW_BYTES, true);
   }
 
-  /** @returns the physical offsets of the written records at or above `dispatched` that have this key */
-  find(key: string, dispatched: number): number[] {
-    this.forgetBelow(dispatched);
-    this.scanFrom(Math.max(this.scannedTo, dispatched));
-    return this.offsets.get(key)?.filter((offset) => offset >= dispatched) ?? [];
+  /** @returns the physical offsets of the written records, from the one at `from` on, that have this key */
+  find(key: string, from: number): number[] {
+    this.forgetBelow(from);
+    this.scanFrom(Math.max(this.scannedTo, from));
+    return this.offsets.get(key)?.filter((offset) => offset >= from) ?? [];
   }
 
   /** Called after the log is truncated. */
@@ -33,9 +33,9 @@ export class UnindexedKeys {
     this.scannedTo = 0;
   }
 
-  private forgetBelow(dispatched: number): void {
+  private forgetBelow(from: number): void {
     for (const [key, offsets] of this.offsets) {
-      if (offsets.some((offset) => offset >= dispatched)) return;
+      if (offsets.some((offset) => offset >= from)) return;
       this.offsets.delete(key);
     }
   }

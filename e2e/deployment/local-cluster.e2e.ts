@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node
 import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { DemoResult } from 'batonmq';
+import type { DemoResult } from 'batonmq/internals';
 import { failover } from '../examples/local-cluster';
 import { eventually, within } from '../harness/deadline';
 import { nodeProgram } from '../harness/grpc-clients';

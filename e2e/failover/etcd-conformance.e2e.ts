@@ -1,5 +1,6 @@
 import { consensusConformance, type ConsensusFixture } from '@batonmq/controller/conformance';
-import { EtcdError, etcdConsensus, type EtcdClient, type EtcdConsensus } from '@batonmq/controller-etcd';
+import { EtcdError, etcdConsensus, type EtcdClient } from '@batonmq/controller-etcd';
+import type { EtcdConsensus } from '@batonmq/controller-etcd/internals';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { freePorts } from 'batonmq';
 import { eventually } from '../harness/deadline';

@@ -1,4 +1,5 @@
-import { nodeHost, silentLog, type TlsClientOptions } from '@batonmq/host';
+import { nodeHost, silentLog } from '@batonmq/host';
+import type { TlsClientOptions } from '@batonmq/host/internals';
 import { LOOPBACK } from './network-location';
 
 /** Sends `bytes` to a port. @returns the bytes received until the connection closed or `most` was exceeded */

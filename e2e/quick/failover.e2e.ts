@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { DemoResult } from 'batonmq';
+import type { DemoResult } from 'batonmq/internals';
 import { withTemporaryDirectory } from '../harness/paths';
 import { runCommand } from '../harness/run-command';
 

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { nodeHost, silentLog, type TlsClientOptions } from '@batonmq/host';
+import { nodeHost, silentLog } from '@batonmq/host';
+import type { TlsClientOptions } from '@batonmq/host/internals';
 import { RemotingClient, RequestCode } from '@batonmq/remoting';
 import { createCertificate, clientTlsOptions, strictTls } from '../harness/certificates';
 import { eventually } from '../harness/deadline';

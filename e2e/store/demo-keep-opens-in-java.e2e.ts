@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { DemoResult } from 'batonmq';
+import type { DemoResult } from 'batonmq/internals';
 import { javaProgram } from '../harness/client-programs';
 import { reportMeasurements } from '../harness/measurements';
 import { JavaBrokerOnStore } from '../harness/java-standalone';

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { exportLmqs, isLmqTopic } from '@batonmq/broker-store';
+import { exportLmqs } from '@batonmq/broker-store';
+import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { reportMeasurements } from '../harness/measurements';
 import type { ProgramEvent } from '../harness/line-program';

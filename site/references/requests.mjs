@@ -1,4 +1,5 @@
-import { Action, standardRequests, textBody } from '@batonmq/protocol';
+import { standardRequests, textBody } from '@batonmq/protocol';
+import { Action } from '@batonmq/protocol/internals';
 import { noBody } from '../../packages/protocol/dist/bodies/codecs.js';
 import * as unsupportedRequests from '../../packages/protocol/dist/requests/unsupported.js';
 import { code, page, table } from './markdown.mjs';

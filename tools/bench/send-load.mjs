@@ -7,7 +7,8 @@ import { connect as connectTls } from 'node:tls';
 
 const require = createRequire(import.meta.url);
 const { Requests } = require('../../packages/protocol/dist/index.js');
-const { RequestCode, RequestSigner, encodeFrame } = require('../../packages/remoting/dist/index.js');
+const { RequestCode, encodeFrame } = require('../../packages/remoting/dist/index.js');
+const { RequestSigner } = require('../../packages/remoting/dist/internals.js');
 const { nodeHost, silentLog } = require('../../packages/host/dist/index.js');
 
 /** With RocketMQ's binary header: length 4, header word 4, code 2, language 1, version 2, then the opaque. */

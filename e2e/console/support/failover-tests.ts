@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { incidentsOf, type Election, type Finding, type ReplicaGroup } from '@batonmq/admin';
+import type { Finding, ReplicaGroup } from '@batonmq/admin';
+import { incidentsOf, type Election } from '@batonmq/admin/internals';
 import type { LocalCluster } from 'batonmq';
 import { E2E_ROOT } from '../../harness/paths';
 import { mqadminJson } from './mqadmin-json';

@@ -6,7 +6,8 @@ import { capabilities } from '@batonmq/capabilities';
 import { brokerConfig, readConfig, remotingServerConfig } from '@batonmq/config';
 import { Controller, raftConsensus } from '@batonmq/controller';
 import { etcdConsensus } from '@batonmq/controller-etcd';
-import { LoopDelay, prometheusName, type Metric } from '@batonmq/metrics';
+import type { Metric } from '@batonmq/metrics';
+import { LoopDelay, prometheusName } from '@batonmq/metrics/internals';
 import { World } from '@batonmq/simulator';
 
 const host = new World({ seed: 1 }).machine('node').boot();

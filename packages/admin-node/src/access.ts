@@ -1,6 +1,7 @@
-import type { ClientOptions } from '@batonmq/admin';
-import type { EnvironmentSettings } from '@batonmq/config';
-import { BatonError, nodeHost, silentLog, type TlsClientOptions } from '@batonmq/host';
+import type { ClientOptions } from '@batonmq/admin/internals';
+import type { EnvironmentSettings } from '@batonmq/config/internals';
+import { BatonError, nodeHost, silentLog } from '@batonmq/host';
+import type { TlsClientOptions } from '@batonmq/host/internals';
 
 /** Credentials and TLS options for a secured cluster. */
 export type Access = Pick<ClientOptions, 'credentials' | 'tls'>;
@@ -54,7 +55,7 @@ async function readUser(path: string): Promise<AccessFlags> {
 
 async function tlsOf(given: ReadonlyMap<string, string>): Promise<TlsClientOptions | undefined> {
   // Loaded lazily to speed up startup without TLS.
-  const { ConfiguredTls, readNetworkConfig } = await import('@batonmq/config');
+  const { ConfiguredTls, readNetworkConfig } = await import('@batonmq/config/internals');
   const host = nodeHost(silentLog);
   // The file may be shared with a server whose private key the operator cannot read.
   return new ConfiguredTls(host, {

@@ -1,2 +1,2 @@
 export { accessOf, environmentOf, type Access, type AccessFlags } from './access';
-export { isSafeToStop, type StoppedNode } from './is-safe-to-stop';
+export { isSafeToStop } from './is-safe-to-stop';

@@ -1,4 +1,4 @@
-import type { AuthKeys } from '@batonmq/auth';
+import type { AuthKeys } from '@batonmq/auth/internals';
 import { textOf, type Host } from '@batonmq/host';
 
 /** The process that `isSafeToStop` checks, and how to reach its cluster. */

@@ -1,12 +1,10 @@
 import { ClientError } from '@batonmq/cluster-client';
-import { Requests, type AclInfo, type UserInfo } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import type { AclInfo, UserInfo } from '@batonmq/protocol/internals';
 import type { AdminRpc } from './admin-rpc';
 
 /** A broker account. Responses include `password` only for Super users. @source UserInfo */
 export type User = UserInfo;
-
-/** Allows or denies actions on one resource pattern, such as `Topic:orders*`. */
-export type PolicyEntry = Acl['policies'][number]['entries'][number];
 
 /** All policies of one subject (`User:<name>`). @source AclInfo */
 export type Acl = AclInfo;

@@ -1,4 +1,4 @@
-import { splitAddresses } from '@batonmq/host';
+import { splitAddresses } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { BrokerAdmin } from './brokers';
 import { readProperties, type AdminRpc } from './admin-rpc';

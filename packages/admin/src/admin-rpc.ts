@@ -1,14 +1,13 @@
-import type { Session } from '@batonmq/client/internal';
+import type { Session } from '@batonmq/client/internals';
 import { succeeded } from '@batonmq/cluster-client';
 import {
   decodeReply,
   type OutgoingRequest,
   type RemotingCommand,
   type Reply,
-  type RequestBody,
-  type RequestHeader,
   type RequestType,
 } from '@batonmq/remoting';
+import type { RequestBody, RequestHeader } from '@batonmq/remoting/internals';
 
 export interface AdminRequest extends OutgoingRequest {
   readonly timeoutMs?: number;

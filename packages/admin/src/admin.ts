@@ -1,4 +1,4 @@
-import { Session, type ClientOptions, type Delivery } from '@batonmq/client/internal';
+import { Session, type ClientOptions, type Delivery } from '@batonmq/client/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { AccessAdmin } from './access';

@@ -1,4 +1,5 @@
-import { Requests, type Damage, type EpochCache, type HaStatus } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import type { Damage, EpochCache, HaStatus } from '@batonmq/protocol/internals';
 import { decodeReply, type Reply } from '@batonmq/remoting';
 import { readProperties, type AdminRpc } from './admin-rpc';
 import { mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';

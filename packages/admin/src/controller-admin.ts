@@ -1,6 +1,8 @@
 import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
-import { splitAddresses, textOf } from '@batonmq/host';
-import { Requests, type Election, type ElectionPreview } from '@batonmq/protocol';
+import { textOf } from '@batonmq/host';
+import { splitAddresses } from '@batonmq/host/internals';
+import { Requests } from '@batonmq/protocol';
+import type { Election, ElectionPreview } from '@batonmq/protocol/internals';
 import { ResponseCode, type HeaderOf } from '@batonmq/remoting';
 import { readProperties, type AdminRpc } from './admin-rpc';
 import { discoverControllers } from './address-discovery';

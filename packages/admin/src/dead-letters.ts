@@ -7,7 +7,7 @@ import {
   validate,
   type Delivery,
   type Session,
-} from '@batonmq/client/internal';
+} from '@batonmq/client/internals';
 import { ClientError, succeeded } from '@batonmq/cluster-client';
 import { codeOf } from '@batonmq/host';
 import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';

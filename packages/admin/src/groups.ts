@@ -1,15 +1,11 @@
-import { inBatches, type MessageQueue } from '@batonmq/client/internal';
+import { inBatches, type MessageQueue } from '@batonmq/client/internals';
 import { responseCodeOf } from '@batonmq/cluster-client';
 import { textOf } from '@batonmq/host';
 import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
-import {
-  Requests,
-  type ClientConnection,
-  type ConsumerConnection,
-  type ConsumerRunningInfo,
-  type GroupConfig,
-} from '@batonmq/protocol';
-import { ResponseCode, type Reply, type RequestHeader, type RequestType } from '@batonmq/remoting';
+import { Requests, type GroupConfig } from '@batonmq/protocol';
+import type { ClientConnection, ConsumerConnection, ConsumerRunningInfo } from '@batonmq/protocol/internals';
+import { ResponseCode, type Reply, type RequestType } from '@batonmq/remoting';
+import type { RequestHeader } from '@batonmq/remoting/internals';
 import type { AdminRpc } from './admin-rpc';
 import { mastersOf, type BrokerSelector } from './cluster';
 import { mapLimited } from './concurrency';

@@ -1,4 +1,4 @@
-import type { Election, SyncStateChange } from '@batonmq/protocol';
+import type { Election, SyncStateChange } from '@batonmq/protocol/internals';
 
 /** What the controllers have recorded, newest first. */
 export interface History {

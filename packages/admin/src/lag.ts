@@ -1,6 +1,6 @@
-import type { MessageQueue } from '@batonmq/client/internal';
+import type { MessageQueue } from '@batonmq/client/internals';
 import { ClientError } from '@batonmq/cluster-client';
-import type { ConsumerConnection } from '@batonmq/protocol';
+import type { ConsumerConnection } from '@batonmq/protocol/internals';
 import type { AdminApis } from './admin-apis';
 import { mapLimited } from './concurrency';
 import type { QueueProgress } from './groups';

@@ -1,5 +1,6 @@
 import { nodeHost, silentLog } from '@batonmq/host';
-import { RecordEncoder, encodeProperties, hostBytes } from '@batonmq/message';
+import { RecordEncoder, encodeProperties } from '@batonmq/message';
+import { hostBytes } from '@batonmq/message/internals';
 import type { AdminRpc } from './admin-rpc';
 import { MessageAdmin } from './messages';
 

@@ -8,16 +8,11 @@ import {
   sendRequest,
   type Delivery,
   type MessageQueue,
-} from '@batonmq/client/internal';
-import { ClientError, queueOfHash, readableQueues, responseCodeOf, type TopicRoute } from '@batonmq/cluster-client';
-import {
-  DecompressionQueue,
-  PROPERTY,
-  TRACE_TOPIC,
-  decodeMessages,
-  encodeProperties,
-  lmqOffsetOf,
-} from '@batonmq/message';
+} from '@batonmq/client/internals';
+import { ClientError, responseCodeOf, type TopicRoute } from '@batonmq/cluster-client';
+import { queueOfHash, readableQueues } from '@batonmq/cluster-client/internals';
+import { PROPERTY, decodeMessages, encodeProperties } from '@batonmq/message';
+import { DecompressionQueue, TRACE_TOPIC, lmqOffsetOf } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
 import { textOf } from '@batonmq/host';

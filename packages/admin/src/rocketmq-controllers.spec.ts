@@ -1,4 +1,4 @@
-import { Session } from '@batonmq/client/internal';
+import { Session } from '@batonmq/client/internals';
 import { RemotingServer, RequestCode, ResponseCode, readJson, writeJson, type Peer } from '@batonmq/remoting';
 import { World } from '@batonmq/simulator';
 import { AdminRpc } from './admin-rpc';

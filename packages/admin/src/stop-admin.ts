@@ -1,6 +1,7 @@
 import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
 import { codeOf, textOf } from '@batonmq/host';
-import { Requests, controllerMembers } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import { controllerMembers } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import { BrokerAdmin } from './brokers';
 import type { AdminRpc } from './admin-rpc';

@@ -1,8 +1,8 @@
-import { inBatches, type MessageQueue } from '@batonmq/client/internal';
+import { inBatches, type MessageQueue } from '@batonmq/client/internals';
 import { ClientError, responseCodeOf, type TopicRoute } from '@batonmq/cluster-client';
 import { Requests, type TopicConfig } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
-import { DEFAULT_TOPIC } from '@batonmq/message';
+import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import type { AdminRpc } from './admin-rpc';
 import { clusterInfo, mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';
 

@@ -1,4 +1,5 @@
-import type { Admin, Rate } from './index';
+import type { Admin } from './index';
+import type { Rate } from './brokers';
 import { trafficOf } from './traffic';
 
 const rate = (sum: number, tps = 0): Rate => ({ sum, tps, avgpt: 0 });

@@ -1,16 +1,8 @@
 import type { Host } from '@batonmq/host';
-import { Action, ForwardingHeader, Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
-import {
-  RequestCode,
-  RequestSigner,
-  ResponseCode,
-  accessKeyOf,
-  commandOf,
-  readJson,
-  type Peer,
-  type RemotingCommand,
-  type Response,
-} from '@batonmq/remoting';
+import { Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
+import { Action, ForwardingHeader } from '@batonmq/protocol/internals';
+import { RequestCode, ResponseCode, readJson, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
+import { RequestSigner, accessKeyOf, commandOf } from '@batonmq/remoting/internals';
 import { actionNames } from './action';
 import { addressOf } from './addresses';
 import { Audit } from './audit';

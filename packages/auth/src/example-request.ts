@@ -1,4 +1,5 @@
-import { standardRequests, type RequiredPermission } from '@batonmq/protocol';
+import { standardRequests } from '@batonmq/protocol';
+import type { RequiredPermission } from '@batonmq/protocol/internals';
 import { writeJson } from '@batonmq/remoting';
 import { actionNames } from './action';
 

@@ -1,6 +1,8 @@
-import { replyRequests, sendRequests, variantOf } from '@batonmq/protocol';
+import { sendRequests } from '@batonmq/protocol';
+import { replyRequests, variantOf } from '@batonmq/protocol/internals';
 import type { RemotingCommand } from '@batonmq/remoting';
-import { LMQ_PREFIX, PROPERTY, RETRY_PREFIX } from '@batonmq/message';
+import { PROPERTY, RETRY_PREFIX } from '@batonmq/message';
+import { LMQ_PREFIX } from '@batonmq/message/internals';
 
 const WITH_PROPERTIES = [...sendRequests, ...replyRequests];
 const KEY = `${PROPERTY.lmqNames}\u0001`;

@@ -1,6 +1,7 @@
 import type { Host } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
-import { signAsNode, type RequestInterceptor, type Sign } from '@batonmq/remoting';
+import type { RequestInterceptor, Sign } from '@batonmq/remoting';
+import { signAsNode } from '@batonmq/remoting/internals';
 import { NO_POLICIES } from './acl';
 import { AclFiles } from './acl-files';
 import { accountOf, accountsOf, type Accounts } from './directory';

@@ -1,9 +1,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeHost, silentLog } from '@batonmq/host';
-import { standardRequests, type RequiredPermission, type RequiredPermissions } from '@batonmq/protocol';
+import { standardRequests } from '@batonmq/protocol';
+import type { RequiredPermission, RequiredPermissions } from '@batonmq/protocol/internals';
 import { RemotingClient, RemotingServer, RequestCode, signWith } from '@batonmq/remoting';
-import { AccessInterceptor, Directory, actionNames, examplePolicies, exampleRequest, readAuthSettings } from '../src';
+import { AccessInterceptor, Directory, readAuthSettings } from '../src';
+import { actionNames } from '../src/action';
+import { examplePolicies, exampleRequest } from '../src/example-request';
 import { readPolicies } from '../src/acl-json';
 
 const PATH = join(__dirname, '../../../docs/access-control.md');

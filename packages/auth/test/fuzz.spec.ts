@@ -1,5 +1,5 @@
 import { readJson, writeJson } from '@batonmq/remoting';
-import { fuzz, fuzzEffort } from '@batonmq/simulator';
+import { fuzz, fuzzEffort } from '@batonmq/simulator/internals';
 import { readPolicies } from '../src/acl-json';
 import { readUserInfo } from '../src/user';
 

@@ -1,5 +1,7 @@
-import { nodeChecksums, silentLog } from '@batonmq/host';
-import { RequestSigner, writeJson, type RemotingCommand } from '@batonmq/remoting';
+import { silentLog } from '@batonmq/host';
+import { nodeChecksums } from '@batonmq/host/internals';
+import { writeJson, type RemotingCommand } from '@batonmq/remoting';
+import { RequestSigner } from '@batonmq/remoting/internals';
 
 export const host = { checksums: nodeChecksums, clock: { monotonicMs: () => 0, wallMs: () => 0 }, log: silentLog };
 

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import type { RunningConsole } from '@batonmq/console';
 import { textOf } from '@batonmq/host';
-import { version } from '@batonmq/launcher';
+import { version } from '@batonmq/launcher/internals';
 import { Demo, isSuccessful } from './demo/demo';
 import { printTable } from './demo/view';
 import { LocalCluster, NAMESRV_PORT } from './local-cluster';

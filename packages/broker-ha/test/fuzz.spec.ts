@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Mutator, fuzz, fuzzEffort } from '@batonmq/simulator';
+import { Mutator, fuzz, fuzzEffort } from '@batonmq/simulator/internals';
 import {
   ClassicPacketReader,
   ClassicReportReader,

@@ -1,6 +1,7 @@
-import type { BrokerCore } from '@batonmq/broker';
-import { textOf, TaskScheduler, type Steps } from '@batonmq/host';
-import { liteQueueName } from '@batonmq/message';
+import type { BrokerCore } from '@batonmq/broker/internals';
+import { textOf } from '@batonmq/host';
+import { TaskScheduler, type Steps } from '@batonmq/host/internals';
+import { liteQueueName } from '@batonmq/message/internals';
 import { committedOf } from './cursors/cursor';
 import type { MasterState } from './delivery/master-state';
 import type { LiteSettings } from './settings';

@@ -1,6 +1,8 @@
-import type { BrokerCore, LifecycleHooks } from '@batonmq/broker';
-import { textOf, TaskScheduler, type Scope } from '@batonmq/host';
-import { LITE_PREFIX } from '@batonmq/message';
+import type { LifecycleHooks } from '@batonmq/broker';
+import type { BrokerCore } from '@batonmq/broker/internals';
+import { textOf, type Scope } from '@batonmq/host';
+import { TaskScheduler } from '@batonmq/host/internals';
+import { LITE_PREFIX } from '@batonmq/message/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { CURSOR_TOPIC } from './cursors/group-records';
 import type { GroupSession } from './delivery/group-session';

@@ -1,4 +1,4 @@
-import { isSystemRecord, systemRecord } from '@batonmq/broker';
+import { isSystemRecord, systemRecord } from '@batonmq/broker/internals';
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Clock } from '@batonmq/host';
 import { decodeMessage } from '@batonmq/message';

@@ -1,4 +1,4 @@
-/** Internals, exported for tests that inject bugs. Not a stable API. */
+/** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
 export { CheckpointWriter } from './in-flight/checkpoint-writer';
-export { ReviveTracker } from './revive/revive-tracker';
 export { InheritedInFlight } from './in-flight/inherited-in-flight';
+export { ReviveTracker } from './revive/revive-tracker';

@@ -1,4 +1,4 @@
-import { PairCounts } from '@batonmq/broker';
+import { PairCounts } from '@batonmq/broker/internals';
 import { HistogramRecorder, type Metric, type Point } from '@batonmq/metrics';
 
 /** Maximum number of topic and group pairs. Further pairs are aggregated under empty names. */

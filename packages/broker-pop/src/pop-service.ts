@@ -1,7 +1,8 @@
-import type { BrokerCore, LeaderLog, StateHandle } from '@batonmq/broker';
+import type { LeaderLog, StateHandle } from '@batonmq/broker';
+import type { BrokerCore } from '@batonmq/broker/internals';
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Host, Scope } from '@batonmq/host';
-import { originalTopic } from '@batonmq/protocol';
+import { originalTopic } from '@batonmq/protocol/internals';
 import type { Response } from '@batonmq/remoting';
 import { InheritedInFlight } from './in-flight/inherited-in-flight';
 import { InFlightBatches } from './in-flight/in-flight-batches';

@@ -1,6 +1,8 @@
-import { capability, ensureTopic, readThrough, type BrokerCore } from '@batonmq/broker';
-import { isLmqTopic } from '@batonmq/broker-store';
-import { NameServers, Routes, readableQueues } from '@batonmq/cluster-client';
+import { capability } from '@batonmq/broker';
+import { ensureTopic, readThrough, type BrokerCore } from '@batonmq/broker/internals';
+import { isLmqTopic } from '@batonmq/broker-store/internals';
+import { NameServers, Routes } from '@batonmq/cluster-client';
+import { readableQueues } from '@batonmq/cluster-client/internals';
 import { brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';

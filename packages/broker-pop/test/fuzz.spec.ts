@@ -1,4 +1,4 @@
-import { fuzz, fuzzEffort } from '@batonmq/simulator';
+import { fuzz, fuzzEffort } from '@batonmq/simulator/internals';
 import { decodeAck, encodeAck } from '../src/records/ack';
 import { decodeCheckPoint, encodeCheckPoint } from '../src/records/check-point';
 

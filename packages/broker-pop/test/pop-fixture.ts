@@ -1,8 +1,8 @@
-import { Tenants } from '@batonmq/broker';
-import { StateRuntime } from '@batonmq/broker/internals';
+import { Tenants, StateRuntime } from '@batonmq/broker/internals';
 import { MessageStore, type MessageInput } from '@batonmq/broker-store';
 import { Scope, type Host } from '@batonmq/host';
-import { Requests, markedTopic, parsePopHandle, withHandles, type PoppedMessage } from '@batonmq/protocol';
+import { Requests, parsePopHandle, withHandles, type PoppedMessage } from '@batonmq/protocol';
+import { markedTopic } from '@batonmq/protocol/internals';
 import {
   RequestRejected,
   decodeRequest,

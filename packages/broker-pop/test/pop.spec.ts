@@ -1,5 +1,7 @@
-import { Requests, batchAcksOf, encodeBatchAcks, type BatchAck, type PoppedMessage } from '@batonmq/protocol';
-import { ResponseCode, commandOf, decodeRequest, type Peer, type Response } from '@batonmq/remoting';
+import { Requests, type PoppedMessage } from '@batonmq/protocol';
+import { batchAcksOf, encodeBatchAcks, type BatchAck } from '@batonmq/protocol/internals';
+import { ResponseCode, decodeRequest, type Peer, type Response } from '@batonmq/remoting';
+import { commandOf } from '@batonmq/remoting/internals';
 import { Reviver } from '../src/revive/reviver';
 import { PopFixture, messagesOf } from './pop-fixture';
 import { pointMessage } from '../src/records/revive-message';

@@ -1,4 +1,5 @@
-import { Broker, timers } from '@batonmq/broker';
+import { Broker } from '@batonmq/broker';
+import { timers } from '@batonmq/broker/internals';
 import { brokerConfig, readConfig, remotingServerConfig } from '@batonmq/config';
 import { RemotingClient, RequestCode } from '@batonmq/remoting';
 import { World } from '@batonmq/simulator';

@@ -1,4 +1,3 @@
 export { sqlFilters } from './sql-filters';
 export { SqlFilter } from './sql-filter';
 export { SqlError, type SqlErrorCode } from './errors';
-export type { Properties } from './compile';

@@ -1,4 +1,4 @@
-import { fuzz, fuzzEffort } from '@batonmq/simulator';
+import { fuzz, fuzzEffort } from '@batonmq/simulator/internals';
 import { SqlFilter } from '../src';
 
 /** Mutates typical filters and properties. FUZZ=1000000 sets the number of iterations. */

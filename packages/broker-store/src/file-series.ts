@@ -1,4 +1,5 @@
-import { codeOf, parentDirectory, type FileStat, type Files, type Logger, type OpenFile } from '@batonmq/host';
+import { codeOf, type Files, type Logger, type OpenFile } from '@batonmq/host';
+import { parentDirectory, type FileStat } from '@batonmq/host/internals';
 import { StoreError } from './errors';
 import { fileName, startOffsetOf } from './format/file-name';
 import type { OpenFiles } from './open-files';

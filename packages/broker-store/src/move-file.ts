@@ -1,4 +1,5 @@
-import { codeOf, parentDirectory, type Files } from '@batonmq/host';
+import { codeOf, type Files } from '@batonmq/host';
+import { parentDirectory } from '@batonmq/host/internals';
 
 const CHUNK_BYTES = 1 << 20;
 

@@ -1,4 +1,4 @@
-import { parseIp } from '@batonmq/message';
+import { parseIp } from '@batonmq/message/internals';
 import { StoreError } from './errors';
 import { EXT_END_BYTES, EXT_UNIT_BYTES } from './format/ext-unit';
 

@@ -1,4 +1,5 @@
-import { FOUND, SYS_FLAG } from '@batonmq/message';
+import { SYS_FLAG } from '@batonmq/message';
+import { FOUND } from '@batonmq/message/internals';
 import { AppendCheck } from './damage/append-check';
 import { hasUnit, isFiller } from './damage/filler';
 import { VerifiedReads } from './damage/verified-reads';

@@ -1,4 +1,4 @@
-import type { TrustedOffset, UntrustedOffset } from '@batonmq/message';
+import type { TrustedOffset, UntrustedOffset } from '@batonmq/message/internals';
 import { NO_TRANSFER_LIMITS } from './read/get-messages';
 import type { GetResult, MessageFilter } from './read/get-result';
 import type { KeyKind, KeyQueryResult } from './read/query-by-key';

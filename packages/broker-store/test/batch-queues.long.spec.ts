@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeMessage, decodeProperties, javaHash } from '@batonmq/message';
+import { decodeMessage, decodeProperties } from '@batonmq/message';
+import { javaHash } from '@batonmq/message/internals';
 import { type MessageInput, type StoreOptions } from '../src/index';
 import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
 

@@ -1,6 +1,7 @@
 import { nodeHost, silentLog } from '@batonmq/host';
 import { decodeMessages } from '@batonmq/message';
-import { inspectStore, type MessageStore, type RecordSource } from '../src/index';
+import { inspectStore, type MessageStore } from '../src/index';
+import type { RecordSource } from '../src/damage/range-repair';
 import { EdgeWorld, LOG_FILE, logFile, numbered } from './edges/edge-world';
 import { message } from './store-fixture';
 

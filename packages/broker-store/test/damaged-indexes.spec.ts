@@ -1,4 +1,5 @@
-import { javaHash, decodeMessages, SYS_FLAG } from '@batonmq/message';
+import { decodeMessages, SYS_FLAG } from '@batonmq/message';
+import { javaHash } from '@batonmq/message/internals';
 import type { MessageStore } from '../src/index';
 import { EdgeWorld, numbered } from './edges/edge-world';
 import { message } from './store-fixture';

@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, readdirSync, writeFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeMessage, javaHash } from '@batonmq/message';
+import { decodeMessage } from '@batonmq/message';
+import { javaHash } from '@batonmq/message/internals';
 import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
 
 /** A unit of consumequeue_ext as store-format.md 3.5 has it. */

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeMessage, javaHash } from '@batonmq/message';
+import { decodeMessage } from '@batonmq/message';
+import { javaHash } from '@batonmq/message/internals';
 import { type MessageStore, type StoreOptions } from '../src/index';
 import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
 

@@ -1,4 +1,5 @@
-import { nodeHost, silentLog, type Host, type OpenMode } from '@batonmq/host';
+import { nodeHost, silentLog, type Host } from '@batonmq/host';
+import type { OpenMode } from '@batonmq/host/internals';
 import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
 
 afterAll(removeTempRoots);

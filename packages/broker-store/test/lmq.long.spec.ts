@@ -1,6 +1,6 @@
 import { silentLog, nodeHost } from '@batonmq/host';
 import { decodeMessage, decodeProperties } from '@batonmq/message';
-import { LMQ_NAMES, LMQ_OFFSETS } from '../src/index';
+import { LMQ_NAMES, LMQ_OFFSETS } from '../src/lmq/lmq-dispatch';
 import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
 
 const LMQ = { enableLmq: true, enableMultiDispatch: true, mappedFileSizeConsumeQueue: 20_000 };

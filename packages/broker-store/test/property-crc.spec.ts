@@ -1,7 +1,7 @@
 import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeMessage } from '@batonmq/message';
-import { type DamagedRange } from '../src/index';
+import type { DamagedRange } from '../src/damage/log-damage';
 import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
 
 afterAll(removeTempRoots);

@@ -1,7 +1,8 @@
 import { closeSync, openSync, readFileSync, rmSync, truncateSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeHost, silentLog } from '@batonmq/host';
-import type { DamagedRange, RecordSource } from '../src/index';
+import type { DamagedRange } from '../src/damage/log-damage';
+import type { RecordSource } from '../src/damage/range-repair';
 import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
 
 afterAll(removeTempRoots);

@@ -1,7 +1,7 @@
 import { openSync, closeSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeHost, silentLog } from '@batonmq/host';
-import type { DamagedRange } from '../src/index';
+import type { DamagedRange } from '../src/damage/log-damage';
 import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
 
 afterAll(removeTempRoots);

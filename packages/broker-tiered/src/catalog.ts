@@ -1,4 +1,5 @@
-import type { BrokerCore, MetadataChange, MetadataTable } from '@batonmq/broker';
+import type { MetadataChange } from '@batonmq/broker';
+import type { BrokerCore, MetadataTable } from '@batonmq/broker/internals';
 import type { Extent } from './object-store';
 
 const FILE = 'tieredStore.json';

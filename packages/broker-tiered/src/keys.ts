@@ -1,15 +1,5 @@
-import {
-  choice,
-  flag,
-  int,
-  long,
-  onlyDefault,
-  optionalText,
-  ratio,
-  schema,
-  text,
-  type ValuesOf,
-} from '@batonmq/config';
+import { choice, flag, int, long, optionalText, ratio, schema, text, type ValuesOf } from '@batonmq/config';
+import { onlyDefault } from '@batonmq/config/internals';
 
 /** The configuration keys of tiered storage. @source org.apache.rocketmq.tieredstore.MessageStoreConfig */
 export const tieredKeys = schema('tiered storage', {

@@ -1,4 +1,4 @@
-import type { BrokerCore } from '@batonmq/broker';
+import type { BrokerCore } from '@batonmq/broker/internals';
 import type { Metric } from '@batonmq/metrics';
 import type { Bucket } from './bucket';
 import type { Catalog } from './catalog';

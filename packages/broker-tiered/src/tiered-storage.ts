@@ -1,5 +1,6 @@
-import { BrokerError, capability, type BrokerCore, type Capability, type LifecycleHooks } from '@batonmq/broker';
-import { ExpiryClock } from '@batonmq/broker-store';
+import { BrokerError, capability, type Capability, type LifecycleHooks } from '@batonmq/broker';
+import type { BrokerCore } from '@batonmq/broker/internals';
+import { ExpiryClock } from '@batonmq/broker-store/internals';
 import type { Cancel } from '@batonmq/host';
 import { Bucket } from './bucket';
 import { Catalog } from './catalog';

@@ -1,4 +1,4 @@
-import { isLmqTopic } from '@batonmq/broker-store';
+import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { storePaths } from '@batonmq/config';
 import type { Cancel } from '@batonmq/host';
 import { Requests, pullRequests, sendRequests } from '@batonmq/protocol';

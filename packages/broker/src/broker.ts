@@ -2,7 +2,7 @@ import type { ReplicationService } from '@batonmq/broker-ha';
 import type { MessageStore } from '@batonmq/broker-store';
 import { brokerAddresses } from '@batonmq/config';
 import { startAll, type Host, type Lifecycle } from '@batonmq/host';
-import type { LocalServer } from '@batonmq/remoting';
+import type { LocalServer } from '@batonmq/remoting/internals';
 import { basics } from './basics';
 import { catalogOf, checkDependencies, keysOf, type Capability, type LifecycleHooks } from './capability';
 import { BrokerCore, type BrokerSettings } from './core/core';

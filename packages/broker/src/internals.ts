@@ -1,15 +1,43 @@
-/**
- * Internals, exported for tests that inject bugs, so that those tests do not depend on file paths. Not a stable API.
- */
+/** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
+export { accessControl } from './capabilities/access/access-control';
+export { fallbackAccess } from './capabilities/access/fallback-access';
+export { coldReads } from './capabilities/cold-reads/cold-reads';
+export { compaction } from './capabilities/compaction/compaction';
 export { QueueCopier } from './capabilities/compaction/queue-copier';
+export { delayLevels } from './capabilities/delay/delay-levels';
+export { FallbackForwarder } from './capabilities/forwarding/fallback-forwarder';
 export { Forwarder } from './capabilities/forwarding/forwarder';
+export { forwarding } from './capabilities/forwarding/forwarding';
 export { hopRule, type IncomingRequest, type RoleState } from './capabilities/forwarding/hop-rule';
+export { operators } from './capabilities/operators/operators';
+export { priorities } from './capabilities/priority/priorities';
+export { recall } from './capabilities/recall/recall-messages';
+export { repair } from './capabilities/repair/repair';
+export { replies } from './capabilities/replies/replies';
+export { staticTopics } from './capabilities/static-topics/static-topics';
+export { encodeTimerCheckpoint } from './capabilities/timer/files/timer-checkpoint';
 export { TimerStore } from './capabilities/timer/files/timer-store';
+export { TimerLeader } from './capabilities/timer/timer-leader';
+export { timers } from './capabilities/timer/timers';
+export { traceTopic } from './capabilities/trace-topic/trace-topic';
 export { EndTransaction } from './capabilities/transaction/end-transaction';
 export { TransactionLeader } from './capabilities/transaction/transaction-leader';
-export { encodeTimerCheckpoint } from './capabilities/timer/files/timer-checkpoint';
-export { TimerLeader } from './capabilities/timer/timer-leader';
-export { LogApplier } from './state/log-applier';
+export { transactions } from './capabilities/transaction/transactions';
+export { NotLoaded, readThrough, resume, type Archive, type ArchivedQueue, type KeyQuery } from './core/archive';
+export { BrokerCore } from './core/core';
+export { LockJournal } from './core/locks/lock-journal';
+export { checkpointMetadata, importMetadata } from './core/metadata/checkpoint-metadata';
+export type { MetadataTable } from './core/metadata/metadata-table';
+export { isSystemRecord, retryOwnerMark } from './core/record-marks';
+export { isForeignRetry, narrowFilter, withoutForeignRetries } from './core/retry-owner';
+export { Tenants } from './core/tenants';
+export { ensureTopic } from './core/topics/create-topic';
+export { PairCounts } from './core/traffic/pair-counts';
+export { verifyStore } from './core/verify-store';
+export { Countdown, MAX_CLOCK_SKEW_MS, aheadByMs } from './state/countdown';
 export { Leadership } from './state/leadership';
-export { StateRuntime } from './state/state-runtime';
+export { LogApplier } from './state/log-applier';
+export type { LongLivedState } from './state/long-lived-state';
 export { Snapshots } from './state/snapshots';
+export { StateRuntime } from './state/state-runtime';
+export { systemRecord } from './state/system-record';

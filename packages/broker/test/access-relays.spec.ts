@@ -1,6 +1,7 @@
-import { ForwardingHeader } from '@batonmq/protocol';
-import { RequestCode, commandOf, writeJson, type ExtFields } from '@batonmq/remoting';
-import { operators } from '../src';
+import { ForwardingHeader } from '@batonmq/protocol/internals';
+import { RequestCode, writeJson, type ExtFields } from '@batonmq/remoting';
+import { commandOf } from '@batonmq/remoting/internals';
+import { operators } from '../src/capabilities/operators/operators';
 import { Forwarder } from '../src/capabilities/forwarding/forwarder';
 import { AuthBrokerFixture } from './auth-broker-fixture';
 

@@ -1,6 +1,7 @@
 import { RequestCode, writeJson } from '@batonmq/remoting';
-import { pair, SCHEDULE_TOPIC } from '@batonmq/message';
-import { replies } from '../src';
+import { pair } from '@batonmq/message';
+import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
+import { replies } from '../src/capabilities/replies/replies';
 import { AuthBrokerFixture } from './auth-broker-fixture';
 
 const REPLY_TOPIC = 'DefaultCluster_REPLY_TOPIC';

@@ -5,7 +5,13 @@ import { freePorts, nodeHost, silentLog } from '@batonmq/host';
 import { prometheusText } from '@batonmq/metrics';
 import { Requests } from '@batonmq/protocol';
 import { RemotingClient, RequestCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
-import { Broker, accessControl, delayLevels, recall, repair, timers, transactions, type Capability } from '../src';
+import { Broker, type Capability } from '../src';
+import { accessControl } from '../src/capabilities/access/access-control';
+import { delayLevels } from '../src/capabilities/delay/delay-levels';
+import { recall } from '../src/capabilities/recall/recall-messages';
+import { repair } from '../src/capabilities/repair/repair';
+import { timers } from '../src/capabilities/timer/timers';
+import { transactions } from '../src/capabilities/transaction/transactions';
 
 const TIMEOUT_MS = 30_000;
 

@@ -1,6 +1,7 @@
-import { HALF_TOPIC, decodeMessages, pair, parseOffsetMessageId } from '@batonmq/message';
+import { decodeMessages, pair, parseOffsetMessageId } from '@batonmq/message';
+import { HALF_TOPIC } from '@batonmq/message/internals';
 import { RequestCode, ResponseCode, writeJson, type RemotingCommand } from '@batonmq/remoting';
-import { operators } from '../src';
+import { operators } from '../src/capabilities/operators/operators';
 import { BrokerFixture } from './broker-fixture';
 
 const { SUCCESS, SYSTEM_ERROR } = ResponseCode;

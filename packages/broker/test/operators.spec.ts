@@ -1,7 +1,8 @@
 import { Requests } from '@batonmq/protocol';
 import { RequestCode, ResponseCode, readJson, type RemotingCommand } from '@batonmq/remoting';
 import { decodeMessages } from '@batonmq/message';
-import { coldReads, operators } from '../src';
+import { coldReads } from '../src/capabilities/cold-reads/cold-reads';
+import { operators } from '../src/capabilities/operators/operators';
 import { BrokerFixture } from './broker-fixture';
 
 const TOPIC = 'Orders';

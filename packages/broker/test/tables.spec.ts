@@ -1,7 +1,7 @@
 import { brokerConfig, readConfig, storePaths } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import { Prng, World } from '@batonmq/simulator';
-import { checkpointMetadata } from '../src';
+import { checkpointMetadata } from '../src/core/metadata/checkpoint-metadata';
 import { checkpointOffline } from '../src/core/metadata/offline-checkpoint';
 import { Tables } from '../src/core/metadata/tables';
 

@@ -1,3 +1,4 @@
+import type { Capability } from '@batonmq/broker';
 import {
   accessControl,
   coldReads,
@@ -13,8 +14,7 @@ import {
   timers,
   traceTopic,
   transactions,
-  type Capability,
-} from '@batonmq/broker';
+} from '@batonmq/broker/internals';
 import { liteTopics } from '@batonmq/broker-lite-topics';
 import { pop } from '@batonmq/broker-pop';
 import { sqlFilters } from '@batonmq/broker-sql';

@@ -1,8 +1,2 @@
-export {
-  ClientError,
-  abortedError,
-  checkAborted,
-  responseCodeOf,
-  succeeded,
-  type ClientErrorCode,
-} from '@batonmq/cluster-client';
+export { ClientError, responseCodeOf, succeeded, type ClientErrorCode } from '@batonmq/cluster-client';
+export { abortedError, checkAborted } from '@batonmq/cluster-client/internals';

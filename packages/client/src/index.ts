@@ -1,6 +1,5 @@
-export { allocateAveragely } from './consumer/allocation';
 export { ClientError, responseCodeOf, type ClientErrorCode } from './errors';
-export { readDeliveries, type Delivery } from './message/received';
+export type { Delivery } from './message/received';
 export { Producer } from './producer/producer';
 export {
   BatchConsumer,

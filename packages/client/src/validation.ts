@@ -1,4 +1,5 @@
-import { groupNameProblem, liteTopicProblem, topicNameProblem } from '@batonmq/message';
+import { groupNameProblem, topicNameProblem } from '@batonmq/message';
+import { liteTopicProblem } from '@batonmq/message/internals';
 import * as v from 'valibot';
 import { ClientError } from './errors';
 

@@ -1,4 +1,5 @@
-import { Requests, type LiteOffsetOption, type LiteSubscriptionChange } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import type { LiteOffsetOption, LiteSubscriptionChange } from '@batonmq/protocol/internals';
 import type { OutgoingRequest } from '@batonmq/remoting';
 import { ClientError } from './errors';
 import { queueOfHash } from './queue-of-hash';

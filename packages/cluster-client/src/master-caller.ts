@@ -1,4 +1,5 @@
 import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
+import { standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import {
   HOP,
   RESEND_FLAG,
@@ -7,18 +8,16 @@ import {
   outlivesCaller,
   pollTimeOf,
   remainingPollTime,
-  standardRequests,
-  type RequestCatalog,
-} from '@batonmq/protocol';
+} from '@batonmq/protocol/internals';
 import {
   RemotingError,
   ResponseCode,
-  SIGNATURE,
   type ExtFields,
   type OutgoingRequest,
   type RemotingClient,
   type RemotingCommand,
 } from '@batonmq/remoting';
+import { SIGNATURE } from '@batonmq/remoting/internals';
 import { ClientError, checkAborted, responseCodeOf } from './errors';
 import { isNotMaster, mayResend } from './retry-rules';
 

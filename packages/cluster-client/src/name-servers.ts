@@ -1,4 +1,5 @@
-import { splitAddresses, textOf } from '@batonmq/host';
+import { textOf } from '@batonmq/host';
+import { splitAddresses } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import {
   ResponseCode,

@@ -1,4 +1,4 @@
-import { javaHash } from '@batonmq/message';
+import { javaHash } from '@batonmq/message/internals';
 import { writableQueues, type TopicRoute, type WritableQueue } from './topic-route';
 
 /**

@@ -1,4 +1,4 @@
-import { isHostName, splitAddresses } from '@batonmq/host';
+import { isHostName, splitAddresses } from '@batonmq/host/internals';
 import { isAddress } from './address-list';
 import type { KeySpec } from './key-spec';
 

@@ -1,4 +1,5 @@
-import { parseAddress, splitAddresses } from '@batonmq/host';
+import { parseAddress } from '@batonmq/host';
+import { splitAddresses } from '@batonmq/host/internals';
 
 /** Returns true for `host:port` with a non-zero port. Rejects URLs and lists. */
 export function isAddress(text: string): boolean {

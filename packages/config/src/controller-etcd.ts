@@ -1,4 +1,4 @@
-import { splitAddresses } from '@batonmq/host';
+import { splitAddresses } from '@batonmq/host/internals';
 import { isAddress } from './address-list';
 import { ConfigError } from './config-error';
 import { etcdKeys } from './keys/etcd-keys';

@@ -1,15 +1,13 @@
+import { textOf, type Host, type HostTls } from '@batonmq/host';
 import {
   hasLegacyEncryption,
   type TlsPolicy,
   certificateExpiryMs,
   isCertificateOf,
-  textOf,
-  type Host,
-  type HostTls,
   type HostTlsServer,
   type TlsClientOptions,
   type TlsServerOptions,
-} from '@batonmq/host';
+} from '@batonmq/host/internals';
 import { ConfigError } from './config-error';
 import { type NetworkConfig } from './schemas';
 import {

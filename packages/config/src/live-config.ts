@@ -1,4 +1,5 @@
-import { parentDirectory, type Host } from '@batonmq/host';
+import type { Host } from '@batonmq/host';
+import { parentDirectory } from '@batonmq/host/internals';
 import { ConfigError } from './config-error';
 import { type KeySpec } from './key-spec';
 import { nearestKey } from './nearest-key';

@@ -1,4 +1,4 @@
-import { supportsCipherSuite, type TlsPolicy } from '@batonmq/host';
+import { supportsCipherSuite, type TlsPolicy } from '@batonmq/host/internals';
 import { ConfigError } from './config-error';
 import { type NetworkConfig } from './schemas';
 

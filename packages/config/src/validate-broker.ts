@@ -1,4 +1,4 @@
-import { splitAddresses } from '@batonmq/host';
+import { splitAddresses } from '@batonmq/host/internals';
 import { badAddress } from './address-list';
 import { brokerAddresses } from './broker-addresses';
 import { ConfigError } from './config-error';

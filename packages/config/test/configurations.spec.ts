@@ -5,8 +5,6 @@ import {
   brokerAddresses,
   brokerConfig,
   controllerConfig,
-  controllerPeers,
-  type Defaults,
   defaultsOf,
   formatProperties,
   type KeySpec,
@@ -22,6 +20,8 @@ import {
   storePaths,
   validateBroker,
 } from '../src';
+import { controllerPeers } from '../src/peers';
+import type { Defaults } from '../src/machine-defaults';
 
 const machine: Defaults = {
   homeDir: '/home/admin',

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fuzz, fuzzEffort } from '@batonmq/simulator';
+import { fuzz, fuzzEffort } from '@batonmq/simulator/internals';
 import { formatProperties, parseProperties } from '../src';
 
 /**

@@ -1,8 +1,11 @@
 import { execSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:tls';
-import { nodeNetwork, newKeyPair, nodeHost, selfSigned, silentLog, type Files } from '@batonmq/host';
-import { ConfiguredTls, networkConfig, parseProperties, readConfig, readNetworkConfig } from '../src';
+import { nodeNetwork, nodeHost, silentLog, type Files } from '@batonmq/host';
+import { newKeyPair, selfSigned } from '@batonmq/host/internals';
+import { networkConfig, parseProperties, readConfig } from '../src';
+import { ConfiguredTls } from '../src/host-tls';
+import { readNetworkConfig } from '../src/read-network-config';
 
 function setUp(given: string, files: Record<string, string> = {}) {
   let nowMs = 0;

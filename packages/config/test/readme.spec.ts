@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeHost, silentLog } from '@batonmq/host';
 import * as config from '../src';
+import { configTable } from '../src/config-table';
 import { readBroker } from './readme-example';
 
 const path = join(__dirname, '..', 'README.md');
@@ -20,7 +21,7 @@ const tables = (
     'monitoringConfig',
   ] as const
 )
-  .map((name) => `\n### ${name}\n\n${config.configTable(config[name])}\n`)
+  .map((name) => `\n### ${name}\n\n${configTable(config[name])}\n`)
   .join('');
 
 describe('README', () => {

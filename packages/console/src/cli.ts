@@ -1,7 +1,8 @@
 #!/usr/bin/env node
 import { readFileSync } from 'node:fs';
 import { textOf } from '@batonmq/host';
-import { pinoLog, version } from '@batonmq/launcher';
+import { pinoLog } from '@batonmq/launcher';
+import { version } from '@batonmq/launcher/internals';
 import { accessOf, environmentOf, type AccessFlags } from '@batonmq/admin-node';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { ConsoleError } from './errors';

@@ -1,12 +1,5 @@
-import {
-  ConfigError,
-  controllerConfig,
-  controllerEtcd,
-  controllerPeers,
-  defaultsOf,
-  type ControllerConfig,
-  type ControllerPeers,
-} from '@batonmq/config';
+import { ConfigError, controllerConfig, defaultsOf, type ControllerConfig } from '@batonmq/config';
+import { controllerEtcd, controllerPeers, type ControllerPeers } from '@batonmq/config/internals';
 import type { Consensus, ConsensusStatus, ControllerMember, ReplicatedState } from '@batonmq/controller';
 import { textOf, type Host } from '@batonmq/host';
 import type { Metric } from '@batonmq/metrics';

@@ -1,4 +1,4 @@
-export { etcdConsensus, EtcdConsensus, type EtcdConsensusOptions } from './etcd-consensus';
+export { etcdConsensus, type EtcdConsensusOptions } from './etcd-consensus';
 export { EtcdError, type EtcdErrorCode } from './etcd-error';
 
-export type { Condition, EtcdClient, KeyValue, Lease, Operation, Transaction, TransactionResult } from './etcd-client';
+export type { EtcdClient } from './etcd-client';

@@ -1,4 +1,5 @@
-import { controllerRaftPath, type ControllerConfig } from '@batonmq/config';
+import type { ControllerConfig } from '@batonmq/config';
+import { controllerRaftPath } from '@batonmq/config/internals';
 import type { Host } from '@batonmq/host';
 import { EtcdError } from './etcd-error';
 

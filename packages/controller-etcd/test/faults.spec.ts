@@ -1,4 +1,5 @@
-import { EtcdError, type KeyValue, type Transaction } from '../src';
+import { EtcdError } from '../src';
+import type { KeyValue, Transaction } from '../src/etcd-client';
 import { IDS, TestGroup } from './test-group';
 
 const numbered = (count: number, prefix = 'c'): string[] => Array.from({ length: count }, (_, at) => `${prefix}${at}`);

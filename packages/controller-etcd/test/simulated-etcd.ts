@@ -1,6 +1,7 @@
 import type { Host } from '@batonmq/host';
 import type { World } from '@batonmq/simulator';
-import { EtcdError, type EtcdClient, type KeyValue, type Operation, type Transaction } from '../src';
+import { EtcdError, type EtcdClient } from '../src';
+import type { KeyValue, Operation, Transaction } from '../src/etcd-client';
 
 const TIMEOUT_MS = 1000;
 /** The smallest `--max-request-bytes` that the documentation allows. */

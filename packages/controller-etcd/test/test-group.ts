@@ -2,7 +2,8 @@ import type { ReplicatedState } from '@batonmq/controller';
 import type { ConsensusFixture } from '@batonmq/controller/conformance';
 import { codeOf } from '@batonmq/host';
 import { World } from '@batonmq/simulator';
-import { etcdConsensus, type EtcdConsensus } from '../src';
+import { etcdConsensus } from '../src';
+import type { EtcdConsensus } from '../src/etcd-consensus';
 import { SimulatedEtcd } from './simulated-etcd';
 
 export const IDS = ['n0', 'n1', 'n2'];

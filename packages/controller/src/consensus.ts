@@ -1,6 +1,7 @@
 import type { Lifecycle } from '@batonmq/host';
 import type { Metric } from '@batonmq/metrics';
-import type { ProtocolDetector, RequestHeader, RequestType } from '@batonmq/remoting';
+import type { ProtocolDetector, RequestType } from '@batonmq/remoting';
+import type { RequestHeader } from '@batonmq/remoting/internals';
 import type { Outcome } from './core/decision';
 
 /** This node's role in the consensus group. */

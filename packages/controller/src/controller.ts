@@ -1,20 +1,11 @@
-import { internalAddressFallback } from '@batonmq/protocol';
-import {
-  controllerConfig,
-  controllerPeers,
-  defaultsOf,
-  remotingServerConfig,
-  type ControllerPeers,
-} from '@batonmq/config';
-import { Scope, textOf, type Host, type Lifecycle, type TlsClientOptions, type TlsServerOptions } from '@batonmq/host';
+import { internalAddressFallback } from '@batonmq/protocol/internals';
+import { controllerConfig, defaultsOf, remotingServerConfig } from '@batonmq/config';
+import { controllerPeers, type ControllerPeers } from '@batonmq/config/internals';
+import { Scope, textOf, type Host, type Lifecycle } from '@batonmq/host';
+import type { TlsClientOptions, TlsServerOptions } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
-import {
-  RemotingClient,
-  RemotingServer,
-  type AddressFallback,
-  type RemotingClientOptions,
-  type RequestInterceptor,
-} from '@batonmq/remoting';
+import { RemotingClient, RemotingServer, type RemotingClientOptions, type RequestInterceptor } from '@batonmq/remoting';
+import type { AddressFallback } from '@batonmq/remoting/internals';
 import { controllerMetrics } from './metrics';
 import { isReadyLeader, type Consensus, type ConsensusFactory, type ConsensusStatus } from './consensus';
 import { internalAddressIn, type BrokerSet, type BrokerSets } from './core/broker-set';

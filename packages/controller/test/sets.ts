@@ -1,4 +1,5 @@
-import type { BrokerSet, LiveView } from '../src';
+import type { BrokerSet } from '../src/core/broker-set';
+import type { LiveView } from '../src/core/live-view';
 import { LOWEST_PRIORITY } from '../src/core/liveness-table';
 
 export const CLUSTER = 'DefaultCluster';

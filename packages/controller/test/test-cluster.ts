@@ -1,7 +1,9 @@
 import { FramedTransport, MemoryDisk, MemoryStorage } from '@batonmq/raft';
 import { World } from '@batonmq/simulator';
-import { Controller, raftConsensus, type RaftConsensus } from '../src';
-import type { BrokerSet, ControllerSettings } from '../src';
+import { Controller, raftConsensus } from '../src';
+import type { RaftConsensus } from '../src/raft/raft-consensus';
+import type { ControllerSettings } from '../src';
+import type { BrokerSet } from '../src/core/broker-set';
 import { FakeBroker } from './fake-broker';
 
 export const IDS = ['n0', 'n1', 'n2'];

@@ -1,5 +1,6 @@
 import { networkInterfaces } from 'node:os';
-import { nodeNetwork, resolveServers, silentLog, textOf } from '../src';
+import { nodeNetwork, silentLog, textOf } from '../src';
+import { resolveServers } from '../src/resolve';
 
 const hasIpv6 = Object.values(networkInterfaces()).some((list) => list?.some(({ address }) => address === '::1'));
 const network = nodeNetwork(silentLog);

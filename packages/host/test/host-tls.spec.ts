@@ -1,14 +1,8 @@
-import {
-  checkClientTls,
-  nodeHost,
-  nodeNetwork,
-  selfSigned,
-  silentLog,
-  type Connection,
-  type HostTlsServer,
-  type ListenAddress,
-  type NetworkOptions,
-} from '../src';
+import { nodeHost, nodeNetwork, silentLog, type Connection } from '../src';
+import { checkClientTls } from '../src/node/tls-support';
+import { selfSigned } from '../src/node/self-signed';
+import type { HostTlsServer, ListenAddress } from '../src/host';
+import type { NetworkOptions } from '../src/node/network';
 
 /** The response of an echo server with `tls: 'host'`; undefined if it closes the connection. */
 async function invoke(network: ReturnType<typeof nodeNetwork>, port: number, how: 'tls' | 'plain', text = 'ping') {

@@ -2,7 +2,8 @@
 import { cpSync, lstatSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { nodeHost, parentDirectory, silentLog } from '../src';
+import { nodeHost, silentLog } from '../src';
+import { parentDirectory } from '../src/path';
 import { descriptorLimit } from '../src/node/admission';
 import { retryWhileBusy } from '../src/node/retry-while-busy';
 

@@ -1,12 +1,4 @@
-export type { SupervisedAddresses } from './supervisor/listeners';
-export type { ChildCommand } from './supervisor/restarting-child';
-export { supervise, type SupervisedProgram } from './supervisor/supervise';
-export { siblingWorkers, type Siblings } from './workers/worker';
-export type { WorkerOptions } from './workers/worker-pool';
-export { loadProperties } from './read-properties';
-export { composeProgram, launch, type Composition, type Program, type Properties } from './launch';
+export { launch, type Composition, type Program, type Properties } from './launch';
 export { pinoLog } from './log/pino-log';
-export { readFlags, type Flags, type FlagsOutcome, type OwnFlag, type OwnFlags } from './read-flags';
-export { Health, type HealthCheck, type MonitoringOptions } from './monitoring/monitoring';
-export { requestStop } from './shutdown/stop-request';
-export { version } from './version';
+export type { Flags } from './read-flags';
+export type { HealthCheck } from './monitoring/monitoring';

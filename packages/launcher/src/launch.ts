@@ -1,16 +1,7 @@
-import { formatProperties, readConfig, readEnvironment, type AnySchema, type Defaults } from '@batonmq/config';
-import {
-  checkClientTls,
-  codeOf,
-  nodeHost,
-  nodeWatchdog,
-  silentLog,
-  startAll,
-  textOf,
-  type PassedSockets,
-  type Host,
-  type Lifecycle,
-} from '@batonmq/host';
+import { formatProperties, readConfig, readEnvironment, type AnySchema } from '@batonmq/config';
+import type { Defaults } from '@batonmq/config/internals';
+import { codeOf, nodeHost, silentLog, startAll, textOf, type Host, type Lifecycle } from '@batonmq/host';
+import { checkClientTls, nodeWatchdog, type PassedSockets } from '@batonmq/host/internals';
 import { surviveHangup } from './hangup';
 import { keepHeapHeadroom } from './heap-headroom';
 import { supervise, type SupervisedProgram } from './supervisor/supervise';

@@ -1,5 +1,6 @@
-import { ConfiguredTls, readNetworkConfig } from '@batonmq/config';
-import { nodeNetwork, splitAddresses, type Host, type Network, type PassedSockets } from '@batonmq/host';
+import { ConfiguredTls, readNetworkConfig } from '@batonmq/config/internals';
+import { nodeNetwork, type Host, type Network } from '@batonmq/host';
+import { splitAddresses, type PassedSockets } from '@batonmq/host/internals';
 import type { Properties } from './launch';
 
 export const tlsFor = (host: Host, { map, source, machine }: Properties): ConfiguredTls =>

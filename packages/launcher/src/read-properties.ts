@@ -7,12 +7,10 @@ import {
   networkConfig,
   readConfig,
   readEnvironment,
-  readValue,
   type AnySchema,
-  type Defaults,
-  type EnvironmentSettings,
   type KeySpec,
 } from '@batonmq/config';
+import { readValue, type Defaults, type EnvironmentSettings } from '@batonmq/config/internals';
 import type { Host } from '@batonmq/host';
 import type { Program, Properties } from './launch';
 import type { Flags } from './read-flags';

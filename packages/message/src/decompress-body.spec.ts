@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib';
-import { nodeCompression } from '@batonmq/host';
+import { nodeCompression } from '@batonmq/host/internals';
 import { decompressBody } from './decompress-body';
 
 const TEXT = 'hello hello hello hello hello hello';

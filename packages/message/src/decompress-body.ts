@@ -1,4 +1,5 @@
-import { runToCompletion, type Compression, type Steps } from '@batonmq/host';
+import type { Compression } from '@batonmq/host';
+import { runToCompletion, type Steps } from '@batonmq/host/internals';
 import { decompressLz4 } from './codecs/lz4';
 import { decompressZstd } from './codecs/zstd';
 

@@ -1,4 +1,4 @@
-import type { Steps } from '@batonmq/host';
+import type { Steps } from '@batonmq/host/internals';
 import { DecompressionQueue } from './decompression-queue';
 
 /** A queue whose steps take 2 ms each. `ticks` runs it until it is idle, and lists the steps of each tick. */

@@ -1,4 +1,5 @@
-import type { Clock, Steps, Timers } from '@batonmq/host';
+import type { Clock, Timers } from '@batonmq/host';
+import type { Steps } from '@batonmq/host/internals';
 import { MessageError } from './errors';
 
 /** No further step starts in a tick after this long. */

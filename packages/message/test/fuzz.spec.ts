@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
-import { nodeChecksums, nodeCompression, runToCompletion } from '@batonmq/host';
-import { fuzz, fuzzEffort } from '@batonmq/simulator';
+import { nodeChecksums, nodeCompression, runToCompletion } from '@batonmq/host/internals';
+import { fuzz, fuzzEffort } from '@batonmq/simulator/internals';
 import {
   SYS_FLAG,
   decodeMessage,
@@ -9,10 +9,10 @@ import {
   pair,
   parseOffsetMessageId,
   propertyOf,
-  splitRecord,
   withProperty,
   withoutProperty,
 } from '../src';
+import { splitRecord } from '../src/record/split-record';
 import { decompressLz4 } from '../src/codecs/lz4';
 import { decompressZstd } from '../src/codecs/zstd';
 import { oneRecord } from './one-record';

@@ -1,4 +1,4 @@
-import { nodeChecksums } from '@batonmq/host';
+import { nodeChecksums } from '@batonmq/host/internals';
 import { RecordEncoder, hostBytes } from '../src/record/encoder';
 import { parseIp } from '../src/record/ip';
 

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { nodeHost, nodeNetwork, selfSigned, silentLog, type HostTlsServer } from '@batonmq/host';
+import { nodeHost, nodeNetwork, silentLog } from '@batonmq/host';
+import { selfSigned, type HostTlsServer } from '@batonmq/host/internals';
 import { RemotingServer, RequestCode, ResponseCode } from '@batonmq/remoting';
 import { mqadmin } from './command-line';
 

@@ -1,1 +1,1 @@
-export { brokerProgram, program } from './program';
+export { program } from './program';

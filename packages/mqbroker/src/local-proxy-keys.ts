@@ -1,4 +1,5 @@
-import { accessConfig, type AccessConfig } from '@batonmq/config';
+import { accessConfig } from '@batonmq/config';
+import type { AccessConfig } from '@batonmq/config/internals';
 import { BatonError } from '@batonmq/host';
 
 /** The settings that an in-process proxy inherits from its broker. */

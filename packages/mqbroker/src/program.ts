@@ -1,4 +1,5 @@
-import { Broker, FallbackForwarder, catalogOf, fallbackAccess, keysOf, type Capability } from '@batonmq/broker';
+import { Broker, catalogOf, keysOf, type Capability } from '@batonmq/broker';
+import { FallbackForwarder, fallbackAccess } from '@batonmq/broker/internals';
 import { openS3, tieredStorage } from '@batonmq/broker-tiered';
 import { capabilities as standardCapabilities } from '@batonmq/capabilities';
 import {

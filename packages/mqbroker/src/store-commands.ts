@@ -1,13 +1,7 @@
 import { parseArgs } from 'node:util';
-import { checkpointMetadata, importMetadata, verifyStore } from '@batonmq/broker';
-import {
-  anyMachine,
-  loadConfigFile,
-  readConfig,
-  readEnvironment,
-  storeConfig,
-  type StoreConfig,
-} from '@batonmq/config';
+import { checkpointMetadata, importMetadata, verifyStore } from '@batonmq/broker/internals';
+import { anyMachine, loadConfigFile, readConfig, readEnvironment, storeConfig } from '@batonmq/config';
+import type { StoreConfig } from '@batonmq/config/internals';
 import { codeOf, nodeHost, silentLog, textOf, type Host } from '@batonmq/host';
 
 /** @returns the exit code */

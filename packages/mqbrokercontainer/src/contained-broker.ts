@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { IdentityFile } from '@batonmq/broker-ha';
+import { IdentityFile } from '@batonmq/broker-ha/internals';
 import {
   ConfigError,
   brokerAddresses,
@@ -10,12 +10,12 @@ import {
   storePaths,
   validateBroker,
   type BrokerConfig,
-  type MonitoringConfig,
-  type RemotingServerConfig,
 } from '@batonmq/config';
+import type { MonitoringConfig, RemotingServerConfig } from '@batonmq/config/internals';
 import { codeOf, startAll, textOf, type Host } from '@batonmq/host';
 import { isSafeToStop } from '@batonmq/admin-node';
-import { loadProperties, supervise, type HealthCheck } from '@batonmq/launcher';
+import type { HealthCheck } from '@batonmq/launcher';
+import { loadProperties, supervise } from '@batonmq/launcher/internals';
 import { program as mqbroker } from '@batonmq/mqbroker';
 import type { Claims } from './conflicts';
 import { ContainerError } from './errors';

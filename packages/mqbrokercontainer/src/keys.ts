@@ -1,18 +1,6 @@
 import { delimiter, resolve } from 'node:path';
-import {
-  asAddressList,
-  flag,
-  int,
-  long,
-  optionalText,
-  part,
-  namesrvConfig,
-  schema,
-  text,
-  type AccessConfig,
-  type RemotingServerConfig,
-  type ValuesOf,
-} from '@batonmq/config';
+import { flag, int, long, optionalText, part, namesrvConfig, schema, text, type ValuesOf } from '@batonmq/config';
+import { asAddressList, type AccessConfig, type RemotingServerConfig } from '@batonmq/config/internals';
 
 const perBroker = { accepted: 'no effect', reason: 'each broker finds the name servers by its own keys' } as const;
 

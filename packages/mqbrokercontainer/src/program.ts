@@ -1,4 +1,4 @@
-import { NodeAccess } from '@batonmq/auth';
+import { NodeAccess } from '@batonmq/auth/internals';
 import {
   accessConfig,
   monitoringConfig,
@@ -7,7 +7,8 @@ import {
   remotingServerConfig,
 } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
-import type { Composition, MonitoringOptions, Program, Properties } from '@batonmq/launcher';
+import type { Composition, Program, Properties } from '@batonmq/launcher';
+import type { MonitoringOptions } from '@batonmq/launcher/internals';
 import { RemotingServer } from '@batonmq/remoting';
 import { BrokerContainer } from './broker-container';
 import { KILL_AFTER_MS, monitoringPorts } from './contained-broker';

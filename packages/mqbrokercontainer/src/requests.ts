@@ -1,6 +1,8 @@
 import { dirname } from 'node:path';
-import { LiveConfig, remotingServerConfig } from '@batonmq/config';
-import { codeOf, splitAddresses, textOf, type Host } from '@batonmq/host';
+import { remotingServerConfig } from '@batonmq/config';
+import { LiveConfig } from '@batonmq/config/internals';
+import { codeOf, textOf, type Host } from '@batonmq/host';
+import { splitAddresses } from '@batonmq/host/internals';
 import { Requests, standardRequests } from '@batonmq/protocol';
 import { RequestRouter, ResponseCode, writeJson, type Peer, type Response } from '@batonmq/remoting';
 import type { BrokerContainer } from './broker-container';

@@ -1,18 +1,17 @@
-import { NodeAccess } from '@batonmq/auth';
+import { NodeAccess } from '@batonmq/auth/internals';
 import {
   accessConfig,
   controllerConfig,
-  controllerPeers,
-  defaultOf,
   readConfig,
   remotingClientConfig,
   remotingServerConfig,
-  type ControllerPeers,
 } from '@batonmq/config';
+import { controllerPeers, defaultOf, type ControllerPeers } from '@batonmq/config/internals';
 import { Controller, raftConsensus } from '@batonmq/controller';
 import type { Host } from '@batonmq/host';
 import { isSafeToStop } from '@batonmq/admin-node';
-import type { Composition, Program, Properties, MonitoringOptions } from '@batonmq/launcher';
+import type { Composition, Program, Properties } from '@batonmq/launcher';
+import type { MonitoringOptions } from '@batonmq/launcher/internals';
 import { loadEtcd } from './load-etcd';
 
 /**

@@ -1,15 +1,8 @@
 import { Directory, userRequests } from '@batonmq/auth';
 import { anyMachine, parseProperties } from '@batonmq/config';
 import { freePorts, nodeHost, silentLog, startAll } from '@batonmq/host';
-import {
-  RemotingClient,
-  RemotingServer,
-  RequestCode,
-  RequestSigner,
-  signWith,
-  writeJson,
-  type Credentials,
-} from '@batonmq/remoting';
+import { RemotingClient, RemotingServer, RequestCode, signWith, writeJson, type Credentials } from '@batonmq/remoting';
+import { RequestSigner } from '@batonmq/remoting/internals';
 import { program } from './program';
 
 const host = nodeHost(silentLog);

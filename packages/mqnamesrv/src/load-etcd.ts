@@ -1,6 +1,6 @@
 import type * as etcd from '@batonmq/controller-etcd';
-import { missingPeer } from '@batonmq/host';
-import { version } from '@batonmq/launcher';
+import { missingPeer } from '@batonmq/host/internals';
+import { version } from '@batonmq/launcher/internals';
 
 /** Loads the optional peer. @throws BatonError PACKAGE_MISSING */
 export function loadEtcd(): typeof etcd {

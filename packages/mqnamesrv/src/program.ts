@@ -1,14 +1,13 @@
-import { NodeAccess } from '@batonmq/auth';
+import { NodeAccess } from '@batonmq/auth/internals';
 import {
   accessConfig,
   controllerConfig,
-  controllerPeers,
-  defaultOf,
   namesrvConfig,
   readConfig,
   remotingClientConfig,
   remotingServerConfig,
 } from '@batonmq/config';
+import { controllerPeers, defaultOf } from '@batonmq/config/internals';
 import { Controller, raftConsensus } from '@batonmq/controller';
 import type { Host, Lifecycle } from '@batonmq/host';
 import { isSafeToStop } from '@batonmq/admin-node';

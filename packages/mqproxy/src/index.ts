@@ -1,2 +1,2 @@
-export { NodeProxy, composeProxy } from '@batonmq/proxy-node';
+export { NodeProxy } from '@batonmq/proxy-node';
 export { program } from './program';

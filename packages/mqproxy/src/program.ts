@@ -1,7 +1,8 @@
 import { catalogOf } from '@batonmq/broker';
 import { capabilities } from '@batonmq/capabilities';
 import { ConfigError, readConfig } from '@batonmq/config';
-import { siblingWorkers, type Flags, type Program, type Properties, type WorkerOptions } from '@batonmq/launcher';
+import type { Flags, Program, Properties } from '@batonmq/launcher';
+import { siblingWorkers, type WorkerOptions } from '@batonmq/launcher/internals';
 import { composeProxy, defaultProxyFile, proxySchemas, rejectLocalWorkers } from '@batonmq/proxy-node';
 
 /**

@@ -1,14 +1,10 @@
-import type { Host, Steps } from '@batonmq/host';
-import { NO_TOPICS, Requests } from '@batonmq/protocol';
-import {
-  RequestRejected,
-  ResponseCode,
-  type Incoming,
-  type RequestHeader,
-  type RequestRouter,
-  type Response,
-} from '@batonmq/remoting';
-import { sameVersion, toVersion } from '@batonmq/message';
+import type { Host } from '@batonmq/host';
+import type { Steps } from '@batonmq/host/internals';
+import { Requests } from '@batonmq/protocol';
+import { NO_TOPICS } from '@batonmq/protocol/internals';
+import { RequestRejected, ResponseCode, type Incoming, type RequestRouter, type Response } from '@batonmq/remoting';
+import type { RequestHeader } from '@batonmq/remoting/internals';
+import { sameVersion, toVersion } from '@batonmq/message/internals';
 import type { AwaitedMasters } from './awaited-masters';
 import { callerOf } from './caller';
 import { ORDER_TOPIC_CONFIG, type KvConfig } from './kv-config';

@@ -1,4 +1,5 @@
-import { parentDirectory, type Files } from '@batonmq/host';
+import type { Files } from '@batonmq/host';
+import { parentDirectory } from '@batonmq/host/internals';
 import { readJson, writeJson } from '@batonmq/remoting';
 import { NamesrvError } from './errors';
 

@@ -1,4 +1,5 @@
-import { textOf, TaskScheduler, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
+import { textOf, type Cancel, type Host, type Lifecycle } from '@batonmq/host';
+import { TaskScheduler } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import { Requests, standardRequests } from '@batonmq/protocol';
 import {

@@ -1,13 +1,9 @@
-import { formatProperties, parseProperties, type LiveUpdate } from '@batonmq/config';
+import { formatProperties, parseProperties } from '@batonmq/config';
+import type { LiveUpdate } from '@batonmq/config/internals';
 import { codeOf, textOf } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import {
-  RequestRejected,
-  ResponseCode,
-  type RequestHeader,
-  type RequestRouter,
-  type Response,
-} from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
+import type { RequestHeader } from '@batonmq/remoting/internals';
 import { ORDER_TOPIC_CONFIG, type KvConfig } from './kv-config';
 import type { RouteCache } from './route-cache';
 import type { RuntimeConfig } from './runtime-config';

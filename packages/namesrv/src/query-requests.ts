@@ -1,6 +1,7 @@
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import { ResponseCode, type RequestHeader, type RequestRouter, type Response } from '@batonmq/remoting';
+import { ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
+import type { RequestHeader } from '@batonmq/remoting/internals';
 import { ORDER_TOPIC_CONFIG, type KvConfig } from './kv-config';
 import { routeBody, type RouteView } from './route-responses';
 import type { RouteCache } from './route-cache';

@@ -1,5 +1,5 @@
 import { deflateSync } from 'node:zlib';
-import { nodeCompression, runToCompletion } from '@batonmq/host';
+import { nodeCompression, runToCompletion } from '@batonmq/host/internals';
 import { readRegistrationBody, type BodyForm } from './registration-body';
 
 const form = { compressed: false, version: 479, wallMs: 99 };

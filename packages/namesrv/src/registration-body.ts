@@ -1,6 +1,8 @@
-import type { Compression, Steps } from '@batonmq/host';
-import { MAX_SYNC_JSON_BYTES, memberNames, readJson } from '@batonmq/remoting';
-import { toVersion } from '@batonmq/message';
+import type { Compression } from '@batonmq/host';
+import type { Steps } from '@batonmq/host/internals';
+import { readJson } from '@batonmq/remoting';
+import { MAX_SYNC_JSON_BYTES, memberNames } from '@batonmq/remoting/internals';
+import { toVersion } from '@batonmq/message/internals';
 import { NamesrvError } from './errors';
 import type { TopicMapping, TopicRegistration, TopicTableRegistration } from './registration';
 

@@ -1,4 +1,4 @@
-import type { Steps, TaskScheduler } from '@batonmq/host';
+import type { Steps, TaskScheduler } from '@batonmq/host/internals';
 import type { Response } from '@batonmq/remoting';
 
 type MaybeAsyncResponse = Response | Promise<Response>;

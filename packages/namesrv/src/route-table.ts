@@ -1,6 +1,6 @@
-import { type DataVersion, sameVersion } from '@batonmq/message';
-import { NO_TOPICS } from '@batonmq/protocol';
-import { runToCompletion, type Steps } from '@batonmq/host';
+import { type DataVersion, sameVersion } from '@batonmq/message/internals';
+import { NO_TOPICS } from '@batonmq/protocol/internals';
+import { runToCompletion, type Steps } from '@batonmq/host/internals';
 import { BrokerGroup, type RegisteredBroker } from './broker-group';
 import { isSameBroker, type Caller } from './caller';
 import {

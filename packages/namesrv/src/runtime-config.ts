@@ -1,12 +1,7 @@
-import {
-  LiveConfig,
-  defaultsOf,
-  namesrvConfig,
-  remotingServerConfig,
-  type NamesrvConfig,
-  type RemotingServerConfig,
-} from '@batonmq/config';
-import { splitAddresses as splitItems, type Host } from '@batonmq/host';
+import { defaultsOf, namesrvConfig, remotingServerConfig, type NamesrvConfig } from '@batonmq/config';
+import { LiveConfig, type RemotingServerConfig } from '@batonmq/config/internals';
+import type { Host } from '@batonmq/host';
+import { splitAddresses as splitItems } from '@batonmq/host/internals';
 
 /** The keys of RocketMQ's NamesrvConfig and NettyServerConfig. */
 export type NameServerConfig = NamesrvConfig & RemotingServerConfig;

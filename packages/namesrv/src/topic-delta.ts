@@ -1,5 +1,5 @@
-import { NO_TOPICS } from '@batonmq/protocol';
-import type { Steps } from '@batonmq/host';
+import { NO_TOPICS } from '@batonmq/protocol/internals';
+import type { Steps } from '@batonmq/host/internals';
 import type { BrokerGroup } from './broker-group';
 import type { TopicDelta, TopicTableRegistration } from './registration';
 import { inSteps, type TopicTable } from './topic-table';

@@ -1,5 +1,6 @@
-import { internalAddressOf, type BrokerData } from '@batonmq/protocol';
-import { ResponseCode, bodyOfFragments, type Response } from '@batonmq/remoting';
+import { internalAddressOf, type BrokerData } from '@batonmq/protocol/internals';
+import { ResponseCode, type Response } from '@batonmq/remoting';
+import { bodyOfFragments } from '@batonmq/remoting/internals';
 import type { Timers } from '@batonmq/host';
 import type { RouteTable } from './route-table';
 

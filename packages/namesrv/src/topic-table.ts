@@ -1,5 +1,5 @@
-import { type DataVersion, sameVersion } from '@batonmq/message';
-import type { Steps } from '@batonmq/host';
+import { type DataVersion, sameVersion } from '@batonmq/message/internals';
+import type { Steps } from '@batonmq/host/internals';
 import { type BrokerGroup } from './broker-group';
 import { PERM_READ, PERM_WRITE, type TopicRegistration } from './registration';
 

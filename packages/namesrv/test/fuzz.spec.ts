@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Mutator, World, fuzz, fuzzEffort } from '@batonmq/simulator';
-import { TaskScheduler, runToCompletion } from '@batonmq/host';
+import { World } from '@batonmq/simulator';
+import { Mutator, fuzz, fuzzEffort } from '@batonmq/simulator/internals';
+import { TaskScheduler, runToCompletion } from '@batonmq/host/internals';
 import { RequestRouter, decodeFrame, type Peer } from '@batonmq/remoting';
 import { AwaitedMasters } from '../src/awaited-masters';
 import { handleBrokerRequests } from '../src/broker-requests';

@@ -1,5 +1,6 @@
-import { nodeCompression, runToCompletion, type Steps } from '@batonmq/host';
-import { NO_TOPICS, Requests } from '@batonmq/protocol';
+import { nodeCompression, runToCompletion, type Steps } from '@batonmq/host/internals';
+import { Requests } from '@batonmq/protocol';
+import { NO_TOPICS } from '@batonmq/protocol/internals';
 import { RemotingClient, RequestCode, readJson, writeJson } from '@batonmq/remoting';
 import { World } from '@batonmq/simulator';
 import { NameServer } from '../src';

@@ -1,4 +1,4 @@
-import { runToCompletion } from '@batonmq/host';
+import { runToCompletion } from '@batonmq/host/internals';
 import { readJson } from '@batonmq/remoting';
 import type { Registration } from '../src/registration';
 import { routeBody } from '../src/route-responses';

@@ -1,5 +1,6 @@
 import type { Host } from '@batonmq/host';
-import { TimeSlicer, histogramSeries, labelText, scalarSeries, type Metric, type Labels } from '@batonmq/metrics';
+import type { Metric, Labels } from '@batonmq/metrics';
+import { TimeSlicer, histogramSeries, labelText, scalarSeries } from '@batonmq/metrics/internals';
 import { emptyResource } from '@opentelemetry/resources';
 import {
   AggregationTemporality,

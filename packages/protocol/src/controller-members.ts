@@ -1,4 +1,4 @@
-import { splitAddresses } from '@batonmq/host';
+import { splitAddresses } from '@batonmq/host/internals';
 
 /** A member of the controllers' Raft group. */
 export interface ControllerMember {

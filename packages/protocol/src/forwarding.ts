@@ -1,5 +1,6 @@
 import type { Random } from '@batonmq/host';
-import { flag, header, int32, optional, sentAs, text } from '@batonmq/remoting';
+import { flag, header, int32, optional, text } from '@batonmq/remoting';
+import { sentAs } from '@batonmq/remoting/internals';
 import { standardRequests } from './catalog';
 
 /**

@@ -1,5 +1,6 @@
 import { parseAddress, type Timers } from '@batonmq/host';
-import { AddressFallback, decodeReply, type FallbackSource, type Sign } from '@batonmq/remoting';
+import { decodeReply, type Sign } from '@batonmq/remoting';
+import { AddressFallback, type FallbackSource } from '@batonmq/remoting/internals';
 import { standardRequests } from './catalog';
 import { GetBrokerConfig } from './requests';
 

@@ -1,5 +1,6 @@
-import type { UntrustedOffset } from '@batonmq/message';
-import { type Field, flag, header, int64, sentAs } from '@batonmq/remoting';
+import type { UntrustedOffset } from '@batonmq/message/internals';
+import { type Field, flag, header, int64 } from '@batonmq/remoting';
+import { sentAs } from '@batonmq/remoting/internals';
 
 /** `logical: false` addresses a physical queue of a static topic. @source TopicRequestHeader */
 export const StaticTopicHeader = header('static topic', { logical: sentAs('lo', flag(true)) });

@@ -1,16 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RequestCode, commandOf, decodeFrame, int32, orElse, relayedRequest, sentAs, text } from '@batonmq/remoting';
-import {
-  ForwardingHeader,
-  Requests,
-  defineRequest,
-  ifNamed,
-  onTopic,
-  remainingPollTime,
-  requestCatalog,
-  standardRequests,
-} from '../src';
+import { RequestCode, decodeFrame, int32, orElse, text } from '@batonmq/remoting';
+import { commandOf, relayedRequest, sentAs } from '@batonmq/remoting/internals';
+import { Requests, defineRequest, onTopic, requestCatalog, standardRequests } from '../src';
+import { ForwardingHeader } from '../src/forwarding';
+import { ifNamed } from '../src/permissions';
+import { remainingPollTime } from '../src/long-poll';
 
 const json = (source: string) => ({ body: Buffer.from(source) });
 

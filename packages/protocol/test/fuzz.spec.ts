@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fuzz, fuzzEffort } from '@batonmq/simulator';
+import { fuzz, fuzzEffort } from '@batonmq/simulator/internals';
 import { decodeMessages } from '@batonmq/message';
 import { FrameReader, decodeFrame, readJson, type RemotingCommand } from '@batonmq/remoting';
 import { standardRequests } from '../src/catalog';

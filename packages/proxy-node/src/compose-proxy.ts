@@ -1,7 +1,9 @@
-import { choice, int, optionalText, readConfig, readValue, schema, type Defaults } from '@batonmq/config';
+import { choice, int, optionalText, readConfig, schema } from '@batonmq/config';
+import { readValue, type Defaults } from '@batonmq/config/internals';
 import { BatonError, type Files, type Host } from '@batonmq/host';
 import type { Composition, Properties } from '@batonmq/launcher';
-import { proxyConfig, unusedProxyConfig, type ProxyOptions } from '@batonmq/proxy';
+import { proxyConfig, type ProxyOptions } from '@batonmq/proxy';
+import { unusedProxyConfig } from '@batonmq/proxy/internals';
 import { NodeProxy } from './node-proxy';
 
 const modeKeys = schema('proxy mode', {

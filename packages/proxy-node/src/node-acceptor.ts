@@ -1,5 +1,6 @@
 import { Duplex } from 'node:stream';
-import { NodeNetwork, type Connection, type Host, type ListenAddress, type Listener } from '@batonmq/host';
+import type { Connection, Host, Listener } from '@batonmq/host';
+import { NodeNetwork, type ListenAddress } from '@batonmq/host/internals';
 
 /** Accepts connections for the gRPC server and terminates TLS: the sockets that it provides carry plaintext. */
 export interface Acceptor {

@@ -1,7 +1,10 @@
-import { ConfiguredTls, networkConfig, readConfig } from '@batonmq/config';
-import { BatonError, textOf, type Host, type Lifecycle, type TlsServerOptions } from '@batonmq/host';
+import { networkConfig, readConfig } from '@batonmq/config';
+import { ConfiguredTls } from '@batonmq/config/internals';
+import { BatonError, textOf, type Host, type Lifecycle } from '@batonmq/host';
+import type { TlsServerOptions } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
-import { CallLatencies, Proxy, proxyMetrics, type ProxyOptions, type ProxySettings } from '@batonmq/proxy';
+import { Proxy, type ProxyOptions, type ProxySettings } from '@batonmq/proxy';
+import { CallLatencies, proxyMetrics } from '@batonmq/proxy/internals';
 import { GrpcServer } from './grpc/grpc-server';
 import { nodeAcceptor, nodeNetworkOf } from './node-acceptor';
 

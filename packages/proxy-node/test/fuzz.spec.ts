@@ -1,4 +1,4 @@
-import { fuzz, fuzzEffort } from '@batonmq/simulator';
+import { fuzz, fuzzEffort } from '@batonmq/simulator/internals';
 import { MessageReader, frame } from '../src/grpc/framing';
 
 const effort = fuzzEffort(process, 4000);

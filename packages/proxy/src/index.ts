@@ -1,12 +1,5 @@
-export { Messaging } from './messaging';
-export { CallLatencies } from './grpc/call-latencies';
-export { proxyMetrics } from './metrics';
-export { RemotingPort } from './remoting-port/remoting-port';
-export type { Call } from './call';
-export type { SiblingProxies } from './operators/siblings';
 export { Proxy, type ProxyOptions } from './proxy';
-export { proxyConfig, unusedProxyConfig, type ProxySettings } from './settings';
-export { StatusError, type StatusName } from './errors';
+export { proxyConfig, type ProxySettings } from './settings';
 export {
   GrpcStatus,
   type GrpcCall,
@@ -15,4 +8,4 @@ export {
   type GrpcStream,
   type GrpcTransport,
 } from './grpc/transport';
-export { messagingService, type MethodDefinition } from './grpc/service';
+export { messagingService } from './grpc/service';

@@ -1,7 +1,9 @@
 import { NameServers } from '@batonmq/cluster-client';
 import type { Host, Lifecycle } from '@batonmq/host';
-import { Requests, internalAddressFallback, standardRequests, type RequestCatalog } from '@batonmq/protocol';
-import { MemoryBudget, RemotingClient, signAsNode, type LocalServer } from '@batonmq/remoting';
+import { Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
+import { internalAddressFallback } from '@batonmq/protocol/internals';
+import { RemotingClient } from '@batonmq/remoting';
+import { MemoryBudget, signAsNode, type LocalServer } from '@batonmq/remoting/internals';
 import type { ClientAuthenticator } from './access/client-authenticator';
 import { CallAuthorizer } from './access/call-authorizer';
 import { ownCredentials } from './access/own-credentials';

@@ -1,4 +1,5 @@
-import { isSystemTopic, liteTopicProblem } from '@batonmq/message';
+import { isSystemTopic } from '@batonmq/message';
+import { liteTopicProblem } from '@batonmq/message/internals';
 import { StatusError, type StatusName } from './errors';
 import type { Resource } from './proto/messaging.gen';
 

@@ -1,6 +1,6 @@
 import type { RequestCatalog } from '@batonmq/protocol';
 import type { Host, Lifecycle } from '@batonmq/host';
-import type { LocalServer } from '@batonmq/remoting';
+import type { LocalServer } from '@batonmq/remoting/internals';
 import { CallLatencies } from './grpc/call-latencies';
 import { AdmissionControl } from './grpc/admission-control';
 import { streaming, telemetry, unary } from './grpc/handlers';

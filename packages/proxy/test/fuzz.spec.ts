@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defaultsOf } from '@batonmq/config';
 import { RemotingServer, RequestCode, ResponseCode, writeJson } from '@batonmq/remoting';
-import { Mutator, World, fuzzEffort } from '@batonmq/simulator';
+import { World } from '@batonmq/simulator';
+import { Mutator, fuzzEffort } from '@batonmq/simulator/internals';
 import { Proxy, messagingService, proxyConfig, type GrpcMethod, type ProxySettings } from '../src';
 import { FakeCall, FakeTransport } from './fake-transport';
 

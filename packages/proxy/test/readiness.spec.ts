@@ -1,5 +1,6 @@
 import { defaultsOf } from '@batonmq/config';
-import { Messaging, proxyConfig } from '../src';
+import { proxyConfig } from '../src';
+import { Messaging } from '../src/messaging';
 import { FakeCluster } from './fake-cluster';
 
 it('a proxy is ready while it knows a master, even before the first client request', async () => {

@@ -1,5 +1,5 @@
 import { defaultsOf } from '@batonmq/config';
-import { MemoryBudget } from '@batonmq/remoting';
+import { MemoryBudget } from '@batonmq/remoting/internals';
 import { World } from '@batonmq/simulator';
 import type { Call } from '../src/call';
 import { Sessions } from '../src/clients/sessions';

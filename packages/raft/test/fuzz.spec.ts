@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Mutator, World, fuzz, fuzzEffort } from '@batonmq/simulator';
+import { World } from '@batonmq/simulator';
+import { Mutator, fuzz, fuzzEffort } from '@batonmq/simulator/internals';
 import { RSocketTransport } from '../src/index';
 import { decodeBatch, decodeHello } from '../src/proto/codec';
 

@@ -1,13 +1,13 @@
 import { type Connection } from '@batonmq/host';
 import { encodeFrame } from './frame';
 import {
-  InputBudget,
   RemotingClient,
   RemotingServer,
   RequestRejected,
   type ProtocolDetector,
   type RemotingServerOptions,
 } from './index';
+import { InputBudget } from './input-budget';
 import { RawClient, hostWithManualClock } from '../test/raw-client';
 
 const SLOW = 60_000;

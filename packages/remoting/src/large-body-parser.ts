@@ -1,4 +1,5 @@
-import { TaskScheduler, type Timers } from '@batonmq/host';
+import type { Timers } from '@batonmq/host';
+import { TaskScheduler } from '@batonmq/host/internals';
 import type { RemotingCommand } from './command';
 import { RequestRejected } from './errors';
 import { MAX_SYNC_JSON_BYTES, looksLikeJson, preparseJson } from './json';

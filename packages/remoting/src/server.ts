@@ -1,12 +1,5 @@
-import {
-  textOf,
-  type Cancel,
-  type Connection,
-  type Host,
-  type Lifecycle,
-  type ListenAddress,
-  type Listener,
-} from '@batonmq/host';
+import { textOf, type Cancel, type Connection, type Host, type Lifecycle, type Listener } from '@batonmq/host';
+import type { ListenAddress } from '@batonmq/host/internals';
 import { RemotingError } from './errors';
 import { InputBudget } from './input-budget';
 import { LargeBodyParser } from './large-body-parser';

@@ -1,4 +1,4 @@
-import { nodeChecksums } from '@batonmq/host';
+import { nodeChecksums } from '@batonmq/host/internals';
 import type { ExtFields, RemotingCommand } from './command';
 import { commandOf } from './relay';
 import { RequestSigner, type Credentials } from './signature';

@@ -1,5 +1,6 @@
 import { nodeHost, silentLog, type Connection, type Host } from '@batonmq/host';
-import { FrameReader, encodeFrame, type OutgoingFrame, type RemotingCommand } from '../src';
+import { FrameReader, encodeFrame, type RemotingCommand } from '../src';
+import type { OutgoingFrame } from '../src/frame';
 
 /** A real network with manually triggered timers and a manual clock. */
 export function hostWithManualClock() {

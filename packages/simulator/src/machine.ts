@@ -1,4 +1,5 @@
-import { nodeChecksums, nodeCipher, nodeCompression, type Checksums, type Compression, type Host } from '@batonmq/host';
+import type { Checksums, Compression, Host } from '@batonmq/host';
+import { nodeChecksums, nodeCipher, nodeCompression } from '@batonmq/host/internals';
 import { SimDisk } from './disk/disk';
 import { SimFiles } from './disk/files';
 import type { EventLoop } from './loop/event-loop';

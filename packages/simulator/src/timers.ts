@@ -1,4 +1,5 @@
-import { repeating, type Cancel, type Logger, type Timers } from '@batonmq/host';
+import type { Cancel, Logger, Timers } from '@batonmq/host';
+import { repeating } from '@batonmq/host/internals';
 import type { EventLoop } from './loop/event-loop';
 import type { SimProcess } from './process';
 

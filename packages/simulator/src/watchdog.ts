@@ -1,12 +1,5 @@
-import {
-  WatchdogLoop,
-  TICK_MS,
-  diskProbe,
-  type Files,
-  type Host,
-  type Watchdog,
-  type WatchdogOptions,
-} from '@batonmq/host';
+import type { Files, Host } from '@batonmq/host';
+import { WatchdogLoop, TICK_MS, diskProbe, type Watchdog, type WatchdogOptions } from '@batonmq/host/internals';
 import type { SimProcess } from './process';
 
 /** The Host subset available to the watchdog thread. */

@@ -1,4 +1,5 @@
-import { nodeScheduler, type Checksums, type Compression, type Random, type Scheduler } from '@batonmq/host';
+import type { Checksums, Compression, Random } from '@batonmq/host';
+import { nodeScheduler, type Scheduler } from '@batonmq/host/internals';
 import { EventLoop } from './loop/event-loop';
 import { SimMachine, type MachineOptions } from './machine';
 import { Wire, type NetworkFaults } from './net/wire';

@@ -1,6 +1,7 @@
 // Counts the work per replicated message in a simulated cluster, so the results do not depend on the machine.
 import { Producer } from '@batonmq/client';
-import { nodeChecksums, type Connection, type Host } from '@batonmq/host';
+import type { Connection, Host } from '@batonmq/host';
+import { nodeChecksums } from '@batonmq/host/internals';
 import { SimulatedCluster } from '../src';
 
 const KIB = 1024;

@@ -6,7 +6,8 @@ import { numberAt } from '../pull-load.mjs';
 import { Connection } from './connection.mjs';
 
 const require = createRequire(import.meta.url);
-const { Requests, encodeBatchAcks } = require('@batonmq/protocol');
+const { Requests } = require('@batonmq/protocol');
+const { encodeBatchAcks } = require('@batonmq/protocol/internals');
 const { RequestCode, ResponseCode } = require('@batonmq/remoting');
 
 export const QUEUES = 8;
@@ -153,7 +154,7 @@ function ackOf(fields) {
   const [retry, , startOffset] = startOffsetInfo.split(' ');
   const offsets = msgOffsetInfo.split(' ')[2].split(',').map(Number);
   return {
-    retry: /** @type {import('@batonmq/protocol').RetryMark} */ (retry),
+    retry: /** @type {import('@batonmq/protocol/internals').RetryMark} */ (retry),
     startOffset: Number(startOffset),
     reviveQueueId: reviveQid,
     popTime,

@@ -1,4 +1,4 @@
-import type { BrokerSet } from '@batonmq/controller';
+import type { BrokerSet } from '@batonmq/controller/internals';
 import { BROKER_NAME, type SimulatedCluster } from '@batonmq/testing';
 import type { History } from '../history';
 import type { Check } from './check';

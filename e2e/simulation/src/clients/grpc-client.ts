@@ -1,5 +1,6 @@
 import type { Host } from '@batonmq/host';
-import { messagingService, type Messaging } from '@batonmq/proxy';
+import { messagingService } from '@batonmq/proxy';
+import type { Messaging } from '@batonmq/proxy/internals';
 import type { Credentials } from '@batonmq/remoting';
 
 export const GRPC_OK = 20000;

@@ -1,4 +1,5 @@
-import { MAGIC_V1, OP_TOPIC, RETRY_PREFIX, type ReceivedMessage } from '@batonmq/message';
+import { RETRY_PREFIX, type ReceivedMessage } from '@batonmq/message';
+import { MAGIC_V1, OP_TOPIC } from '@batonmq/message/internals';
 import { RequestCode } from '@batonmq/remoting';
 import { BROKER_NAME } from '@batonmq/testing';
 import type { WorkloadContext } from '../scenario/workload-context';

@@ -1,5 +1,6 @@
 import { decodeMessages, type ReceivedMessage } from '@batonmq/message';
-import { Requests, markedTopic, parsePopHandle, withHandles, type PopHandle } from '@batonmq/protocol';
+import { Requests, parsePopHandle, withHandles, type PopHandle } from '@batonmq/protocol';
+import { markedTopic } from '@batonmq/protocol/internals';
 import { RequestCode } from '@batonmq/remoting';
 import { BROKER_NAME } from '@batonmq/testing';
 import { consumeByPull, type Subscription } from './pull-consumer';

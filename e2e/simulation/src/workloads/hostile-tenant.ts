@@ -1,11 +1,5 @@
-import {
-  HALF_TOPIC,
-  SCHEDULE_TOPIC,
-  TIMER_TOPIC,
-  TRANS_CHECK_MAX_TIME_TOPIC,
-  decodeMessages,
-  type ReceivedMessage,
-} from '@batonmq/message';
+import { decodeMessages, type ReceivedMessage } from '@batonmq/message';
+import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC } from '@batonmq/message/internals';
 import { RequestCode } from '@batonmq/remoting';
 import { FORGED, INTRUDER, Intruder, targetOf, type Target } from '../clients/intruder';
 import { consumeByPop } from '../clients/pop-consumer';

@@ -1,6 +1,7 @@
 import { defaultsOf } from '@batonmq/config';
 import { DLQ_PREFIX } from '@batonmq/message';
-import { Messaging, proxyConfig, type ProxySettings } from '@batonmq/proxy';
+import { proxyConfig, type ProxySettings } from '@batonmq/proxy';
+import { Messaging } from '@batonmq/proxy/internals';
 import { BROKER_NAME } from '@batonmq/testing';
 import { GRPC_OK, callProxy, type GrpcResponse } from '../clients/grpc-client';
 import { TestTopic } from '../clients/test-topic';

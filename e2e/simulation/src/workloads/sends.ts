@@ -1,4 +1,5 @@
-import { LMQ_PREFIX, encodeBatch } from '@batonmq/message';
+import { encodeBatch } from '@batonmq/message';
+import { LMQ_PREFIX } from '@batonmq/message/internals';
 import { consumeByPullOrPop } from '../clients/pop-consumer';
 import { pullQueue } from '../clients/pull-consumer';
 import { TestTopic } from '../clients/test-topic';

@@ -1,5 +1,6 @@
 import { decodeFrame, encodeFrame, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
-import { Mutator, Prng } from '@batonmq/simulator';
+import { Prng } from '@batonmq/simulator';
+import { Mutator } from '@batonmq/simulator/internals';
 
 /** Edge-case values for header fields. */
 const VALUES = [

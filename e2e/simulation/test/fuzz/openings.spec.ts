@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodeNetwork, silentLog, type Connection } from '@batonmq/host';
-import { Mutator, fuzzEffort } from '@batonmq/simulator';
+import { Mutator, fuzzEffort } from '@batonmq/simulator/internals';
 
 /**
  * Fuzzes a real listener with mutated PROXY headers and Node.js TLS handshakes (data/openings.txt: name, hex bytes).

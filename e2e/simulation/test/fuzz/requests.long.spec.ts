@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { Producer } from '@batonmq/client';
 import type { Connection } from '@batonmq/host';
 import { FrameReader, RequestCode, ResponseCode, decodeFrame } from '@batonmq/remoting';
-import { fuzzEffort } from '@batonmq/simulator';
+import { fuzzEffort } from '@batonmq/simulator/internals';
 import { SimulatedCluster } from '@batonmq/testing';
 import { allowErrorLogs } from '../error-logs';
 import { createProxy } from '../proxied/proxied-run';

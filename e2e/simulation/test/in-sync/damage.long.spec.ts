@@ -1,4 +1,5 @@
-import { Broker, verifyStore } from '@batonmq/broker';
+import { Broker } from '@batonmq/broker';
+import { verifyStore } from '@batonmq/broker/internals';
 import type { Files } from '@batonmq/host';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { allowErrorLogs } from '../error-logs';

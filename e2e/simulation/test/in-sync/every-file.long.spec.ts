@@ -1,4 +1,5 @@
-import { decodeMessages, javaHash } from '@batonmq/message';
+import { decodeMessages } from '@batonmq/message';
+import { javaHash } from '@batonmq/message/internals';
 import { RequestCode } from '@batonmq/remoting';
 import { Prng } from '@batonmq/simulator';
 import { DAMAGES, DAMAGE_LOGS, FILE_KINDS, damageFile, filesByKind } from '../../src/faults/damage';

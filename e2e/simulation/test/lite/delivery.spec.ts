@@ -1,5 +1,6 @@
 import { SuspendError } from '@batonmq/client';
-import { Requests, poppedLiteMessages } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import { poppedLiteMessages } from '@batonmq/protocol/internals';
 import { RemotingClient, type OutgoingRequest } from '@batonmq/remoting';
 import { EXCLUSIVE, PARENT, liteFixture, never, numbers } from './fixture';
 

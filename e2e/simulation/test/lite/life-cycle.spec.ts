@@ -1,4 +1,5 @@
-import { encodeBatch, liteQueueName, pair } from '@batonmq/message';
+import { encodeBatch, pair } from '@batonmq/message';
+import { liteQueueName } from '@batonmq/message/internals';
 import { prometheusText } from '@batonmq/metrics';
 import { Requests } from '@batonmq/protocol';
 import { RemotingClient, RequestCode, type OutgoingRequest } from '@batonmq/remoting';

@@ -1,5 +1,5 @@
 import { codeOf } from '@batonmq/host';
-import type { Messaging } from '@batonmq/proxy';
+import type { Messaging } from '@batonmq/proxy/internals';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { GROUP, OK, TOPIC, createProxy, roundTrip } from '../proxied/proxied-run';
 import { SecuredProxy } from '../proxied/secured-proxy';

@@ -1,4 +1,5 @@
-import type { Broker, BrokerCore } from '@batonmq/broker';
+import type { Broker } from '@batonmq/broker';
+import type { BrokerCore } from '@batonmq/broker/internals';
 import { RemotingClient, RequestCode, signWith, type Credentials, type RemotingCommand } from '@batonmq/remoting';
 import { SimulatedCluster, type SimulatedNode } from '@batonmq/testing';
 import { bodiesOf, settle } from '../raw-client';

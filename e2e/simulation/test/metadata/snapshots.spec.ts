@@ -1,5 +1,6 @@
-import { importMetadata } from '@batonmq/broker';
-import { nodeChecksums, silentLog } from '@batonmq/host';
+import { importMetadata } from '@batonmq/broker/internals';
+import { silentLog } from '@batonmq/host';
+import { nodeChecksums } from '@batonmq/host/internals';
 import { decodeMessage } from '@batonmq/message';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { allowErrorLogs } from '../error-logs';

@@ -1,7 +1,8 @@
-import { Countdown, ensureTopic, type BrokerCore } from '@batonmq/broker';
+import { Countdown, ensureTopic, type BrokerCore } from '@batonmq/broker/internals';
 import { Cursors, DeletionLog, GroupSession } from '@batonmq/broker-lite-topics/internals';
 import { decodeMessage, isSystemTopic, propertyOf } from '@batonmq/message';
-import { ForwardingHeader, Requests } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import { ForwardingHeader } from '@batonmq/protocol/internals';
 import type { SimulatedCluster } from '@batonmq/testing';
 import { planFeatures, runScenario, type Fault, type ScenarioPlan } from '../../src';
 

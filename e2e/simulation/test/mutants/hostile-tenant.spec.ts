@@ -1,5 +1,5 @@
-import type { BrokerCore } from '@batonmq/broker';
-import type { TrustedOffset } from '@batonmq/message';
+import type { BrokerCore } from '@batonmq/broker/internals';
+import type { TrustedOffset } from '@batonmq/message/internals';
 import { runScenario } from '../../src';
 
 const VICTIMS = ['transactions', 'timers', 'delay-levels'];

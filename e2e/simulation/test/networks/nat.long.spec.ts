@@ -1,5 +1,6 @@
 import { NameServers } from '@batonmq/cluster-client';
-import { Requests, internalAddressFallback } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import { internalAddressFallback } from '@batonmq/protocol/internals';
 import { RemotingClient, RequestCode, type OutgoingRequest } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
 import { RawClient, bodiesOf, settle } from '../raw-client';

@@ -1,5 +1,6 @@
 import { decodeMessages, encodeProperties, type ReceivedMessage } from '@batonmq/message';
-import { Requests, markedTopic, parsePopHandle, withHandles } from '@batonmq/protocol';
+import { Requests, parsePopHandle, withHandles } from '@batonmq/protocol';
+import { markedTopic } from '@batonmq/protocol/internals';
 import { RemotingClient, RequestCode, signWith, writeJson, type RemotingCommand } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
 import { ENDS } from '../proxied/proxied-run';

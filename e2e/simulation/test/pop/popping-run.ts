@@ -1,5 +1,6 @@
 import type { Host } from '@batonmq/host';
-import { Requests, markedTopic, parsePopHandle, withHandles, type PoppedMessage } from '@batonmq/protocol';
+import { Requests, parsePopHandle, withHandles, type PoppedMessage } from '@batonmq/protocol';
+import { markedTopic } from '@batonmq/protocol/internals';
 import { RemotingClient, RequestCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
 import { Producer } from '@batonmq/client';
 import { decodeMessages } from '@batonmq/message';

@@ -1,4 +1,5 @@
-import { RequestCode, ResponseCode, relayedRequest, type OutgoingRequest } from '@batonmq/remoting';
+import { RequestCode, ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
+import { relayedRequest } from '@batonmq/remoting/internals';
 import { TOPIC } from './proxied-run';
 import { SecuredProxy } from './secured-proxy';
 

@@ -1,7 +1,8 @@
 import { Admin } from '@batonmq/admin';
 import { defaultsOf } from '@batonmq/config';
 import type { RequestCatalog } from '@batonmq/protocol';
-import { Messaging, RemotingPort, messagingService, proxyConfig, type Call, type ProxySettings } from '@batonmq/proxy';
+import { messagingService, proxyConfig, type ProxySettings } from '@batonmq/proxy';
+import { Messaging, RemotingPort, type Call } from '@batonmq/proxy/internals';
 import { SimulatedCluster } from '@batonmq/testing';
 
 export const TOPIC = { name: 'Orders' };

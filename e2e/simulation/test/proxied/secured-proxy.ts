@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { codeOf, type Host } from '@batonmq/host';
-import type { Call, Messaging, ProxySettings } from '@batonmq/proxy';
+import type { ProxySettings } from '@batonmq/proxy';
+import type { Call, Messaging } from '@batonmq/proxy/internals';
 import { RemotingClient, RequestCode, signWith, writeJson, type OutgoingRequest } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
 import { OK, TOPIC, createProxy, roundTrip, type GrpcResponse } from './proxied-run';

@@ -1,4 +1,5 @@
-import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC, decodeMessages, pair, parseOffsetMessageId } from '@batonmq/message';
+import { decodeMessages, pair, parseOffsetMessageId } from '@batonmq/message';
+import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC } from '@batonmq/message/internals';
 import {
   RemotingClient,
   RequestCode,

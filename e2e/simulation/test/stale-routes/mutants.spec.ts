@@ -1,6 +1,7 @@
 import { MessageStore } from '@batonmq/broker-store';
 import { Forwarder, hopRule, type IncomingRequest, type RoleState } from '@batonmq/broker/internals';
-import { HOP, Requests } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import { HOP } from '@batonmq/protocol/internals';
 import { RemotingClient, RequestCode } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
 import { FAULT_ERROR_LOGS } from '../../src/scenario/error-logs';

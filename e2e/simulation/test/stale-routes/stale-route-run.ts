@@ -1,4 +1,4 @@
-import { HOP } from '@batonmq/protocol';
+import { HOP } from '@batonmq/protocol/internals';
 import { RequestCode, type OutgoingRequest } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
 import { planReplication } from '../../src';

@@ -1,4 +1,5 @@
-import { parseAddress, type Host, type HostAndPort } from '@batonmq/host';
+import { parseAddress, type Host } from '@batonmq/host';
+import type { HostAndPort } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { FrameReader, RemotingClient, RequestCode, readJson, writeJson, type RemotingCommand } from '@batonmq/remoting';
 import { parseOffsetMessageId } from '@batonmq/message';

@@ -1,5 +1,4 @@
-import { systemRecord } from '@batonmq/broker';
-import { encodeTimerCheckpoint } from '@batonmq/broker/internals';
+import { systemRecord, encodeTimerCheckpoint } from '@batonmq/broker/internals';
 import { allowErrorLogs } from '../error-logs';
 import { OneBroker, bodies, pair } from '../timer/timed-runs';
 

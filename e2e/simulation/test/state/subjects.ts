@@ -1,5 +1,6 @@
 import { compaction, delayLevels, liteTopics, pop, timers, transactions } from '@batonmq/capabilities';
-import { HALF_TOPIC, TIMER_TOPIC, decodeMessages, pair, propertyOf, type StoredMessage } from '@batonmq/message';
+import { decodeMessages, pair, propertyOf, type StoredMessage } from '@batonmq/message';
+import { HALF_TOPIC, TIMER_TOPIC } from '@batonmq/message/internals';
 import { RequestCode, type ExtFields } from '@batonmq/remoting';
 import type { StateSubject, TestBroker } from '@batonmq/testing';
 

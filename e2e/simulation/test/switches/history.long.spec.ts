@@ -1,4 +1,5 @@
-import { Admin, incidentsOf } from '@batonmq/admin';
+import { Admin } from '@batonmq/admin';
+import { incidentsOf } from '@batonmq/admin/internals';
 import type { Broker } from '@batonmq/broker';
 import { SimulatedCluster, type SimulatedNode } from '@batonmq/testing';
 import { allowErrorLogs } from '../error-logs';

@@ -1,4 +1,4 @@
-import type { BrokerCore } from '@batonmq/broker';
+import type { BrokerCore } from '@batonmq/broker/internals';
 import type { SimulatedCluster } from '@batonmq/testing';
 import { runScenario, type ScenarioPlan } from '../../src';
 

@@ -9,9 +9,9 @@ const DAY_MS = 86_400_000;
 
 /** Mutant: measures delays from the log's timestamps, which do not move back with the clock. */
 const mockMutant = { on: false };
-jest.mock('@batonmq/broker-store', () => {
+jest.mock('@batonmq/broker-store/internals', () => {
   const store = jest.requireActual<{ putTime(stamp: number, told: string | undefined): number }>(
-    '@batonmq/broker-store',
+    '@batonmq/broker-store/internals',
   );
   const putTime = (stamp: number, told: string | undefined): number =>
     store.putTime(stamp, mockMutant.on ? undefined : told);

@@ -1,4 +1,4 @@
-import type { Session } from '@batonmq/client/internal';
+import type { Session } from '@batonmq/client/internals';
 import type { AdminApis } from '../admin-apis';
 import { reachable, clocks, configurations, corruption, disk } from './checks/brokers';
 import { abandoned, deadLetters, stuck } from './checks/consumers';

@@ -1,4 +1,5 @@
-import type { EpochCache, HaStatus, TopicConfig } from '@batonmq/protocol';
+import type { TopicConfig } from '@batonmq/protocol';
+import type { EpochCache, HaStatus } from '@batonmq/protocol/internals';
 import type { BrokerLocation, ClusterInfo } from '../cluster';
 import type { ControllerMetadata, ReplicaGroup } from '../controller-admin';
 import type { QueueProgress } from '../groups';

@@ -1,7 +1,7 @@
-import type { MessageQueue } from '@batonmq/client/internal';
+import type { MessageQueue } from '@batonmq/client/internals';
 import { responseCodeOf } from '@batonmq/cluster-client';
 import { textOf } from '@batonmq/host';
-import type { ClientConnection, ConsumerConnection } from '@batonmq/protocol';
+import type { ClientConnection, ConsumerConnection } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import type { AdminApis } from '../admin-apis';
 import { mapLimited } from '../concurrency';

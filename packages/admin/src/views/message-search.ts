@@ -1,4 +1,4 @@
-import type { Delivery, MessageQueue } from '@batonmq/client/internal';
+import type { Delivery, MessageQueue } from '@batonmq/client/internals';
 import { ClientError, responseCodeOf } from '@batonmq/cluster-client';
 import { ResponseCode } from '@batonmq/remoting';
 import { mapLimited } from '../concurrency';

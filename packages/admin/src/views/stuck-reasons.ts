@@ -1,4 +1,4 @@
-import type { MessageQueue } from '@batonmq/client/internal';
+import type { MessageQueue } from '@batonmq/client/internals';
 import type { GroupConfig } from '@batonmq/protocol';
 import type { GroupDetail, QueueDetail } from './group-detail';
 

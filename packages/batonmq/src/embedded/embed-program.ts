@@ -1,7 +1,8 @@
 import { availableParallelism } from 'node:os';
 import { monitoringConfig, networkConfig, readConfig } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
-import { composeProgram, type Composition, type Program } from '@batonmq/launcher';
+import type { Composition, Program } from '@batonmq/launcher';
+import { composeProgram } from '@batonmq/launcher/internals';
 import { ClusterError } from '../errors';
 
 const SOURCE = 'the options';

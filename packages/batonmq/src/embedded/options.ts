@@ -1,14 +1,7 @@
 import type { Capability } from '@batonmq/broker';
 import type { ClientLogger } from '@batonmq/client';
-import type {
-  AccessConfig,
-  BrokerConfig,
-  ControllerConfig,
-  MonitoringConfig,
-  NamesrvConfig,
-  NetworkConfig,
-  RemotingServerConfig,
-} from '@batonmq/config';
+import type { BrokerConfig, ControllerConfig, NamesrvConfig } from '@batonmq/config';
+import type { AccessConfig, MonitoringConfig, NetworkConfig, RemotingServerConfig } from '@batonmq/config/internals';
 import * as v from 'valibot';
 import { ClusterError } from '../errors';
 

@@ -1,5 +1,6 @@
-import { parseAddress, splitAddresses } from '@batonmq/host';
-import { controllerMembers } from '@batonmq/protocol';
+import { parseAddress } from '@batonmq/host';
+import { splitAddresses } from '@batonmq/host/internals';
+import { controllerMembers } from '@batonmq/protocol/internals';
 
 const MAX_PEERS = 16;
 

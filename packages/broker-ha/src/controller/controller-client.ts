@@ -1,4 +1,5 @@
-import { resolveServers, textOf, type Host } from '@batonmq/host';
+import { textOf, type Host } from '@batonmq/host';
+import { resolveServers } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingClient, type RemotingCommand } from '@batonmq/remoting';
 import { HaError } from '../errors';

@@ -1,4 +1,5 @@
-import { parentDirectory, textOf, type Files, type Logger } from '@batonmq/host';
+import { textOf, type Files, type Logger } from '@batonmq/host';
+import { parentDirectory } from '@batonmq/host/internals';
 import { HaError } from '../errors';
 
 /** A broker's permanent identity. The controller assigns `id`, starting at 1. */

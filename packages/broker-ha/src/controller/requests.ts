@@ -1,4 +1,5 @@
-import { Requests, internalAddressOf } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import { internalAddressOf } from '@batonmq/protocol/internals';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import type { RoleAssignment } from '../core/role-machine';
 import type { Proposal, ProposalOutcome } from '../core/sync-state-set';

@@ -1,4 +1,5 @@
-import type { Cancel, Host, Watchdog } from '@batonmq/host';
+import type { Cancel, Host } from '@batonmq/host';
+import type { Watchdog } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingClient } from '@batonmq/remoting';
 import type { HaOptions } from '../options';

@@ -1,4 +1,4 @@
-import { DecayingBackoff } from '@batonmq/host';
+import { DecayingBackoff } from '@batonmq/host/internals';
 
 /** A slave is late once its late time exceeds its punctual time by this much. */
 const PERSISTENT_MS = 2500;

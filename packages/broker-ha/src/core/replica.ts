@@ -1,4 +1,4 @@
-import { DecayingBackoff } from '@batonmq/host';
+import { DecayingBackoff } from '@batonmq/host/internals';
 import { Lateness } from './lateness';
 
 /** A slave that acks this soon after its eviction was slow (GC, disk), not hung, and gets a longer timeout. */

@@ -1,4 +1,4 @@
-import { nodeChecksums } from '@batonmq/host';
+import { nodeChecksums } from '@batonmq/host/internals';
 import { World } from '@batonmq/simulator';
 import { EpochFile } from './epoch-file';
 import { decodeEpochs, encodeEpochs } from './epoch-file-format';

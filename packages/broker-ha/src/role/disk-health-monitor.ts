@@ -1,4 +1,5 @@
-import { DecayingBackoff, type Cancel, type Host } from '@batonmq/host';
+import type { Cancel, Host } from '@batonmq/host';
+import { DecayingBackoff } from '@batonmq/host/internals';
 
 export interface DiskHealthPorts {
   /** The error that currently prevents writes, if any. */

@@ -1,4 +1,5 @@
-import { Scope, codeOf, isScopeEnded, textOf, type Host } from '@batonmq/host';
+import { Scope, codeOf, textOf, type Host } from '@batonmq/host';
+import { isScopeEnded } from '@batonmq/host/internals';
 import { decideRole, mustFence, type RoleAssignment, type OwnRole } from '../core/role-machine';
 import type { EpochFile } from '../epochs/epoch-file';
 import { HaError } from '../errors';

@@ -1,4 +1,4 @@
-import { aheadByMs } from '@batonmq/broker';
+import { aheadByMs } from '@batonmq/broker/internals';
 
 /** A message that was delivered and is not acknowledged. */
 export interface Lease {

@@ -1,4 +1,4 @@
-import type { BrokerCore } from '@batonmq/broker';
+import type { BrokerCore } from '@batonmq/broker/internals';
 import type { BoundGroup, Bounds, Catalog } from '../topics/catalog';
 import { cursorAt, skipBelow, type Cursor, type Lease } from './cursor';
 import type { GroupRecords } from './group-records';

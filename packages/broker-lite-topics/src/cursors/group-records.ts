@@ -1,5 +1,5 @@
-import type { BrokerCore } from '@batonmq/broker';
-import { MAX_LITE_TOPIC_LENGTH, SYSTEM_PREFIX, liteQueueName, parseLiteQueueName } from '@batonmq/message';
+import type { BrokerCore } from '@batonmq/broker/internals';
+import { MAX_LITE_TOPIC_LENGTH, SYSTEM_PREFIX, liteQueueName, parseLiteQueueName } from '@batonmq/message/internals';
 import { appendRecord, busy, readRecord, type SystemRecord } from '../system-record';
 import { invalid, type BoundGroup } from '../topics/catalog';
 import type { DeletionLog } from '../topics/deletion-log';

@@ -1,6 +1,7 @@
 import type { Cancel, Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import type { Payer, Peer, Reservation, SharedCount } from '@batonmq/remoting';
+import type { Peer } from '@batonmq/remoting';
+import type { Payer, Reservation, SharedCount } from '@batonmq/remoting/internals';
 import type { BoundGroup } from '../topics/catalog';
 import { Inbox } from './inbox';
 import type { WildcardScan } from './wildcard-scan';

@@ -1,6 +1,7 @@
-import type { BrokerCore } from '@batonmq/broker';
-import { parseLiteQueueName } from '@batonmq/message';
-import { RequestRejected, ResponseCode, SharedCount, type Payer, type Peer } from '@batonmq/remoting';
+import type { BrokerCore } from '@batonmq/broker/internals';
+import { parseLiteQueueName } from '@batonmq/message/internals';
+import { RequestRejected, ResponseCode, type Peer } from '@batonmq/remoting';
+import { SharedCount, type Payer } from '@batonmq/remoting/internals';
 import { Cursors } from '../cursors/cursors';
 import { GroupRecords, checkNameLengths } from '../cursors/group-records';
 import type { LiteSettings } from '../settings';

@@ -1,6 +1,7 @@
-import type { BrokerCore } from '@batonmq/broker';
+import type { BrokerCore } from '@batonmq/broker/internals';
 import { textOf } from '@batonmq/host';
-import { decodeMessage, lmqOffsetOf } from '@batonmq/message';
+import { decodeMessage } from '@batonmq/message';
+import { lmqOffsetOf } from '@batonmq/message/internals';
 import {
   batchLimit,
   blockedMs,

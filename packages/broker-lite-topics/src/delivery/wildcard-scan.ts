@@ -1,4 +1,4 @@
-import type { BrokerCore } from '@batonmq/broker';
+import type { BrokerCore } from '@batonmq/broker/internals';
 import { PROPERTY, decodeMessages } from '@batonmq/message';
 import type { GroupRecords } from '../cursors/group-records';
 import type { BoundGroup } from '../topics/catalog';

@@ -1,5 +1,6 @@
-import { NameServers, Routes, queueOfHash } from '@batonmq/cluster-client';
-import { liteQueueName } from '@batonmq/message';
+import { NameServers, Routes } from '@batonmq/cluster-client';
+import { queueOfHash } from '@batonmq/cluster-client/internals';
+import { liteQueueName } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import { committedOf } from '../cursors/cursor';
 import type { LiteService } from '../lite-service';

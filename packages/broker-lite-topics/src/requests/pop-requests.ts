@@ -1,16 +1,15 @@
 import type { Cancel } from '@batonmq/host';
-import { ORDERED, Requests } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import { ORDERED } from '@batonmq/protocol/internals';
 import {
   RequestRejected,
   ResponseCode,
-  SharedCount,
-  entryBytes,
   type Incoming,
   type Peer,
   type RemotingCommand,
-  type Reservation,
   type Response,
 } from '@batonmq/remoting';
+import { SharedCount, entryBytes, type Reservation } from '@batonmq/remoting/internals';
 import { currentAttempt } from '../delivery/group-session';
 import { MAX_ID_LENGTH } from '../delivery/master-state';
 import { Popper, type PopCall, type Popped } from '../delivery/popper';

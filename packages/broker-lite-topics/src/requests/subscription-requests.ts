@@ -1,6 +1,8 @@
-import { liteTopicProblem } from '@batonmq/message';
-import { LITE_POLICY, type LiteOffsetOption, type LiteSubscriptionChange, type Requests } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode, type Incoming, type Payer, type Peer, type Response } from '@batonmq/remoting';
+import { liteTopicProblem } from '@batonmq/message/internals';
+import type { Requests } from '@batonmq/protocol';
+import { LITE_POLICY, type LiteOffsetOption, type LiteSubscriptionChange } from '@batonmq/protocol/internals';
+import { RequestRejected, ResponseCode, type Incoming, type Peer, type Response } from '@batonmq/remoting';
+import type { Payer } from '@batonmq/remoting/internals';
 import { committedOf, movedTo } from '../cursors/cursor';
 import type { Position } from '../cursors/cursors';
 import { reserveSubscriptions, type GroupSession, type LiteClient } from '../delivery/group-session';

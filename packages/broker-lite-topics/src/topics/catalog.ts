@@ -1,6 +1,6 @@
-import type { BrokerCore } from '@batonmq/broker';
-import { liteQueueName } from '@batonmq/message';
-import { liteGroupOf, type LiteGroup } from '@batonmq/protocol';
+import type { BrokerCore } from '@batonmq/broker/internals';
+import { liteQueueName } from '@batonmq/message/internals';
+import { liteGroupOf, type LiteGroup } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 
 /** A lite group with its name. */

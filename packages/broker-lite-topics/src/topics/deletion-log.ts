@@ -1,6 +1,7 @@
-import type { BrokerCore } from '@batonmq/broker';
-import { textOf, TaskScheduler, type Scope, type Steps } from '@batonmq/host';
-import { LITE_PREFIX, SYSTEM_PREFIX } from '@batonmq/message';
+import type { BrokerCore } from '@batonmq/broker/internals';
+import { textOf, type Scope } from '@batonmq/host';
+import { TaskScheduler, type Steps } from '@batonmq/host/internals';
+import { LITE_PREFIX, SYSTEM_PREFIX } from '@batonmq/message/internals';
 import { appendRecord, readRecord } from '../system-record';
 
 export const DELETION_TOPIC = `${SYSTEM_PREFIX}BATON_LITE_DELETIONS`;

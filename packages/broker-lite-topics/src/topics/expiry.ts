@@ -1,7 +1,7 @@
-import type { BrokerCore } from '@batonmq/broker';
-import type { LmqInfo } from '@batonmq/broker-store';
-import { LITE_PREFIX, parseLiteQueueName } from '@batonmq/message';
-import type { Steps } from '@batonmq/host';
+import type { BrokerCore } from '@batonmq/broker/internals';
+import type { LmqInfo } from '@batonmq/broker-store/internals';
+import { LITE_PREFIX, parseLiteQueueName } from '@batonmq/message/internals';
+import type { Steps } from '@batonmq/host/internals';
 import { parseCursorQueueName } from '../cursors/group-records';
 import type { MasterState } from '../delivery/master-state';
 import { WILDCARD } from '../delivery/wildcard-scan';

@@ -1,17 +1,9 @@
-import type { BrokerCore } from '@batonmq/broker';
+import type { BrokerCore } from '@batonmq/broker/internals';
 import type { MessageInput } from '@batonmq/broker-store';
-import {
-  DLQ_PREFIX,
-  LITE_PREFIX,
-  PROPERTY,
-  RETRY_PREFIX,
-  SYS_FLAG,
-  liteQueueName,
-  liteTopicProblem,
-  parseLiteQueueName,
-  propertyOf,
-} from '@batonmq/message';
-import { sendRequests, variantOf } from '@batonmq/protocol';
+import { DLQ_PREFIX, PROPERTY, RETRY_PREFIX, SYS_FLAG, propertyOf } from '@batonmq/message';
+import { LITE_PREFIX, liteQueueName, liteTopicProblem, parseLiteQueueName } from '@batonmq/message/internals';
+import { sendRequests } from '@batonmq/protocol';
+import { variantOf } from '@batonmq/protocol/internals';
 import { ResponseCode, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { LiteSettings } from '../settings';
 import type { Catalog } from './catalog';

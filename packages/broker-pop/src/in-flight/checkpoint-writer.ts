@@ -1,6 +1,7 @@
-import { MAX_CLOCK_SKEW_MS, aheadByMs } from '@batonmq/broker';
+import { MAX_CLOCK_SKEW_MS, aheadByMs } from '@batonmq/broker/internals';
 import type { MessageInput } from '@batonmq/broker-store';
-import { formatPopHandle, renewalKey, type PopHandle } from '@batonmq/protocol';
+import type { PopHandle } from '@batonmq/protocol';
+import { formatPopHandle, renewalKey } from '@batonmq/protocol/internals';
 import type { Ack } from '../records/ack';
 import { reviveTime, type CheckPoint } from '../records/check-point';
 import { ackMessage, pointMessage } from '../records/revive-message';

@@ -1,6 +1,6 @@
 import type { MessageFilter } from '@batonmq/broker-store';
-import { readInt64 } from '@batonmq/message';
-import { narrowFilter } from '@batonmq/broker';
+import { readInt64 } from '@batonmq/message/internals';
+import { narrowFilter } from '@batonmq/broker/internals';
 import type { CheckPoint } from '../records/check-point';
 import { keyOf, type GroupOffsets } from './in-flight-batches';
 import type { Affected, GroupQueue } from '../history';

@@ -1,5 +1,6 @@
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
-import { TIMER_TOPIC, decodeMessage, propertyOf } from '@batonmq/message';
+import { decodeMessage, propertyOf } from '@batonmq/message';
+import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { decodeCheckPoint, type CheckPoint } from '../records/check-point';
 import { recordsOf } from '../read/pop-accumulator';
 import { generationOf, type History } from '../history';

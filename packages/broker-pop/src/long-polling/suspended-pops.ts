@@ -1,6 +1,6 @@
 import type { Cancel, Timers } from '@batonmq/host';
-import { popRetryTopic } from '@batonmq/protocol';
-import { SharedCount, type Reservation } from '@batonmq/remoting';
+import { popRetryTopic } from '@batonmq/protocol/internals';
+import { SharedCount, type Reservation } from '@batonmq/remoting/internals';
 
 /** A request that waits for a message. */
 export interface SuspendedPop {

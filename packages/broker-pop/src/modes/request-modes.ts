@@ -1,4 +1,4 @@
-import type { BrokerCore, MetadataTable } from '@batonmq/broker';
+import type { BrokerCore, MetadataTable } from '@batonmq/broker/internals';
 import { RequestCode } from '@batonmq/remoting';
 
 /** How a group fetches the messages of a topic. @source SetMessageRequestModeRequestBody */

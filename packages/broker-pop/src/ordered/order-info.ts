@@ -1,5 +1,6 @@
-import { LockJournal, type BrokerCore, type Now } from '@batonmq/broker';
-import { SYSTEM_PREFIX } from '@batonmq/message';
+import type { Now } from '@batonmq/broker';
+import { LockJournal, type BrokerCore } from '@batonmq/broker/internals';
+import { SYSTEM_PREFIX } from '@batonmq/message/internals';
 import { generationOf, type GroupQueue, type History } from '../history';
 import { keyOf, type GroupOffsets } from '../in-flight/in-flight-batches';
 import { OrderedBatch, type OrderedBatchJson } from './ordered-batch';

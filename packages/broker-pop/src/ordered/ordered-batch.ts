@@ -1,4 +1,4 @@
-import { aheadByMs } from '@batonmq/broker';
+import { aheadByMs } from '@batonmq/broker/internals';
 
 /**
  * One queue's entry in consumerOrderInfo.json, with RocketMQ's field names.

@@ -1,17 +1,16 @@
 import type { GetResult, MessageFilter, MessageStore } from '@batonmq/broker-store';
 import type { Checksums } from '@batonmq/host';
+import { SYS_FLAG, withoutProperty } from '@batonmq/message';
 import {
   LMQ_PREFIX,
-  SYS_FLAG,
   lmqOffsetOf,
   propertiesOf,
   readInt64,
   readdressed,
   splitRecord,
   withEditedProperties,
-  withoutProperty,
   writeInt64,
-} from '@batonmq/message';
+} from '@batonmq/message/internals';
 import { recordsOf } from './pop-accumulator';
 
 export type QueueReader = Pick<MessageStore, 'getMessages' | 'minOffsetInQueue' | 'maxOffsetInQueue'>;

@@ -1,7 +1,7 @@
-import { NotLoaded } from '@batonmq/broker';
+import { NotLoaded } from '@batonmq/broker/internals';
 import type { GetResult, MessageStore } from '@batonmq/broker-store';
-import { readdressed, withMoreProperties } from '@batonmq/message';
-import { formatPopHandle, retryMark } from '@batonmq/protocol';
+import { readdressed, withMoreProperties } from '@batonmq/message/internals';
+import { formatPopHandle, retryMark } from '@batonmq/protocol/internals';
 import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
 import type { InFlightBatches, GroupOffsets } from '../in-flight/in-flight-batches';
 import type { InheritedInFlight } from '../in-flight/inherited-in-flight';

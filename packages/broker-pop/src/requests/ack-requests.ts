@@ -1,4 +1,5 @@
-import { ORDERED, Requests, markedTopic, parsePopHandle, type BatchAck, type PopHandle } from '@batonmq/protocol';
+import { Requests, parsePopHandle, type PopHandle } from '@batonmq/protocol';
+import { ORDERED, markedTopic, type BatchAck } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type Incoming, type Response } from '@batonmq/remoting';
 import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
 import type { OrderedQueues } from '../ordered/ordered-queues';

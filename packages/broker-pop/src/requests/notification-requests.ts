@@ -1,15 +1,15 @@
-import type { Tenants } from '@batonmq/broker';
+import type { Tenants } from '@batonmq/broker/internals';
 import type { Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import {
   ResponseCode,
-  entryBytes,
   type HeaderOf,
   type Incoming,
   type Peer,
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
+import { entryBytes } from '@batonmq/remoting/internals';
 import type { OrderedQueues } from '../ordered/ordered-queues';
 import type { SuspendedPops } from '../long-polling/suspended-pops';
 import type { TopicPopper } from '../read/topic-popper';

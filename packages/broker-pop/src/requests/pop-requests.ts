@@ -1,17 +1,18 @@
-import { readThrough, resume, type BrokerCore, type Tenants } from '@batonmq/broker';
+import { readThrough, resume, type BrokerCore, type Tenants } from '@batonmq/broker/internals';
 import type { MessageFilter } from '@batonmq/broker-store';
 import type { Clock } from '@batonmq/host';
-import { ORDERED, Requests } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import { ORDERED } from '@batonmq/protocol/internals';
 import {
   RequestRejected,
   ResponseCode,
-  entryBytes,
   type HeaderOf,
   type Incoming,
   type Peer,
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
+import { entryBytes } from '@batonmq/remoting/internals';
 import type { SuspendedPops } from '../long-polling/suspended-pops';
 import type { PopAccumulator, PopCall } from '../read/pop-accumulator';
 import type { TopicPopper } from '../read/topic-popper';

@@ -1,4 +1,4 @@
-import { ORDERED, popRetryTopic } from '@batonmq/protocol';
+import { ORDERED, popRetryTopic } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { QueueReader } from '../read/message-reader';
 

@@ -1,5 +1,6 @@
 import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
-import { TIMER_TOPIC, decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
+import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
+import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { recordsOf } from '../read/pop-accumulator';
 import { decodeReviveRecord } from '../records/revive-message';
 

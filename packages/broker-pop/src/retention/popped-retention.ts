@@ -1,6 +1,6 @@
-import type { BrokerCore, LongLivedState } from '@batonmq/broker';
+import type { BrokerCore, LongLivedState } from '@batonmq/broker/internals';
 import { textOf, type Cancel } from '@batonmq/host';
-import { TIMER_TOPIC } from '@batonmq/message';
+import { TIMER_TOPIC } from '@batonmq/message/internals';
 import type { PopDeps, PopService } from '../pop-service';
 import { POINT_TAG } from '../records/revive-message';
 import { CheckpointScanner } from './checkpoint-scanner';

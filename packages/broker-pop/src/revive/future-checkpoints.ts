@@ -1,6 +1,8 @@
-import { Countdown, MAX_CLOCK_SKEW_MS, aheadByMs, readQueue, type Now } from '@batonmq/broker';
+import { readQueue, type Now } from '@batonmq/broker';
+import { Countdown, MAX_CLOCK_SKEW_MS, aheadByMs } from '@batonmq/broker/internals';
 import type { MessageStore } from '@batonmq/broker-store';
-import { TIMER_TOPIC, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
+import { numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
+import { TIMER_TOPIC } from '@batonmq/message/internals';
 import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
 import { pointKey, reviveTime } from '../records/check-point';
 import { decodeReviveRecord } from '../records/revive-message';

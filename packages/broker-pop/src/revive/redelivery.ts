@@ -1,8 +1,8 @@
-import { NotLoaded, isForeignRetry } from '@batonmq/broker';
+import { NotLoaded, isForeignRetry } from '@batonmq/broker/internals';
 import type { MessageStore } from '@batonmq/broker-store';
 import { textOf, type Host } from '@batonmq/host';
 import { decodeMessage, withoutProperty, type StoredMessage } from '@batonmq/message';
-import { originalTopic } from '@batonmq/protocol';
+import { originalTopic } from '@batonmq/protocol/internals';
 import type { History } from '../history';
 import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
 import type { GroupOffsets } from '../in-flight/in-flight-batches';

@@ -1,6 +1,6 @@
 import type { MessageInput } from '@batonmq/broker-store';
 import { decodeProperties, encodeProperties, type StoredMessage } from '@batonmq/message';
-import { retryOwnerMark } from '@batonmq/broker';
+import { retryOwnerMark } from '@batonmq/broker/internals';
 import type { CheckPoint } from '../records/check-point';
 
 /** Removed so that the retry message is not delayed again. */

@@ -1,7 +1,8 @@
-import { narrowFilter, withoutForeignRetries } from '@batonmq/broker';
+import { narrowFilter, withoutForeignRetries } from '@batonmq/broker/internals';
 import type { MessageFilter } from '@batonmq/broker-store';
-import { RETRY_PREFIX, readInt64 } from '@batonmq/message';
-import { originalTopic, popRetryTopic } from '@batonmq/protocol';
+import { RETRY_PREFIX } from '@batonmq/message';
+import { readInt64 } from '@batonmq/message/internals';
+import { originalTopic, popRetryTopic } from '@batonmq/protocol/internals';
 import type { History } from '../history';
 import type { QueueReader } from '../read/message-reader';
 

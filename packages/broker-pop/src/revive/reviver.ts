@@ -1,4 +1,5 @@
-import { MAX_CLOCK_SKEW_MS, originOf, readQueue } from '@batonmq/broker';
+import { originOf, readQueue } from '@batonmq/broker';
+import { MAX_CLOCK_SKEW_MS } from '@batonmq/broker/internals';
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
 import { numberOf, type StoredMessage } from '@batonmq/message';

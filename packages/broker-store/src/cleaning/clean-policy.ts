@@ -1,4 +1,4 @@
-import type { DiskUsage } from '@batonmq/host';
+import type { DiskUsage } from '@batonmq/host/internals';
 
 export interface DiskLimits {
   readonly diskMaxUsedSpaceRatio: number;

@@ -1,4 +1,5 @@
-import { BLANK_BYTES, FOUND, type RecordCheck, RecordHeader } from '@batonmq/message';
+import { RecordHeader } from '@batonmq/message';
+import { BLANK_BYTES, FOUND, type RecordCheck } from '@batonmq/message/internals';
 import { StoreError } from '../errors';
 import type { CommitLog } from '../log/commit-log';
 

@@ -1,13 +1,6 @@
 import type { Checksums } from '@batonmq/host';
-import {
-  MAGIC_V1,
-  MAGIC_V2,
-  type RecordHeader,
-  SYS_FLAG,
-  readInt64,
-  takesQueueOffset,
-  writeInt64,
-} from '@batonmq/message';
+import { type RecordHeader, SYS_FLAG } from '@batonmq/message';
+import { MAGIC_V1, MAGIC_V2, readInt64, takesQueueOffset, writeInt64 } from '@batonmq/message/internals';
 
 const PREPARED_AT = 76;
 const BODY_AT = 88;

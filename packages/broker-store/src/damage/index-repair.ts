@@ -1,4 +1,5 @@
-import { type Steps, textOf } from '@batonmq/host';
+import { textOf } from '@batonmq/host';
+import type { Steps } from '@batonmq/host/internals';
 import type { IndexService } from '../index-file/index-service';
 import type { StoreComponents } from '../store/store-components';
 import { RecordFinder } from './record-finder';

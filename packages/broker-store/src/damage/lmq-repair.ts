@@ -1,4 +1,5 @@
-import { type Steps, TaskScheduler, textOf } from '@batonmq/host';
+import { textOf } from '@batonmq/host';
+import { type Steps, TaskScheduler } from '@batonmq/host/internals';
 import type { LmqQueue } from '../lmq/lmq-queue';
 import type { StoreComponents } from '../store/store-components';
 import { LmqFallback } from './lmq-fallback';

@@ -1,5 +1,5 @@
 import type { Logger } from '@batonmq/host';
-import { FOUND } from '@batonmq/message';
+import { FOUND } from '@batonmq/message/internals';
 import { Listeners } from '../dispatch/dispatcher';
 import type { CommitLog } from '../log/commit-log';
 import type { RecordChecksums } from './record-checksums';

@@ -1,4 +1,5 @@
-import { BLANK_BYTES, FOUND, MAGIC_BLANK, RecordHeader } from '@batonmq/message';
+import { RecordHeader } from '@batonmq/message';
+import { BLANK_BYTES, FOUND, MAGIC_BLANK } from '@batonmq/message/internals';
 import type { StoreComponents } from '../store/store-components';
 import { MIN_FILLER_BYTES, type Place, filler } from './filler';
 import type { DamagedRange } from './log-damage';

@@ -1,5 +1,6 @@
 import { type Host, codeOf, textOf } from '@batonmq/host';
-import { RecordCheck, type RecordHeader } from '@batonmq/message';
+import type { RecordHeader } from '@batonmq/message';
+import { RecordCheck } from '@batonmq/message/internals';
 import { fileName, startOffsetOf } from '../format/file-name';
 import { OpenFiles } from '../open-files';
 

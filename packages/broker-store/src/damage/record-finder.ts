@@ -1,4 +1,5 @@
-import { BLANK_BYTES, FOUND, MAGIC_V1, MAGIC_V2, RecordHeader, SYS_FLAG } from '@batonmq/message';
+import { RecordHeader, SYS_FLAG } from '@batonmq/message';
+import { BLANK_BYTES, FOUND, MAGIC_V1, MAGIC_V2 } from '@batonmq/message/internals';
 import type { CommitLog } from '../log/commit-log';
 import { LogCursor } from '../log/log-cursor';
 import type { RecordChecksums } from './record-checksums';

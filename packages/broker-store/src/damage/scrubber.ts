@@ -1,5 +1,6 @@
 import { type OpenFile, codeOf, textOf } from '@batonmq/host';
-import { FOUND, MAGIC_V1, MAGIC_V2, RecordHeader } from '@batonmq/message';
+import { RecordHeader } from '@batonmq/message';
+import { FOUND, MAGIC_V1, MAGIC_V2 } from '@batonmq/message/internals';
 import type { StoreComponents } from '../store/store-components';
 
 /** Bytes read at a time; a longer record gets a longer window. */

@@ -1,5 +1,7 @@
-import { type Steps, TaskScheduler, textOf } from '@batonmq/host';
-import { type RecordHeader, SCHEDULE_TOPIC, takesQueueOffset } from '@batonmq/message';
+import { textOf } from '@batonmq/host';
+import { type Steps, TaskScheduler } from '@batonmq/host/internals';
+import type { RecordHeader } from '@batonmq/message';
+import { SCHEDULE_TOPIC, takesQueueOffset } from '@batonmq/message/internals';
 import type { BatchUnit } from '../format/batch-unit';
 import { messagesIn } from '../format/message-count';
 import { isBlankUnit, isUnit, unitPhy, unitSize } from '../format/queue-unit';

@@ -1,4 +1,4 @@
-import { FOUND } from '@batonmq/message';
+import { FOUND } from '@batonmq/message/internals';
 import type { BorrowedBytes, CommitLog } from '../log/commit-log';
 import type { LogDamage } from './log-damage';
 

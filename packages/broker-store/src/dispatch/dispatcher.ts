@@ -1,5 +1,6 @@
 import { type Logger, textOf } from '@batonmq/host';
-import { FOUND, PropertyOffsets, RecordHeader, SCHEDULE_TOPIC, SYS_FLAG, takesQueueOffset } from '@batonmq/message';
+import { RecordHeader, SYS_FLAG } from '@batonmq/message';
+import { FOUND, PropertyOffsets, SCHEDULE_TOPIC, takesQueueOffset } from '@batonmq/message/internals';
 import type { LogDamage } from '../damage/log-damage';
 import type { RecordChecksums } from '../damage/record-checksums';
 import { hasUnit } from '../damage/filler';

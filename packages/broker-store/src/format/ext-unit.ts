@@ -1,4 +1,4 @@
-import { readInt64, writeInt64 } from '@batonmq/message';
+import { readInt64, writeInt64 } from '@batonmq/message/internals';
 
 /**
  * Size of an ext unit without its filter bitmap, which only RocketMQ writes and reads.

@@ -1,4 +1,4 @@
-import { readInt32, readInt64, writeInt64 } from '@batonmq/message';
+import { readInt32, readInt64, writeInt64 } from '@batonmq/message/internals';
 
 /**
  *     0               8          12              20      big-endian

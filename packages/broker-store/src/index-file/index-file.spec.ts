@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { nodeChecksums, nodeHost, silentLog, type Files } from '@batonmq/host';
+import { nodeHost, silentLog, type Files } from '@batonmq/host';
+import { nodeChecksums } from '@batonmq/host/internals';
 import { IndexFile } from './index-file';
 
 let directory: string;

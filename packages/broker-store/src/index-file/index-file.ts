@@ -1,5 +1,6 @@
-import type { Host, OpenFile, Steps } from '@batonmq/host';
-import { readInt64, writeInt64 } from '@batonmq/message';
+import type { Host, OpenFile } from '@batonmq/host';
+import type { Steps } from '@batonmq/host/internals';
+import { readInt64, writeInt64 } from '@batonmq/message/internals';
 import { LastMessage } from './last-message';
 
 export const HEADER_BYTES = 40;

@@ -2,7 +2,8 @@ import { closeSync, mkdtempSync, openSync, readdirSync, rmSync, writeSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeHost, silentLog } from '@batonmq/host';
-import { indexHash, javaHashOfBytes, PropertyOffsets, RecordHeader } from '@batonmq/message';
+import { RecordHeader } from '@batonmq/message';
+import { indexHash, javaHashOfBytes, PropertyOffsets } from '@batonmq/message/internals';
 import { Topic } from '../queue/queue-table';
 import { IndexFile } from './index-file';
 import { IndexService } from './index-service';

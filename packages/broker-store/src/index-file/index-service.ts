@@ -1,5 +1,7 @@
-import { type Host, type Steps, parentDirectory, textOf } from '@batonmq/host';
-import { indexHash, javaHashOfBytes, type PropertyOffsets, type RecordHeader, SYS_FLAG } from '@batonmq/message';
+import { type Host, textOf } from '@batonmq/host';
+import { type Steps, parentDirectory } from '@batonmq/host/internals';
+import { type RecordHeader, SYS_FLAG } from '@batonmq/message';
+import { indexHash, javaHashOfBytes, type PropertyOffsets } from '@batonmq/message/internals';
 import type { RecordIndexer } from '../dispatch/dispatcher';
 import type { Topic } from '../queue/queue-table';
 import { type EntrySum, IndexFile } from './index-file';

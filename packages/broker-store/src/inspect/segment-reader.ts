@@ -1,5 +1,6 @@
 import type { Files } from '@batonmq/host';
-import { FOUND, type RecordCheck, RecordHeader } from '@batonmq/message';
+import { RecordHeader } from '@batonmq/message';
+import { FOUND, type RecordCheck } from '@batonmq/message/internals';
 import type { SegmentReport, StoreProblem } from './report';
 
 const WINDOW_BYTES = 16 << 20;

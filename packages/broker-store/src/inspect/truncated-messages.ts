@@ -1,5 +1,6 @@
 import type { Checksums, Files, OpenFile } from '@batonmq/host';
-import { FOUND, MAGIC_V1, MAGIC_V2, RecordCheck, RecordHeader } from '@batonmq/message';
+import { RecordHeader } from '@batonmq/message';
+import { FOUND, MAGIC_V1, MAGIC_V2, RecordCheck } from '@batonmq/message/internals';
 
 const WINDOW_BYTES = 8 << 20;
 /** A larger size field is treated as corrupt. */

@@ -1,4 +1,5 @@
-import { type Host, parentDirectory } from '@batonmq/host';
+import type { Host } from '@batonmq/host';
+import { parentDirectory } from '@batonmq/host/internals';
 
 const MAGIC = 0x4c4d_5131;
 const CRC_AT = 28;

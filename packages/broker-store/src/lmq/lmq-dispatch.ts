@@ -1,17 +1,12 @@
+import { DLQ_PREFIX, pair, PROPERTY, propertyOf, RETRY_PREFIX, withoutProperty } from '@batonmq/message';
 import {
   appendProperties,
-  DLQ_PREFIX,
   TRANS_CHECK_MAX_TIME_TOPIC,
   HALF_TOPIC,
   LITE_PREFIX,
-  pair,
-  PROPERTY,
-  propertyOf,
-  RETRY_PREFIX,
   SCHEDULE_TOPIC,
   SYSTEM_PREFIX,
-  withoutProperty,
-} from '@batonmq/message';
+} from '@batonmq/message/internals';
 import type { LmqIndex } from './lmq-index';
 import { isLmqName } from './lmq-name';
 

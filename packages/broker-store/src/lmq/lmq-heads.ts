@@ -1,4 +1,4 @@
-import { LITE_PREFIX, LMQ_PREFIX } from '@batonmq/message';
+import { LITE_PREFIX, LMQ_PREFIX } from '@batonmq/message/internals';
 import { HEAD_RECORD_BYTES, type Head } from './journal-records';
 
 const CELLS = 7;

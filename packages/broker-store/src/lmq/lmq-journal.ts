@@ -1,4 +1,5 @@
-import { type Host, parentDirectory, textOf } from '@batonmq/host';
+import { type Host, textOf } from '@batonmq/host';
+import { parentDirectory } from '@batonmq/host/internals';
 import { JournalCheckpoint, type JournalRange } from './journal-checkpoint';
 import { JournalFiles } from './journal-files';
 

@@ -1,4 +1,4 @@
-import { LMQ_PREFIX } from '@batonmq/message';
+import { LMQ_PREFIX } from '@batonmq/message/internals';
 import { isUsableTopic } from '../queue/topic-name';
 
 const MAX_NAME_BYTES = 255;

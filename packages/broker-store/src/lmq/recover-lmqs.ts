@@ -1,5 +1,6 @@
 import { type Clock, codeOf, type Files, type Logger } from '@batonmq/host';
-import { FOUND, LITE_PREFIX, RecordHeader } from '@batonmq/message';
+import { RecordHeader } from '@batonmq/message';
+import { FOUND, LITE_PREFIX } from '@batonmq/message/internals';
 import type { LogDamage } from '../damage/log-damage';
 import type { Dispatcher } from '../dispatch/dispatcher';
 import type { CommitLog } from '../log/commit-log';

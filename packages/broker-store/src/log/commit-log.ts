@@ -1,5 +1,5 @@
 import { type Files, type Logger, textOf } from '@batonmq/host';
-import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message';
+import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message/internals';
 import { StoreError } from '../errors';
 import { FileSeries } from '../file-series';
 import { OpenFiles } from '../open-files';

@@ -1,4 +1,5 @@
-import { FOUND, type RecordHeader } from '@batonmq/message';
+import type { RecordHeader } from '@batonmq/message';
+import { FOUND } from '@batonmq/message/internals';
 import type { CommitLog } from './commit-log';
 import type { Segment } from './tail-cache';
 

@@ -1,24 +1,26 @@
 import { type Checksums, type Clock, textOf } from '@batonmq/host';
 import {
+  ClientBatchReader,
+  pair,
+  propertyOf,
+  RecordEncoder,
+  RETRY_PREFIX,
+  SYS_FLAG,
+  withoutProperty,
+} from '@batonmq/message';
+import {
   appendProperties,
   BLANK_BYTES,
-  ClientBatchReader,
   hostBytes,
   messageIdPrefix,
-  pair,
   parseIp,
   PROPERTY_CRC,
   propertyCrcBefore,
-  propertyOf,
-  RecordEncoder,
   MAX_PROPERTIES_BYTES,
-  RETRY_PREFIX,
   SCHEDULE_TOPIC,
-  SYS_FLAG,
   takesQueueOffset,
   TIMER_TOPIC,
-  withoutProperty,
-} from '@batonmq/message';
+} from '@batonmq/message/internals';
 import { MAX_BATCH_COUNT } from '../format/batch-unit';
 import { CLOCK_AT_PUT, CLOCK_TOLERANCE_MS } from '../format/put-time';
 import { LMQ_OFFSETS, type LmqDispatch } from '../lmq/lmq-dispatch';

@@ -1,5 +1,5 @@
 import type { Files, Logger } from '@batonmq/host';
-import { javaHash, javaHashOfBytes } from '@batonmq/message';
+import { javaHash, javaHashOfBytes } from '@batonmq/message/internals';
 import { StoreError } from '../errors';
 import type { LmqIndex } from '../lmq/lmq-index';
 import { OpenFiles } from '../open-files';

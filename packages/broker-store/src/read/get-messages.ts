@@ -1,4 +1,4 @@
-import { takesQueueOffset } from '@batonmq/message';
+import { takesQueueOffset } from '@batonmq/message/internals';
 import type { UnitRepair, Verdict } from '../damage/unit-repair';
 import type { RecordChecksums } from '../damage/record-checksums';
 import { extTagsCode } from '../format/ext-unit';

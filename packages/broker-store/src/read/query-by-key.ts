@@ -1,4 +1,5 @@
-import { decodeMessage, decodeProperties, indexHash, javaHash, PROPERTY, SYS_FLAG } from '@batonmq/message';
+import { decodeMessage, decodeProperties, PROPERTY, SYS_FLAG } from '@batonmq/message';
+import { indexHash, javaHash } from '@batonmq/message/internals';
 import type { IndexService } from '../index-file/index-service';
 import type { RecordReader } from './record-reader';
 

@@ -1,5 +1,6 @@
 import { codeOf } from '@batonmq/host';
-import { BLANK_BYTES, MAGIC_BLANK, PROPERTY, decodeMessage, propertyOf } from '@batonmq/message';
+import { PROPERTY, decodeMessage, propertyOf } from '@batonmq/message';
+import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message/internals';
 import { LmqRepair } from '../damage/lmq-repair';
 import { UnitRepair } from '../damage/unit-repair';
 import { StoreError } from '../errors';

@@ -1,5 +1,6 @@
 import type { Clock } from '@batonmq/host';
-import { type RecordCheck, RecordHeader } from '@batonmq/message';
+import { RecordHeader } from '@batonmq/message';
+import type { RecordCheck } from '@batonmq/message/internals';
 import type { CommitLog } from '../log/commit-log';
 import type { Segment } from '../log/tail-cache';
 import { LogWindows } from './log-windows';

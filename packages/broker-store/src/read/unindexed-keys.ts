@@ -1,4 +1,5 @@
-import { FOUND, PROPERTY, propertyOf, RecordHeader } from '@batonmq/message';
+import { PROPERTY, propertyOf, RecordHeader } from '@batonmq/message';
+import { FOUND } from '@batonmq/message/internals';
 import type { CommitLog } from '../log/commit-log';
 import { LogCursor } from '../log/log-cursor';
 

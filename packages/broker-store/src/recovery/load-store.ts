@@ -1,4 +1,4 @@
-import { RecordCheck } from '@batonmq/message';
+import { RecordCheck } from '@batonmq/message/internals';
 import { recoverLmqs } from '../lmq/recover-lmqs';
 import type { DirectoryLock } from '../store/directory-lock';
 import type { StoreComponents } from '../store/store-components';

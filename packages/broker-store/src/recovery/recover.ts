@@ -1,5 +1,5 @@
 import type { Clock, Files, Logger } from '@batonmq/host';
-import type { RecordCheck } from '@batonmq/message';
+import type { RecordCheck } from '@batonmq/message/internals';
 import type { Checkpoint } from '../checkpoint';
 import type { LogDamage } from '../damage/log-damage';
 import { StoreError } from '../errors';

@@ -1,4 +1,5 @@
-import { FOUND, type RecordCheck, RecordHeader } from '@batonmq/message';
+import { RecordHeader } from '@batonmq/message';
+import { FOUND, type RecordCheck } from '@batonmq/message/internals';
 import type { CommitLog } from '../log/commit-log';
 import { LogCursor } from '../log/log-cursor';
 import type { FileHead } from './start-file';

@@ -1,4 +1,4 @@
-import { takesQueueOffset } from '@batonmq/message';
+import { takesQueueOffset } from '@batonmq/message/internals';
 import type { LogDamage } from '../damage/log-damage';
 import type { CommitLog } from '../log/commit-log';
 import type { QueueTable } from '../queue/queue-table';

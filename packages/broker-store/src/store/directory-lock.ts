@@ -1,4 +1,5 @@
-import { type FileLock, type Files, type Host, type OpenFile, codeOf, textOf } from '@batonmq/host';
+import { type Files, type Host, type OpenFile, codeOf, textOf } from '@batonmq/host';
+import type { FileLock } from '@batonmq/host/internals';
 import { StoreError } from '../errors';
 import { WrittenMark } from './written-mark';
 

@@ -1,7 +1,8 @@
 import * as fc from 'fast-check';
 import { deflateSync } from 'node:zlib';
-import { nodeChecksums } from '@batonmq/host';
-import { decodeMessage, hostBytes, indexHash, javaHash, parseIp, RecordEncoder } from '@batonmq/message';
+import { nodeChecksums } from '@batonmq/host/internals';
+import { decodeMessage, RecordEncoder } from '@batonmq/message';
+import { hostBytes, indexHash, javaHash, parseIp } from '@batonmq/message/internals';
 import { type MessageInput } from '../../src/index';
 import { readQueue } from '../check-store';
 import { message } from '../store-fixture';

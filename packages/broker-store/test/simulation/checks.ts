@@ -1,4 +1,5 @@
-import { decodeMessage, javaHash, type StoredMessage } from '@batonmq/message';
+import { decodeMessage, type StoredMessage } from '@batonmq/message';
+import { javaHash } from '@batonmq/message/internals';
 import type { MessageStore } from '../../src/index';
 import type { Entry, History } from './history';
 import { InvariantViolation } from './invariant-violation';

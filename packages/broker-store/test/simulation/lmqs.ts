@@ -1,6 +1,6 @@
 import { decodeMessage, pair } from '@batonmq/message';
 import type { Prng } from '@batonmq/simulator';
-import { LMQ_NAMES, LMQ_OFFSETS } from '../../src/index';
+import { LMQ_NAMES, LMQ_OFFSETS } from '../../src/lmq/lmq-dispatch';
 import { InvariantViolation } from './invariant-violation';
 import type { Harness } from './harness';
 import type { Entry, History } from './history';

@@ -1,5 +1,6 @@
 import type { Prng } from '@batonmq/simulator';
-import { hostBytes, MAGIC_BLANK, parseIp, RecordEncoder, SYS_FLAG } from '@batonmq/message';
+import { RecordEncoder, SYS_FLAG } from '@batonmq/message';
+import { hostBytes, MAGIC_BLANK, parseIp } from '@batonmq/message/internals';
 import type { MessageInput } from '../../src/index';
 import { message } from '../store-fixture';
 import type { Entry, History } from './history';

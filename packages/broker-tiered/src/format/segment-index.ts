@@ -1,4 +1,4 @@
-import { javaHash } from '@batonmq/message';
+import { javaHash } from '@batonmq/message/internals';
 import type { Extent } from '../object-store';
 
 /**

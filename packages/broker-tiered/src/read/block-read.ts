@@ -1,5 +1,6 @@
 import type { MessageFilter } from '@batonmq/broker-store';
-import { PropertyOffsets, RecordHeader } from '@batonmq/message';
+import { RecordHeader } from '@batonmq/message';
+import { PropertyOffsets } from '@batonmq/message/internals';
 import type { Block } from '../format/block';
 import { endOf, type Run } from '../format/segment-index';
 

@@ -1,5 +1,6 @@
-import { NotLoaded, type ArchivedQueue } from '@batonmq/broker';
-import { isLmqTopic, type GetResult, type MessageFilter, type MessageStore } from '@batonmq/broker-store';
+import { NotLoaded, type ArchivedQueue } from '@batonmq/broker/internals';
+import type { GetResult, MessageFilter, MessageStore } from '@batonmq/broker-store';
+import { isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Catalog, RemoteQueue } from '../catalog';
 import { TieredError } from '../errors';
 import { storeTimestampOf } from '../format/block';

@@ -1,6 +1,6 @@
-import { NotLoaded, type Archive, type ArchivedQueue, type BrokerCore, type KeyQuery } from '@batonmq/broker';
-import { hasKey, keyPrefixHash } from '@batonmq/broker-store';
-import { javaHash } from '@batonmq/message';
+import { NotLoaded, type Archive, type ArchivedQueue, type BrokerCore, type KeyQuery } from '@batonmq/broker/internals';
+import { hasKey, keyPrefixHash } from '@batonmq/broker-store/internals';
+import { javaHash } from '@batonmq/message/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { Catalog, RemoteSegment } from '../catalog';
 import { logOffsetOf, storeTimestampOf } from '../format/block';

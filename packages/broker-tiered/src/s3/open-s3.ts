@@ -1,4 +1,4 @@
-import { missingPeer } from '@batonmq/host';
+import { missingPeer } from '@batonmq/host/internals';
 import type { OpenObjectStore } from '../object-store';
 
 /**

@@ -1,8 +1,10 @@
-import { Broker, type BrokerCore, type BrokerSettings, type Capability } from '@batonmq/broker';
-import { EpochFile } from '@batonmq/broker-ha';
+import { Broker, type BrokerSettings, type Capability } from '@batonmq/broker';
+import type { BrokerCore } from '@batonmq/broker/internals';
+import { EpochFile } from '@batonmq/broker-ha/internals';
 import { storePaths } from '@batonmq/config';
-import { runToCompletion, type Host } from '@batonmq/host';
-import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message';
+import type { Host } from '@batonmq/host';
+import { runToCompletion } from '@batonmq/host/internals';
+import { BLANK_BYTES, MAGIC_BLANK } from '@batonmq/message/internals';
 import { Bucket } from '../bucket';
 import { TABLES, type CatalogState, type RemoteSegment } from '../catalog';
 import { TieredError } from '../errors';

@@ -1,6 +1,7 @@
-import type { BrokerCore, MetadataChange } from '@batonmq/broker';
-import type { QueueEnd } from '@batonmq/broker-store';
-import type { Steps } from '@batonmq/host';
+import type { MetadataChange } from '@batonmq/broker';
+import type { BrokerCore } from '@batonmq/broker/internals';
+import type { QueueEnd } from '@batonmq/broker-store/internals';
+import type { Steps } from '@batonmq/host/internals';
 import type { Bucket } from '../bucket';
 import type { Catalog } from '../catalog';
 import { snapshotName, snapshotsFolder } from '../format/paths';

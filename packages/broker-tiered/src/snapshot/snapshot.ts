@@ -1,5 +1,5 @@
 import type { MetadataChange } from '@batonmq/broker';
-import type { QueueEnd } from '@batonmq/broker-store';
+import type { QueueEnd } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
 import { TieredError } from '../errors';
 import { decodeFrame, encodeFrame } from '../format/frame';

@@ -1,7 +1,8 @@
-import type { BrokerCore } from '@batonmq/broker';
-import { isLmqTopic, keyPrefixHash, messagesIn } from '@batonmq/broker-store';
+import type { BrokerCore } from '@batonmq/broker/internals';
+import { isLmqTopic, keyPrefixHash, messagesIn } from '@batonmq/broker-store/internals';
 import type { Checksums } from '@batonmq/host';
-import { PropertyOffsets, javaHashOfBytes, takesQueueOffset, type RecordHeader } from '@batonmq/message';
+import type { RecordHeader } from '@batonmq/message';
+import { PropertyOffsets, javaHashOfBytes, takesQueueOffset } from '@batonmq/message/internals';
 import { FRAME_HEADER_BYTES, sealFrame } from '../format/frame';
 import type { IndexBuilder } from './index-builder';
 

@@ -1,5 +1,6 @@
-import type { BrokerCore } from '@batonmq/broker';
-import type { Checksums, Steps } from '@batonmq/host';
+import type { BrokerCore } from '@batonmq/broker/internals';
+import type { Checksums } from '@batonmq/host';
+import type { Steps } from '@batonmq/host/internals';
 import type { RemoteQueue } from '../catalog';
 import { encodeFrame } from '../format/frame';
 import {

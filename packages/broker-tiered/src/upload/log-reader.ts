@@ -1,6 +1,7 @@
 import type { ReplicaLog } from '@batonmq/broker-store';
 import type { Checksums } from '@batonmq/host';
-import { BLANK_BYTES, FOUND, RecordCheck, RecordHeader } from '@batonmq/message';
+import { RecordHeader } from '@batonmq/message';
+import { BLANK_BYTES, FOUND, RecordCheck } from '@batonmq/message/internals';
 import { TieredError } from '../errors';
 
 const WINDOW_BYTES = 1 << 20;

@@ -1,4 +1,5 @@
-import type { BrokerCore, MetadataChange } from '@batonmq/broker';
+import type { MetadataChange } from '@batonmq/broker';
+import type { BrokerCore } from '@batonmq/broker/internals';
 import type { Bucket } from '../bucket';
 import type { Catalog, RemoteQueue, RemoteSegment } from '../catalog';
 import { chunkName, nonce, segmentFolder } from '../format/paths';

@@ -1,5 +1,7 @@
-import type { BrokerCore, MetadataChange } from '@batonmq/broker';
-import type { Scope, Steps } from '@batonmq/host';
+import type { MetadataChange } from '@batonmq/broker';
+import type { BrokerCore } from '@batonmq/broker/internals';
+import type { Scope } from '@batonmq/host';
+import type { Steps } from '@batonmq/host/internals';
 import type { Catalog } from '../catalog';
 import { TieredError } from '../errors';
 import { newHistory } from '../format/paths';

@@ -1,5 +1,5 @@
-import type { BrokerCore } from '@batonmq/broker';
-import type { ExpiryClock } from '@batonmq/broker-store';
+import type { BrokerCore } from '@batonmq/broker/internals';
+import type { ExpiryClock } from '@batonmq/broker-store/internals';
 import type { Scope } from '@batonmq/host';
 import type { Bucket } from '../bucket';
 import type { Catalog } from '../catalog';

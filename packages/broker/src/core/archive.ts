@@ -1,4 +1,5 @@
-import type { GetResult, KeyKind, MessageFilter } from '@batonmq/broker-store';
+import type { GetResult, MessageFilter } from '@batonmq/broker-store';
+import type { KeyKind } from '@batonmq/broker-store/internals';
 import { BatonError } from '@batonmq/host';
 import { ResponseCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
 

@@ -1,6 +1,6 @@
 import type { MessageInput } from '@batonmq/broker-store';
 import { parseAddress } from '@batonmq/host';
-import { ForwardingHeader } from '@batonmq/protocol';
+import { ForwardingHeader } from '@batonmq/protocol/internals';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 
 /** Parses a client address. An invalid address becomes `0.0.0.0:0`. */

@@ -1,5 +1,6 @@
 import type { Host } from '@batonmq/host';
-import { appendProperties, pair, propertyOf, withoutProperty, withProperty } from '@batonmq/message';
+import { pair, propertyOf, withoutProperty, withProperty } from '@batonmq/message';
+import { appendProperties } from '@batonmq/message/internals';
 import { UniqueKeys } from './unique-keys';
 
 /** A producer that forwards a consumed message sends these along. Its POP_CK would replace the next consumer's handle. */

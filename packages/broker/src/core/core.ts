@@ -1,6 +1,7 @@
-import type { Publishers } from '@batonmq/auth';
+import type { Publishers } from '@batonmq/auth/internals';
 import type { ReplicaGroup, ReplicationService } from '@batonmq/broker-ha';
-import { MessageStore, maskBadSectors } from '@batonmq/broker-store';
+import { MessageStore } from '@batonmq/broker-store';
+import { maskBadSectors } from '@batonmq/broker-store/internals';
 import {
   brokerAddresses,
   defaultsOf,
@@ -8,11 +9,12 @@ import {
   type BrokerConfig,
   type AnySchema,
   type ConfigSchema,
-  type RemotingServerConfig,
 } from '@batonmq/config';
+import type { RemotingServerConfig } from '@batonmq/config/internals';
 import type { Cancel, Host, Lifecycle } from '@batonmq/host';
 import { MetricRegistry } from '@batonmq/metrics';
-import { internalAddressFallback, standardRequests, type RequestCatalog } from '@batonmq/protocol';
+import { standardRequests, type RequestCatalog } from '@batonmq/protocol';
+import { internalAddressFallback } from '@batonmq/protocol/internals';
 import { RemotingClient, RequestRouter } from '@batonmq/remoting';
 import { StateRuntime } from '../state/state-runtime';
 import { ClientRegistry } from './clients/client-registry';

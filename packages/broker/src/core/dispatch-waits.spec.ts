@@ -1,4 +1,5 @@
-import { ResponseCode, commandOf } from '@batonmq/remoting';
+import { ResponseCode } from '@batonmq/remoting';
+import { commandOf } from '@batonmq/remoting/internals';
 import { DispatchWaits } from './dispatch-waits';
 
 const request = commandOf({ code: 0 });

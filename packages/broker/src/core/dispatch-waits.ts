@@ -1,13 +1,7 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
-import {
-  RequestRejected,
-  ResponseCode,
-  SharedCount,
-  accessKeyOf,
-  contentBytesOf,
-  type RemotingCommand,
-} from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, type RemotingCommand } from '@batonmq/remoting';
+import { SharedCount, accessKeyOf, contentBytesOf } from '@batonmq/remoting/internals';
 
 /** Longer than a master takes by default to remove an unresponsive slave, which holds back dispatch until then. */
 const TIMEOUT_MS = 30_000;

@@ -1,4 +1,4 @@
-import { isHostName } from '@batonmq/host';
+import { isHostName } from '@batonmq/host/internals';
 import type { HaOptions } from '@batonmq/broker-ha';
 import type { StoreOptions } from '@batonmq/broker-store';
 import { anyMachine, brokerAddresses, brokerConfig, defaultsOf, storePaths, type BrokerConfig } from '@batonmq/config';

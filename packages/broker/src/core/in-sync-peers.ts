@@ -1,4 +1,5 @@
-import { splitAddresses, textOf, type Host } from '@batonmq/host';
+import { textOf, type Host } from '@batonmq/host';
+import { splitAddresses } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { call, type RemotingClient } from '@batonmq/remoting';
 import type { BrokerRole } from './role';

@@ -1,5 +1,6 @@
 import type { MessageInput, MessageStore } from '@batonmq/broker-store';
-import type { Payer, Response } from '@batonmq/remoting';
+import type { Response } from '@batonmq/remoting';
+import type { Payer } from '@batonmq/remoting/internals';
 import type { AckWaiter } from './ack-waiter';
 import type { PutHooks } from './put-hooks';
 import type { BrokerProperties } from './broker-properties';

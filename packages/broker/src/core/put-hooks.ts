@@ -1,6 +1,8 @@
 import { type MessageInput, type PutResult } from '@batonmq/broker-store';
-import { ResponseCode, type ExtFields, type Payer, type RemotingCommand, type Response } from '@batonmq/remoting';
-import { isPropertyValue, SYS_FLAG } from '@batonmq/message';
+import { ResponseCode, type ExtFields, type RemotingCommand, type Response } from '@batonmq/remoting';
+import type { Payer } from '@batonmq/remoting/internals';
+import { SYS_FLAG } from '@batonmq/message';
+import { isPropertyValue } from '@batonmq/message/internals';
 
 /**
  * Redirects or rejects a message before it is stored. Used for delayed, timer, transactional and priority messages.

@@ -1,6 +1,8 @@
-import type { GetResult, KeyQueryResult, MessageFilter, MessageStore } from '@batonmq/broker-store';
+import type { GetResult, MessageFilter, MessageStore } from '@batonmq/broker-store';
+import type { KeyQueryResult } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
-import { decodeMessage, type UntrustedOffset } from '@batonmq/message';
+import { decodeMessage } from '@batonmq/message';
+import type { UntrustedOffset } from '@batonmq/message/internals';
 import type { RemotingCommand } from '@batonmq/remoting';
 import { BrokerError } from '../errors';
 import { NotLoaded, type Archive, type ArchivedQueue, type KeyQuery } from './archive';

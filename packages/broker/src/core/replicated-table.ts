@@ -1,13 +1,6 @@
 import type { Timers } from '@batonmq/host';
-import {
-  ResponseCode,
-  bodyOfFragments,
-  jsonFragments,
-  readJson,
-  type JsonContent,
-  type RemotingCommand,
-  type Response,
-} from '@batonmq/remoting';
+import { ResponseCode, readJson, type RemotingCommand, type Response } from '@batonmq/remoting';
+import { bodyOfFragments, jsonFragments, type JsonContent } from '@batonmq/remoting/internals';
 
 /** Builds a response with the full table, encoded in chunks to keep the event loop responsive. */
 export async function fullTableResponse(

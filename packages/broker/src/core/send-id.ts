@@ -1,7 +1,9 @@
 import type { MessageInput, MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
-import { appendProperties, pair, propertyOf, withoutProperty, type StoredMessage } from '@batonmq/message';
-import { ForwardingHeader, SEND_ID_PROPERTY, sendRequests, variantOf } from '@batonmq/protocol';
+import { pair, propertyOf, withoutProperty, type StoredMessage } from '@batonmq/message';
+import { appendProperties } from '@batonmq/message/internals';
+import { sendRequests } from '@batonmq/protocol';
+import { ForwardingHeader, SEND_ID_PROPERTY, variantOf } from '@batonmq/protocol/internals';
 import type { RemotingCommand } from '@batonmq/remoting';
 import { messagesWithKey } from './messages-with-key';
 

@@ -1,6 +1,7 @@
-import { sameVersion, toVersion, type DataVersion } from '@batonmq/message';
+import { sameVersion, toVersion, type DataVersion } from '@batonmq/message/internals';
 import type { Requests } from '@batonmq/protocol';
-import { ResponseCode, readJson, type RequestHeader, type Response } from '@batonmq/remoting';
+import { ResponseCode, readJson, type Response } from '@batonmq/remoting';
+import type { RequestHeader } from '@batonmq/remoting/internals';
 
 /** A large table that Java slaves fetch in pages (broker.md 3.7). */
 export interface PagedTable {

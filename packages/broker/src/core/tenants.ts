@@ -1,5 +1,7 @@
-import type { NodeAccess, Principal } from '@batonmq/auth';
-import { MemoryBudget, type Payer, type Peer, type RemotingCommand } from '@batonmq/remoting';
+import type { Principal } from '@batonmq/auth';
+import type { NodeAccess } from '@batonmq/auth/internals';
+import type { Peer, RemotingCommand } from '@batonmq/remoting';
+import { MemoryBudget, type Payer } from '@batonmq/remoting/internals';
 
 /** Bounds how long a revoked user receives messages. RocketMQ's clients and proxy wait no longer by default. */
 const MAX_AUTHORIZED_WAIT_MS = 20_000;

@@ -1,5 +1,7 @@
-import { inspectStore, wasLastUsedByUs, type StoreProblem } from '@batonmq/broker-store';
-import { storePaths, type StoreConfig } from '@batonmq/config';
+import { inspectStore } from '@batonmq/broker-store';
+import { wasLastUsedByUs, type StoreProblem } from '@batonmq/broker-store/internals';
+import { storePaths } from '@batonmq/config';
+import type { StoreConfig } from '@batonmq/config/internals';
 import type { Host } from '@batonmq/host';
 import { changedFiles } from './metadata/sealed-file';
 

@@ -1,4 +1,5 @@
-import { Requests, type ConsumerData } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import type { ConsumerData } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import { RETRY_PREFIX } from '@batonmq/message';
 import type { BrokerCore } from '../core/core';

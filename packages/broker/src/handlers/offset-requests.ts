@@ -1,4 +1,4 @@
-import { isLmqTopic } from '@batonmq/broker-store';
+import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../core/core';

@@ -1,4 +1,4 @@
-import { isLmqTopic, type QueueEnd } from '@batonmq/broker-store';
+import { isLmqTopic, type QueueEnd } from '@batonmq/broker-store/internals';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../core/core';

@@ -1,6 +1,7 @@
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
-import { NO_VERSION, RETRY_PREFIX, topicNameProblem } from '@batonmq/message';
+import { RETRY_PREFIX, topicNameProblem } from '@batonmq/message';
+import { NO_VERSION } from '@batonmq/message/internals';
 import type { BrokerCore } from '../core/core';
 import type { BrokerRole } from '../core/role';
 import { fullTableResponse } from '../core/replicated-table';

@@ -1,6 +1,7 @@
 import { StoreError, type MessageStore } from '@batonmq/broker-store';
 import { HostError, textOf, type Host } from '@batonmq/host';
-import { SYSTEM_PREFIX, type StoredMessage } from '@batonmq/message';
+import type { StoredMessage } from '@batonmq/message';
+import { SYSTEM_PREFIX } from '@batonmq/message/internals';
 import { isSystemRecord } from '../core/record-marks';
 import { LogReader, endOf, readQueue } from './log-reader';
 import type { Position, SavedState } from './snapshot-file';

@@ -1,4 +1,5 @@
-import type { MessageStore, RetentionHold } from '@batonmq/broker-store';
+import type { MessageStore } from '@batonmq/broker-store';
+import type { RetentionHold } from '@batonmq/broker-store/internals';
 import { codeOf, textOf, type Cancel, type Logger, type Timers } from '@batonmq/host';
 import type { StoredMessage } from '@batonmq/message';
 import { isSystemRecord } from '../core/record-marks';

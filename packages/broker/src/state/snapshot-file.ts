@@ -1,4 +1,5 @@
-import { parentDirectory, type Host } from '@batonmq/host';
+import type { Host } from '@batonmq/host';
+import { parentDirectory } from '@batonmq/host/internals';
 
 /** Identifies a record, and with it the log before it. */
 export interface LogPoint {

@@ -1,5 +1,5 @@
 import type { Cancel } from '@batonmq/host';
-import type { ConsumerData } from '@batonmq/protocol';
+import type { ConsumerData } from '@batonmq/protocol/internals';
 import type { Session } from '../session/session';
 import { Membership } from './membership';
 import { keyOf, type MessageQueue } from './message-queue';

@@ -1,7 +1,9 @@
-import { mastersOf, readableQueues, type TopicRoute } from '@batonmq/cluster-client';
+import type { TopicRoute } from '@batonmq/cluster-client';
+import { mastersOf, readableQueues } from '@batonmq/cluster-client/internals';
 import type { Cancel } from '@batonmq/host';
 import { RETRY_PREFIX } from '@batonmq/message';
-import { Requests, type ConsumerData } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import type { ConsumerData } from '@batonmq/protocol/internals';
 import { ClientError } from '../errors';
 import { HeartbeatSender } from '../session/heartbeat-sender';
 import type { Session } from '../session/session';

@@ -1,4 +1,5 @@
-import { parentDirectory, textOf, type Host } from '@batonmq/host';
+import { textOf, type Host } from '@batonmq/host';
+import { parentDirectory } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, readJson, writeJson } from '@batonmq/remoting';
 import * as v from 'valibot';

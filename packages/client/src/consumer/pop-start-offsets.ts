@@ -1,4 +1,5 @@
-import { masterOf, readableQueues, type TopicRoute } from '@batonmq/cluster-client';
+import { masterOf, type TopicRoute } from '@batonmq/cluster-client';
+import { readableQueues } from '@batonmq/cluster-client/internals';
 import type { SubscriptionData } from '@batonmq/protocol';
 import type { HeartbeatSender } from '../session/heartbeat-sender';
 import type { Session } from '../session/session';

@@ -1,17 +1,13 @@
 import { masterOf } from '@batonmq/cluster-client';
 import { decodeMessages } from '@batonmq/message';
+import { Requests, parsePopHandle, withHandles, type PopHandle, type SubscriptionData } from '@batonmq/protocol';
 import {
-  Requests,
   batchAcksOf,
   formatPopHandle,
   markedTopic,
-  parsePopHandle,
   releasePopped,
-  withHandles,
   type ConsumerData,
-  type PopHandle,
-  type SubscriptionData,
-} from '@batonmq/protocol';
+} from '@batonmq/protocol/internals';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import { ClientError, checkAborted, succeeded } from '../errors';
 import { inBatches } from '../in-batches';

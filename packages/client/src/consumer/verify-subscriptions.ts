@@ -1,6 +1,7 @@
-import { mastersOf } from '@batonmq/cluster-client';
+import { mastersOf } from '@batonmq/cluster-client/internals';
 import { RETRY_PREFIX } from '@batonmq/message';
-import { Requests, type ConsumerData, type SubscriptionData } from '@batonmq/protocol';
+import { Requests, type SubscriptionData } from '@batonmq/protocol';
+import type { ConsumerData } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import { responseCodeOf } from '../errors';
 import { failureOf, isPermanent } from '../session/events';

@@ -1,6 +1,8 @@
-import { LiteSubscriptions, canRead, type InvokeBroker, type TopicRoute } from '@batonmq/cluster-client';
+import type { TopicRoute } from '@batonmq/cluster-client';
+import { LiteSubscriptions, canRead, type InvokeBroker } from '@batonmq/cluster-client/internals';
 import type { Cancel } from '@batonmq/host';
-import { Requests, poppedLiteMessages, releasePopped } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import { poppedLiteMessages, releasePopped } from '@batonmq/protocol/internals';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import * as v from 'valibot';
 import { FailedMessages } from '../consumer/failed-messages';

@@ -1,4 +1,4 @@
-import { LITE_POLICY, type LiteOffsetOption } from '@batonmq/protocol';
+import { LITE_POLICY, type LiteOffsetOption } from '@batonmq/protocol/internals';
 import * as v from 'valibot';
 import { retryDelay } from '../consumer/options';
 import type { Delivery } from '../message/received';

@@ -1,4 +1,4 @@
-import { nodeCompression } from '@batonmq/host';
+import { nodeCompression } from '@batonmq/host/internals';
 import { RecordEncoder, encodeBatch } from '@batonmq/message';
 import { readDeliveries } from './received';
 

@@ -1,17 +1,15 @@
-import { runToCompletion, type Compression, type Steps } from '@batonmq/host';
+import type { Compression } from '@batonmq/host';
+import { runToCompletion, type Steps } from '@batonmq/host/internals';
 import {
   ClientBatchReader,
   DLQ_PREFIX,
   RETRY_PREFIX,
-  MAX_DECOMPRESSED_BYTES,
-  countBatch,
   decodeMessages,
   decodeProperties,
   decompressBody,
-  decompressInSteps,
   type ReceivedMessage,
-  withoutCompression,
 } from '@batonmq/message';
+import { MAX_DECOMPRESSED_BYTES, countBatch, decompressInSteps, withoutCompression } from '@batonmq/message/internals';
 
 /** A received message, with its body decompressed. */
 export interface Delivery extends ReceivedMessage {

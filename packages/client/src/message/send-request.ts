@@ -1,5 +1,6 @@
 import type { Host } from '@batonmq/host';
-import { DEFAULT_TOPIC, encodeProperties } from '@batonmq/message';
+import { encodeProperties } from '@batonmq/message';
+import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import type { OutgoingRequest } from '@batonmq/remoting';
 import { NEW_TOPIC_QUEUES } from '../session/session';

@@ -1,7 +1,8 @@
-import { LiteTopicSelector, type TopicRoute } from '@batonmq/cluster-client';
+import type { TopicRoute } from '@batonmq/cluster-client';
+import { LiteTopicSelector } from '@batonmq/cluster-client/internals';
 import { encodeBatch } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
-import { MAX_FRAME_BYTES } from '@batonmq/remoting';
+import { MAX_FRAME_BYTES } from '@batonmq/remoting/internals';
 import { ClientError } from '../errors';
 import { encodeValue } from '../message/json';
 import { COMPRESS_FROM_BYTES, bytesOf, encodeBody, propertiesOf, type Message } from '../message/message';

@@ -1,12 +1,6 @@
-import {
-  canWrite,
-  masterOf,
-  writableQueues,
-  type QueueRoute,
-  type TopicRoute,
-  type WritableQueue,
-} from '@batonmq/cluster-client';
-import { javaHash } from '@batonmq/message';
+import { masterOf, writableQueues, type QueueRoute, type TopicRoute } from '@batonmq/cluster-client';
+import { canWrite, type WritableQueue } from '@batonmq/cluster-client/internals';
+import { javaHash } from '@batonmq/message/internals';
 
 export interface Target {
   readonly address: string;

@@ -1,6 +1,7 @@
-import { mastersOf } from '@batonmq/cluster-client';
+import { mastersOf } from '@batonmq/cluster-client/internals';
 import type { Cancel } from '@batonmq/host';
-import { Requests, type ConsumerData } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import type { ConsumerData } from '@batonmq/protocol/internals';
 import type { Session } from './session';
 
 /** The groups reported in a heartbeat. */

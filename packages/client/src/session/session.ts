@@ -1,18 +1,16 @@
 import { MasterCaller, NameServers, Routes, masterOf, type MasterCall, type TopicRoute } from '@batonmq/cluster-client';
 import { codeOf, type Host } from '@batonmq/host';
-import { DEFAULT_TOPIC } from '@batonmq/message';
+import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import {
   RemotingClient,
-  RequestSigner,
   decodeReply,
   type OutgoingRequest,
   type Peer,
   type RemotingCommand,
   type Reply,
-  type RequestBody,
-  type RequestHeader,
   type RequestType,
 } from '@batonmq/remoting';
+import { RequestSigner, type RequestBody, type RequestHeader } from '@batonmq/remoting/internals';
 import * as v from 'valibot';
 import { ClientError, abortedError, checkAborted, succeeded } from '../errors';
 import { validate } from '../validation';

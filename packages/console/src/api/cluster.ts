@@ -1,4 +1,5 @@
-import { incidentsOf, isUnsupported } from '@batonmq/admin';
+import { isUnsupported } from '@batonmq/admin';
+import { incidentsOf } from '@batonmq/admin/internals';
 import * as v from 'valibot';
 import { ConsoleError } from '../errors';
 import { count, endpoint, noInput, text } from './endpoint';

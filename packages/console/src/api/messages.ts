@@ -1,4 +1,5 @@
-import type { Admin, Delivery, PartialList } from '@batonmq/admin';
+import type { Admin, Delivery } from '@batonmq/admin';
+import type { PartialList } from '@batonmq/admin/internals';
 import { codeOf } from '@batonmq/host';
 import * as v from 'valibot';
 import { ConsoleError } from '../errors';

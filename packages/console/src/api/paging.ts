@@ -1,4 +1,4 @@
-import type { PartialList } from '@batonmq/admin';
+import type { PartialList } from '@batonmq/admin/internals';
 import * as v from 'valibot';
 import { count, name } from './endpoint';
 

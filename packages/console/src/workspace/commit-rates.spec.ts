@@ -1,4 +1,4 @@
-import type { GroupEntry } from '@batonmq/admin';
+import type { GroupEntry } from '@batonmq/admin/internals';
 import { CommitRates } from './commit-rates';
 
 type Reading = [committed: number, queues?: number, unreachable?: string[]];

@@ -1,4 +1,4 @@
-import type { GroupEntry, PartialList } from '@batonmq/admin';
+import type { GroupEntry, PartialList } from '@batonmq/admin/internals';
 
 /** Clients commit every five seconds, so a shorter window would jump. */
 const WINDOW_MS = 30_000;

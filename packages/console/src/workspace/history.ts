@@ -1,4 +1,5 @@
-import type { GroupEntry, PartialList, Topology } from '@batonmq/admin';
+import type { Topology } from '@batonmq/admin';
+import type { GroupEntry, PartialList } from '@batonmq/admin/internals';
 
 /** The cluster at one time. A value that could not be read is null, and a gap in the chart. */
 export interface Sample {

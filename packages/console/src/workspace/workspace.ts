@@ -1,4 +1,5 @@
-import { Admin, type DoctorReport, type GroupDetail, type Topology } from '@batonmq/admin';
+import { Admin, type DoctorReport, type Topology } from '@batonmq/admin';
+import type { GroupDetail } from '@batonmq/admin/internals';
 import { Producer, type Message, type SendReceipt } from '@batonmq/client';
 import { silentLog } from '@batonmq/host';
 import type { ClusterAccess } from '../options';

@@ -1,30 +1,26 @@
+import { ConfigError, controllerConfig, defaultsOf, type ControllerConfig } from '@batonmq/config';
 import {
-  ConfigError,
-  controllerConfig,
   controllerEtcd,
   controllerPeers,
   controllerRaftPath,
   controllerStorePath,
-  defaultsOf,
-  type ControllerConfig,
   type ControllerPeers,
   type Peer,
-} from '@batonmq/config';
-import { codeOf, parseAddress, textOf, type Host, type TlsClientOptions } from '@batonmq/host';
+} from '@batonmq/config/internals';
+import { codeOf, parseAddress, textOf, type Host } from '@batonmq/host';
+import type { TlsClientOptions } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import { Requests } from '@batonmq/protocol';
 import {
   LevelStorage,
   RSocketTransport,
   RaftNode,
-  looksLikeRSocket,
-  setAsideStore,
-  storeFilesIn,
   type RaftError,
   type RaftStatus,
   type RaftStorage,
   type RaftTransport,
 } from '@batonmq/raft';
+import { looksLikeRSocket, setAsideStore, storeFilesIn } from '@batonmq/raft/internals';
 import { RemotingClient, type ProtocolDetector, type RemotingClientOptions } from '@batonmq/remoting';
 import type {
   Consensus,

@@ -1,7 +1,8 @@
-import type { ControllerPeers, Peer } from '@batonmq/config';
+import type { ControllerPeers, Peer } from '@batonmq/config/internals';
 import { parseAddress, textOf, type Cancel, type Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import { ResponseCode, type RemotingClient, type RequestHeader } from '@batonmq/remoting';
+import { ResponseCode, type RemotingClient } from '@batonmq/remoting';
+import type { RequestHeader } from '@batonmq/remoting/internals';
 import { isReadyLeader, type ConsensusStatus, type ControllerMember } from '../consensus';
 import type { Outcome } from '../core/decision';
 

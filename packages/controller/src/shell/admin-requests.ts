@@ -1,4 +1,4 @@
-import type { ControllerPeers, Peer } from '@batonmq/config';
+import type { ControllerPeers, Peer } from '@batonmq/config/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import type { Consensus } from '../consensus';

@@ -1,5 +1,6 @@
 import { parseProperties } from '@batonmq/config';
-import { codeOf, splitAddresses } from '@batonmq/host';
+import { codeOf } from '@batonmq/host';
+import { splitAddresses } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import {
   decodeReply,
@@ -7,9 +8,9 @@ import {
   type RemotingClient,
   type RemotingCommand,
   type Reply,
-  type RequestHeader,
   type RequestType,
 } from '@batonmq/remoting';
+import type { RequestHeader } from '@batonmq/remoting/internals';
 
 /** `master`: serving as master. `running`: in another role. `absent`: not found at the address. */
 export type ProbeStatus = 'master' | 'running' | 'absent';

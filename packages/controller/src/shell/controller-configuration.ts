@@ -1,11 +1,7 @@
-import {
-  LiveConfig,
-  controllerConfig,
-  remotingServerConfig,
-  type ControllerConfig,
-  type RemotingServerConfig,
-} from '@batonmq/config';
-import { codeOf, splitAddresses as splitItems, textOf, type Host } from '@batonmq/host';
+import { controllerConfig, remotingServerConfig, type ControllerConfig } from '@batonmq/config';
+import { LiveConfig, type RemotingServerConfig } from '@batonmq/config/internals';
+import { codeOf, textOf, type Host } from '@batonmq/host';
+import { splitAddresses as splitItems } from '@batonmq/host/internals';
 import { ResponseCode, type Response } from '@batonmq/remoting';
 
 /** The keys of a controller and of its remoting server. */

@@ -1,6 +1,7 @@
 import type { Cancel, Host, Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import { ResponseCode, type RemotingClient, type RequestHeader } from '@batonmq/remoting';
+import { ResponseCode, type RemotingClient } from '@batonmq/remoting';
+import type { RequestHeader } from '@batonmq/remoting/internals';
 import { masterAddressOf, type BrokerSet } from '../core/broker-set';
 import type { Outcome } from '../core/decision';
 import type { BrokerKey } from '../core/liveness-table';

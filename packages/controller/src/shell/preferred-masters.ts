@@ -1,4 +1,5 @@
-import { DecayingBackoff, type Host, type Scope } from '@batonmq/host';
+import type { Host, Scope } from '@batonmq/host';
+import { DecayingBackoff } from '@batonmq/host/internals';
 import { ResponseCode, type RemotingClient } from '@batonmq/remoting';
 import type { BrokerSet } from '../core/broker-set';
 import { preferredOver } from '../core/preference';

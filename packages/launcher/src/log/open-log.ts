@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { multistream } from 'pino';
-import { choice, readValue } from '@batonmq/config';
+import { choice } from '@batonmq/config';
+import { readValue } from '@batonmq/config/internals';
 import { silentLog, type Logger } from '@batonmq/host';
 import { LogFile } from './log-file';
 import { descriptorOutput, logTo, pinoLog } from './pino-log';

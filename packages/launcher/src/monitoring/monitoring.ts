@@ -1,6 +1,8 @@
 import { monitoringConfig, readConfig } from '@batonmq/config';
-import { missingPeer, type Host, type Lifecycle } from '@batonmq/host';
-import { MetricRegistry, LoopDelay, readPairs, type Metric, type Labels } from '@batonmq/metrics';
+import type { Host, Lifecycle } from '@batonmq/host';
+import { missingPeer } from '@batonmq/host/internals';
+import { MetricRegistry, type Metric, type Labels } from '@batonmq/metrics';
+import { LoopDelay, readPairs } from '@batonmq/metrics/internals';
 import type { Properties } from '../launch';
 import { version } from '../version';
 import { OperatorPort } from './operator-port';
@@ -29,7 +31,7 @@ export interface Monitored extends MonitoringOptions {
 }
 
 /** Reports whether startup is complete. Must be the last component to start. */
-export class Health implements Lifecycle {
+class Health implements Lifecycle {
   hasStarted = false;
 
   /** Marks the process as started. */

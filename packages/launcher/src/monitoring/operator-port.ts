@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { once } from 'node:events';
-import { HostError, codeOf, listenHost, textOf, type Host, type Lifecycle } from '@batonmq/host';
+import { HostError, codeOf, textOf, type Host, type Lifecycle } from '@batonmq/host';
+import { listenHost } from '@batonmq/host/internals';
 import { prometheusText } from '@batonmq/metrics';
 import { boundConnections } from './bound-connections';
 import type { Monitored, HealthCheck } from './monitoring';

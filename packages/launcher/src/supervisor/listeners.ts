@@ -1,5 +1,6 @@
 import * as net from 'node:net';
-import { HostError, codeOf, listenHost, textOf, type Logger } from '@batonmq/host';
+import { HostError, codeOf, textOf, type Logger } from '@batonmq/host';
+import { listenHost } from '@batonmq/host/internals';
 
 /** The listen addresses that a supervisor holds for a program. */
 export interface SupervisedAddresses {

@@ -1,4 +1,5 @@
-import { PassedSockets, type Host, type Lifecycle } from '@batonmq/host';
+import type { Host, Lifecycle } from '@batonmq/host';
+import { PassedSockets } from '@batonmq/host/internals';
 import type { Composition, Properties } from '../launch';
 import { networkFor } from '../network';
 import type { SupervisedAddresses } from './listeners';

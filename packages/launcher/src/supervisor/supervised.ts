@@ -1,5 +1,5 @@
 import { Socket } from 'node:net';
-import { PassedSockets } from '@batonmq/host';
+import { PassedSockets } from '@batonmq/host/internals';
 
 /** Environment variable in which the supervisor tells its child the ports that it holds. */
 export const SUPERVISED_PORTS = 'BATONMQ_SUPERVISED_PORTS';

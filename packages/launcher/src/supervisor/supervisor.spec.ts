@@ -2,7 +2,8 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
-import { PassedSockets, nodeHost, freePorts, silentLog } from '@batonmq/host';
+import { nodeHost, freePorts, silentLog } from '@batonmq/host';
+import { PassedSockets } from '@batonmq/host/internals';
 import { Supervisor } from './supervisor';
 
 /** A supervised child that writes its process id to each connection and closes it on any input. */

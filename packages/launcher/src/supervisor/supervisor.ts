@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
-import type { Lifecycle, Logger, PassedSockets } from '@batonmq/host';
+import type { Lifecycle, Logger } from '@batonmq/host';
+import type { PassedSockets } from '@batonmq/host/internals';
 import { Listeners, type SupervisedAddresses } from './listeners';
 import { RestartingChild, type ChildCommand } from './restarting-child';
 

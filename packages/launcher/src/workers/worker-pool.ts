@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
-import { Admission, textOf, type Host, type Lifecycle } from '@batonmq/host';
+import { textOf, type Host, type Lifecycle } from '@batonmq/host';
+import { Admission } from '@batonmq/host/internals';
 import type { Metric } from '@batonmq/metrics';
 import type { Composition, Properties } from '../launch';
 import { monitoringOf } from '../monitoring/monitoring';

@@ -1,4 +1,5 @@
-import { codeOf, runToCompletion } from '@batonmq/host';
+import { codeOf } from '@batonmq/host';
+import { runToCompletion } from '@batonmq/host/internals';
 import { ORDERS, ZSTD_ORDERS } from '../../test/orders';
 import { decompressLz4 } from './lz4';
 import { decompressZstd } from './zstd';

@@ -1,4 +1,5 @@
-import { BatonError, type Steps } from '@batonmq/host';
+import { BatonError } from '@batonmq/host';
+import type { Steps } from '@batonmq/host/internals';
 
 /** @throws BatonError CORRUPT unless `isValid` */
 export function ensure(isValid: boolean, expected: string): asserts isValid {

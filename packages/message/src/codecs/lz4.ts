@@ -1,4 +1,4 @@
-import type { Steps } from '@batonmq/host';
+import type { Steps } from '@batonmq/host/internals';
 import { Input, ensure } from './input';
 import { Output } from './output';
 

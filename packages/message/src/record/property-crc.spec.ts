@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { nodeChecksums } from '@batonmq/host';
+import { nodeChecksums } from '@batonmq/host/internals';
 import { RECORD_OFFSET, oneRecord } from '../../test/one-record';
 import { PROPERTY_CRC_BYTES, propertyCrcBefore, writePropertyCrc } from './property-crc';
 import { FOUND, RecordHeader } from './layout';

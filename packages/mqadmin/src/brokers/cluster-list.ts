@@ -1,4 +1,4 @@
-import type { BrokerOverview, BrokerTraffic } from '@batonmq/admin';
+import type { BrokerOverview, BrokerTraffic } from '@batonmq/admin/internals';
 import { flag, text, integer } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { table, type View } from '../output/view';

@@ -1,4 +1,5 @@
-import { ClientError, type Damage } from '@batonmq/admin';
+import { ClientError } from '@batonmq/admin';
+import type { Damage } from '@batonmq/admin/internals';
 import { integer, requiredText, text } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 

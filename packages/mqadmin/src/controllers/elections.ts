@@ -1,4 +1,5 @@
-import type { Election, History } from '@batonmq/admin';
+import type { History } from '@batonmq/admin';
+import type { Election } from '@batonmq/admin/internals';
 import { requiredText, text, integerOr } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { table, timeText } from '../output/view';

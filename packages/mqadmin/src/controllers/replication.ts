@@ -1,4 +1,4 @@
-import type { HaStatus } from '@batonmq/admin';
+import type { HaStatus } from '@batonmq/admin/internals';
 import { ClientError } from '@batonmq/admin';
 import { text, integer } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';

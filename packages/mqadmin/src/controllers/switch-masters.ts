@@ -1,4 +1,5 @@
-import { ClientError, type MasterSwitch, type PlacedReplica, type SwitchGoal } from '@batonmq/admin';
+import { ClientError, type SwitchGoal } from '@batonmq/admin';
+import type { MasterSwitch, PlacedReplica } from '@batonmq/admin/internals';
 import { codeOf, textOf } from '@batonmq/host';
 import { flag, text } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';

@@ -1,7 +1,8 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { truncatedMessages } from '@batonmq/broker-store';
-import { ClientError, readDeliveries, type Delivery } from '@batonmq/admin';
+import { ClientError, type Delivery } from '@batonmq/admin';
+import { readDeliveries } from '@batonmq/admin/internals';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { flag, requiredText, text } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';

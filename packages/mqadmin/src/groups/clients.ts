@@ -1,4 +1,5 @@
-import { ClientError, type ClientConnection, type ConsumerConnection, type ConsumerRunningInfo } from '@batonmq/admin';
+import { ClientError } from '@batonmq/admin';
+import type { ClientConnection, ConsumerConnection, ConsumerRunningInfo } from '@batonmq/admin/internals';
 import { flag, integerOr, requiredText, text, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import { versionText } from '../output/version';

@@ -1,4 +1,5 @@
-import { ClientError, type Delivery, type RoutedQueue } from '@batonmq/admin';
+import { ClientError, type Delivery } from '@batonmq/admin';
+import type { RoutedQueue } from '@batonmq/admin/internals';
 import { requiredText, requiredInteger, text, time, integer, integerOr, trueOrFalse } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import { bodyText, messageJson, messagesView } from '../output/message';

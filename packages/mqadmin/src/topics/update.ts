@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { ClientError, allocateAveragely, type TopicConfig } from '@batonmq/admin';
+import { ClientError, type TopicConfig } from '@batonmq/admin';
+import { allocateAveragely } from '@batonmq/admin/internals';
 import {
   brokerOrCluster,
   requiredText,

@@ -13,8 +13,6 @@ const queueData = object({
   topicSysFlag: maybe(integer),
   writeQueueNums: or(integer, 16),
 });
-/** The queues of a topic in one replica group. @source QueueData */
-export type QueueData = Decoded<typeof queueData>;
 
 export const brokerData = object({
   /** `host:port` by broker ID; the master has ID 0. */

@@ -1,4 +1,5 @@
-import { PROPERTY, decodeMessages, parseLiteQueueName } from '@batonmq/message';
+import { PROPERTY, decodeMessages } from '@batonmq/message';
+import { parseLiteQueueName } from '@batonmq/message/internals';
 import type { RemotingCommand } from '@batonmq/remoting';
 import { PopLiteMessage } from '../requests/lite';
 import { ORDERED, formatPopHandle } from './handle';

@@ -1,4 +1,5 @@
-import { RequestCode, optional, sentAs, text } from '@batonmq/remoting';
+import { RequestCode, optional, text } from '@batonmq/remoting';
+import { sentAs } from '@batonmq/remoting/internals';
 import { jsonBody, textBody } from '../bodies/codecs';
 import { object, unknown } from '../bodies/schemas';
 import { defineRequest } from '../define-request';

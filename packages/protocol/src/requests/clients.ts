@@ -1,4 +1,5 @@
-import { RequestCode, flag, optional, orElse, sentAs, text } from '@batonmq/remoting';
+import { RequestCode, flag, optional, orElse, text } from '@batonmq/remoting';
+import { sentAs } from '@batonmq/remoting/internals';
 import {
   connection,
   consumerConnection,

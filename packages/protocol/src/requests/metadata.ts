@@ -1,4 +1,5 @@
-import { RequestCode, flag, int32, optional, orElse, sentAs, text } from '@batonmq/remoting';
+import { RequestCode, flag, int32, optional, orElse, text } from '@batonmq/remoting';
+import { sentAs } from '@batonmq/remoting/internals';
 import { jsonBody } from '../bodies/codecs';
 import { dataVersion, groupConfig, topicConfig, type GroupConfig, type TopicConfig } from '../bodies/metadata';
 import { topicList } from '../bodies/routes';

@@ -1,4 +1,5 @@
-import { RequestCode, flag, int32, int64, optional, orElse, text, timeBound } from '@batonmq/remoting';
+import { RequestCode, flag, int32, int64, optional, orElse, text } from '@batonmq/remoting';
+import { timeBound } from '@batonmq/remoting/internals';
 import { queueOffsets } from '../bodies/clients';
 import { bytesBody, jsonBody } from '../bodies/codecs';
 import { dataVersion } from '../bodies/metadata';

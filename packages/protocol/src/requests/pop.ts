@@ -1,4 +1,5 @@
-import { RequestCode, flag, int32, int64, optional, orElse, sentAs, text } from '@batonmq/remoting';
+import { RequestCode, flag, int32, int64, optional, orElse, text } from '@batonmq/remoting';
+import { sentAs } from '@batonmq/remoting/internals';
 import { requestMode } from '../bodies/clients';
 import { bytesBody, jsonBody } from '../bodies/codecs';
 import { messageQueue } from '../bodies/routes';

@@ -1,4 +1,5 @@
-import { RequestCode, flag, int32, int64, optional, orElse, sentAs, text, timeBound } from '@batonmq/remoting';
+import { RequestCode, flag, int32, int64, optional, orElse, text } from '@batonmq/remoting';
+import { sentAs, timeBound } from '@batonmq/remoting/internals';
 import { queueLocks, subscriptionData } from '../bodies/clients';
 import { bytesBody, jsonBody } from '../bodies/codecs';
 import { messageQueue } from '../bodies/routes';

@@ -1,4 +1,5 @@
-import { RequestCode, ResponseCode, flag, int32, int64, optional, orElse, sentAs, text } from '@batonmq/remoting';
+import { RequestCode, ResponseCode, flag, int32, int64, optional, orElse, text } from '@batonmq/remoting';
+import { sentAs } from '@batonmq/remoting/internals';
 import { bytesBody } from '../bodies/codecs';
 import { defineRequest } from '../define-request';
 import { ifNamed, onTopic } from '../permissions';

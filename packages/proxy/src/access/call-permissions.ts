@@ -1,12 +1,8 @@
-import { LMQ_PREFIX, PROPERTY } from '@batonmq/message';
+import { PROPERTY } from '@batonmq/message';
+import { LMQ_PREFIX } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
-import {
-  commandOf,
-  type RemotingCommand,
-  type RequestBody,
-  type RequestHeader,
-  type RequestType,
-} from '@batonmq/remoting';
+import type { RemotingCommand, RequestType } from '@batonmq/remoting';
+import { commandOf, type RequestBody, type RequestHeader } from '@batonmq/remoting/internals';
 import { groupName, topicName } from '../names';
 import type { MessageQueue, Resource, SendMessageRequest, TelemetryCommand } from '../proto/messaging.gen';
 

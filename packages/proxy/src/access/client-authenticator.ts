@@ -1,6 +1,7 @@
-import type { Accounts } from '@batonmq/auth';
+import type { Accounts } from '@batonmq/auth/internals';
 import type { Host } from '@batonmq/host';
-import { constantTimeEquals, type Credentials } from '@batonmq/remoting';
+import type { Credentials } from '@batonmq/remoting';
+import { constantTimeEquals } from '@batonmq/remoting/internals';
 import { StatusError } from '../errors';
 
 /**

@@ -1,4 +1,5 @@
-import { AuthError, readAuthSettings, type AuthKeys } from '@batonmq/auth';
+import { AuthError, readAuthSettings } from '@batonmq/auth';
+import type { AuthKeys } from '@batonmq/auth/internals';
 import type { Credentials } from '@batonmq/remoting';
 import type { ProxySettings } from '../settings';
 

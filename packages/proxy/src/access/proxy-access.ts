@@ -1,7 +1,9 @@
-import { BrokerUsers, NodeAccess, readAuthSettings, type Account } from '@batonmq/auth';
+import { readAuthSettings, type Account } from '@batonmq/auth';
+import { BrokerUsers, NodeAccess } from '@batonmq/auth/internals';
 import type { Host, Lifecycle } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
-import { accessKeyOf, type Credentials, type RemotingCommand, type RequestInterceptor } from '@batonmq/remoting';
+import type { Credentials, RemotingCommand, RequestInterceptor } from '@batonmq/remoting';
+import { accessKeyOf } from '@batonmq/remoting/internals';
 import type { Call } from '../call';
 import type { Session } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';

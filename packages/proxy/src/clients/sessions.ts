@@ -1,5 +1,6 @@
 import type { Cancel, Host } from '@batonmq/host';
-import { SharedCount, entryBytes, type Credentials, type MemoryBudget, type Reservation } from '@batonmq/remoting';
+import type { Credentials } from '@batonmq/remoting';
+import { SharedCount, entryBytes, type MemoryBudget, type Reservation } from '@batonmq/remoting/internals';
 import { clientKeyOf, type Call } from '../call';
 import { StatusError } from '../errors';
 import type { Settings } from '../proto/messaging.gen';

@@ -1,13 +1,9 @@
 import { MasterCaller, MasterTable, type NameServers } from '@batonmq/cluster-client';
 import { codeOf, type Host } from '@batonmq/host';
-import { releasePopped, type RequestCatalog } from '@batonmq/protocol';
-import {
-  RequestSigner,
-  type Credentials,
-  type OutgoingRequest,
-  type RemotingClient,
-  type RemotingCommand,
-} from '@batonmq/remoting';
+import type { RequestCatalog } from '@batonmq/protocol';
+import { releasePopped } from '@batonmq/protocol/internals';
+import type { Credentials, OutgoingRequest, RemotingClient, RemotingCommand } from '@batonmq/remoting';
+import { RequestSigner } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
 import { StatusError } from '../errors';
 

@@ -1,4 +1,4 @@
-import { RefreshingCache, type RefreshingCacheOptions } from '@batonmq/cluster-client';
+import { RefreshingCache, type RefreshingCacheOptions } from '@batonmq/cluster-client/internals';
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';

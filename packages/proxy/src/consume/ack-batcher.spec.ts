@@ -1,5 +1,7 @@
-import { ORDERED, Requests } from '@batonmq/protocol';
-import { RequestCode, ResponseCode, commandOf, type OutgoingRequest, type Response } from '@batonmq/remoting';
+import { Requests } from '@batonmq/protocol';
+import { ORDERED } from '@batonmq/protocol/internals';
+import { RequestCode, ResponseCode, type OutgoingRequest, type Response } from '@batonmq/remoting';
+import { commandOf } from '@batonmq/remoting/internals';
 import type { CallContext } from '../access/call-context';
 import { statusOf } from '../errors';
 import { AckBatcher } from './ack-batcher';

@@ -1,5 +1,6 @@
 import type { Timers } from '@batonmq/host';
-import { ORDERED, Requests } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import { ORDERED } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import type { CallContext } from '../access/call-context';
 import type { Brokers } from '../cluster/brokers';

@@ -1,4 +1,5 @@
-import { nodeCompression, type Host } from '@batonmq/host';
+import type { Host } from '@batonmq/host';
+import { nodeCompression } from '@batonmq/host/internals';
 import { ClientBodies } from './client-bodies';
 
 const plain = { topic: 'orders', sysFlag: 0, body: Buffer.from('order') };

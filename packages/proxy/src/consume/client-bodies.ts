@@ -1,5 +1,7 @@
-import type { Host, Steps } from '@batonmq/host';
-import { DecompressionQueue, decompressInSteps, type ReceivedMessage } from '@batonmq/message';
+import type { Host } from '@batonmq/host';
+import type { Steps } from '@batonmq/host/internals';
+import type { ReceivedMessage } from '@batonmq/message';
+import { DecompressionQueue, decompressInSteps } from '@batonmq/message/internals';
 import { Encoding } from '../proto/messaging.gen';
 
 const COMPRESSED = 1;

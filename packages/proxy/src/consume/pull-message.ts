@@ -1,7 +1,8 @@
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
-import { decodeMessages, encodeProperties, lmqOffsetOf } from '@batonmq/message';
+import { decodeMessages, encodeProperties } from '@batonmq/message';
+import { lmqOffsetOf } from '@batonmq/message/internals';
 import type { Call } from '../call';
 import type { Brokers } from '../cluster/brokers';
 import { OK, StatusError, brokerError, statusOf } from '../errors';

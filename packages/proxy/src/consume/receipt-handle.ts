@@ -1,4 +1,5 @@
-import { formatPopHandle, markedTopic, parsePopHandle, type PopHandle } from '@batonmq/protocol';
+import { parsePopHandle, type PopHandle } from '@batonmq/protocol';
+import { formatPopHandle, markedTopic } from '@batonmq/protocol/internals';
 import { StatusError } from '../errors';
 
 /**

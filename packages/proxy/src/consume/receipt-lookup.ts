@@ -1,5 +1,7 @@
-import { TIMER_TOPIC, decodeMessages, SYSTEM_PREFIX, type ReceivedMessage } from '@batonmq/message';
-import { ackKey, renewalKey, Requests } from '@batonmq/protocol';
+import { decodeMessages, type ReceivedMessage } from '@batonmq/message';
+import { TIMER_TOPIC, SYSTEM_PREFIX } from '@batonmq/message/internals';
+import { Requests } from '@batonmq/protocol';
+import { ackKey, renewalKey } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import type { CallContext } from '../access/call-context';
 import type { Brokers } from '../cluster/brokers';

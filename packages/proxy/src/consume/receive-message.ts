@@ -1,4 +1,4 @@
-import { canRead } from '@batonmq/cluster-client';
+import { canRead } from '@batonmq/cluster-client/internals';
 import type { Host } from '@batonmq/host';
 import { ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import { withDeadline, type CallContext } from '../access/call-context';

@@ -1,6 +1,6 @@
 import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
-import { ORDERED } from '@batonmq/protocol';
-import { SharedCount } from '@batonmq/remoting';
+import { ORDERED } from '@batonmq/protocol/internals';
+import { SharedCount } from '@batonmq/remoting/internals';
 import type { ProxySettings } from '../settings';
 import type { Deliveries, Delivery } from './deliveries';
 import type { ReceiptLookup } from './receipt-lookup';

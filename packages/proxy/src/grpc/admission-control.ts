@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '@batonmq/host';
-import { SharedCount } from '@batonmq/remoting';
+import { SharedCount } from '@batonmq/remoting/internals';
 import type { ClientAuthenticator } from '../access/client-authenticator';
 import type { Call } from '../call';
 import { StatusError } from '../errors';

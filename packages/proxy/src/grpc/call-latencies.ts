@@ -1,6 +1,6 @@
 import type { Clock } from '@batonmq/host';
 import { HistogramRecorder, type Metric } from '@batonmq/metrics';
-import { LATENCY_BOUNDS_MS } from '@batonmq/remoting';
+import { LATENCY_BOUNDS_MS } from '@batonmq/remoting/internals';
 import { Code } from '../proto/messaging.gen';
 
 /** Called with the response status when a call completes. */

@@ -1,6 +1,7 @@
-import { LiteSubscriptions, type InvokeBroker } from '@batonmq/cluster-client';
+import { LiteSubscriptions, type InvokeBroker } from '@batonmq/cluster-client/internals';
 import type { Cancel, Host } from '@batonmq/host';
-import { ResponseCode, SharedCount } from '@batonmq/remoting';
+import { ResponseCode } from '@batonmq/remoting';
+import { SharedCount } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
 import type { Session, Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';

@@ -1,5 +1,6 @@
 import type { Host } from '@batonmq/host';
-import { Requests, poppedLiteMessages } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import { poppedLiteMessages } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import type { Brokers } from '../cluster/brokers';
 import type { Routes } from '../cluster/routes';

@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import type { LiteOffsetOption } from '@batonmq/protocol';
+import type { LiteOffsetOption } from '@batonmq/protocol/internals';
 import type { Call } from '../call';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import type { Routes } from '../cluster/routes';

@@ -1,5 +1,6 @@
 import { Requests } from '@batonmq/protocol';
-import { RequestCode, ResponseCode, commandOf, readJson, writeJson } from '@batonmq/remoting';
+import { RequestCode, ResponseCode, readJson, writeJson } from '@batonmq/remoting';
+import { commandOf } from '@batonmq/remoting/internals';
 import type { RemotingCommand, Response } from '@batonmq/remoting';
 import type { OperatorRequests } from './operator-requests';
 

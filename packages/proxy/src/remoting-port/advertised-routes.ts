@@ -1,6 +1,8 @@
 import type { NameServers } from '@batonmq/cluster-client';
-import { Requests, type BrokerData } from '@batonmq/protocol';
-import { ResponseCode, relayedResponse, writeJson, type RemotingCommand, type Response } from '@batonmq/remoting';
+import { Requests } from '@batonmq/protocol';
+import type { BrokerData } from '@batonmq/protocol/internals';
+import { ResponseCode, writeJson, type RemotingCommand, type Response } from '@batonmq/remoting';
+import { relayedResponse } from '@batonmq/remoting/internals';
 
 const RETRY_PREFIX = '%RETRY%';
 

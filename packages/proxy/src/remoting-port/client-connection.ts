@@ -1,11 +1,5 @@
-import {
-  ResponseCode,
-  isOneway,
-  understandsGoAway,
-  type Peer,
-  type RemotingCommand,
-  type Response,
-} from '@batonmq/remoting';
+import { ResponseCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
+import { isOneway, understandsGoAway } from '@batonmq/remoting/internals';
 
 const goAway = (request: RemotingCommand): Response => ({
   code: understandsGoAway(request) ? ResponseCode.GO_AWAY : ResponseCode.SERVICE_NOT_AVAILABLE,

@@ -1,17 +1,8 @@
-import { isNotMaster } from '@batonmq/cluster-client';
+import { isNotMaster } from '@batonmq/cluster-client/internals';
 import type { Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import {
-  RequestCode,
-  contentBytesOf,
-  entryBytes,
-  relayedRequest,
-  type OutgoingRequest,
-  type Payer,
-  type RemotingClient,
-  type RemotingCommand,
-  type Reservation,
-} from '@batonmq/remoting';
+import { RequestCode, type OutgoingRequest, type RemotingClient, type RemotingCommand } from '@batonmq/remoting';
+import { contentBytesOf, entryBytes, relayedRequest, type Payer, type Reservation } from '@batonmq/remoting/internals';
 
 /** Two heartbeat intervals. Brokers must be able to expire a client that hangs with its connection open. */
 const VALID_MS = 60_000;

@@ -1,6 +1,7 @@
 import { nodeHost, silentLog } from '@batonmq/host';
 import { standardRequests } from '@batonmq/protocol';
-import { RemotingServer, RequestCode, commandOf, type OutgoingRequest, type Peer } from '@batonmq/remoting';
+import { RemotingServer, RequestCode, type OutgoingRequest, type Peer } from '@batonmq/remoting';
+import { commandOf } from '@batonmq/remoting/internals';
 import { Relay, type RelayDeps } from './relay';
 
 it('passes only declared fields between a broker and a client', async () => {

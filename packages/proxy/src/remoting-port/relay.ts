@@ -1,15 +1,10 @@
-import { isNotMaster, type NameServers } from '@batonmq/cluster-client';
+import type { NameServers } from '@batonmq/cluster-client';
+import { isNotMaster } from '@batonmq/cluster-client/internals';
 import { codeOf, textOf, type Host } from '@batonmq/host';
+import { defineRequest, sendRequests, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
+import { variantOf } from '@batonmq/protocol/internals';
+import { RemotingClient, ResponseCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
 import {
-  defineRequest,
-  sendRequests,
-  variantOf,
-  type RequestCatalog,
-  type RequestDeclaration,
-} from '@batonmq/protocol';
-import {
-  RemotingClient,
-  ResponseCode,
   SIGNATURE,
   commandOf,
   isOneway,
@@ -18,10 +13,7 @@ import {
   relayedResponse,
   type AddressFallback,
   type Payer,
-  type Peer,
-  type RemotingCommand,
-  type Response,
-} from '@batonmq/remoting';
+} from '@batonmq/remoting/internals';
 import type { ProxyAccess } from '../access/proxy-access';
 import type { Brokers } from '../cluster/brokers';
 import { firstSuccess } from './first-success';

@@ -1,14 +1,8 @@
 import { type NameServers } from '@batonmq/cluster-client';
 import type { Connection, Host, Lifecycle } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
-import {
-  RemotingServer,
-  RequestCode,
-  type AddressFallback,
-  type Peer,
-  type RemotingCommand,
-  type Response,
-} from '@batonmq/remoting';
+import { RemotingServer, RequestCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
+import type { AddressFallback } from '@batonmq/remoting/internals';
 import type { ProxyAccess } from '../access/proxy-access';
 import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';

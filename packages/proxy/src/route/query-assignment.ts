@@ -1,4 +1,4 @@
-import { canRead } from '@batonmq/cluster-client';
+import { canRead } from '@batonmq/cluster-client/internals';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import type { Routes } from '../cluster/routes';
 import { OK, StatusError } from '../errors';

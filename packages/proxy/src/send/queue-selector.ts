@@ -1,4 +1,5 @@
-import { writableQueues, type TopicRoute, type WritableQueue } from '@batonmq/cluster-client';
+import { writableQueues, type TopicRoute } from '@batonmq/cluster-client';
+import type { WritableQueue } from '@batonmq/cluster-client/internals';
 
 /** Selects queues round-robin, preferring brokers that have a master. */
 export class RoundRobinSelector {

@@ -1,4 +1,4 @@
-import { SEND_ID_PROPERTY } from '@batonmq/protocol';
+import { SEND_ID_PROPERTY } from '@batonmq/protocol/internals';
 
 /**
  * System properties. Users cannot set them, and they are not returned as user properties. The suite `tables` compares them with

@@ -1,14 +1,10 @@
-import {
-  LiteTopicSelector,
-  queueOfHash,
-  writableQueues,
-  type TopicRoute,
-  type WritableQueue,
-} from '@batonmq/cluster-client';
+import { writableQueues, type TopicRoute } from '@batonmq/cluster-client';
+import { LiteTopicSelector, queueOfHash, type WritableQueue } from '@batonmq/cluster-client/internals';
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { RequestCode, ResponseCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
-import { DEFAULT_TOPIC, encodeProperties } from '@batonmq/message';
+import { encodeProperties } from '@batonmq/message';
+import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
 import { clientKeyOf, type Call } from '../call';
 import type { Sessions } from '../clients/sessions';

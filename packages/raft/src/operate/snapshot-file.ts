@@ -1,5 +1,6 @@
-import { parentDirectory, type Files } from '@batonmq/host';
-import { codeOf, nodeChecksums, textOf, type Checksums } from '@batonmq/host';
+import type { Files } from '@batonmq/host';
+import { parentDirectory, nodeChecksums } from '@batonmq/host/internals';
+import { codeOf, textOf, type Checksums } from '@batonmq/host';
 import type { Configuration, Snapshot } from '../core/types';
 import { RaftError } from '../errors';
 import { checkImage } from '../validation';

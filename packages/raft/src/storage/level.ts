@@ -1,4 +1,5 @@
-import { codeOf, nodeChecksums, nodeHost, silentLog, textOf, type Checksums } from '@batonmq/host';
+import { codeOf, nodeHost, silentLog, textOf, type Checksums } from '@batonmq/host';
+import { nodeChecksums } from '@batonmq/host/internals';
 import { Level } from 'level';
 import type { Entry, HardState, LogPoint, Recovered, Snapshot, WriteBatch } from '../core/types';
 import { RaftError } from '../errors';

@@ -1,11 +1,5 @@
-import {
-  textOf,
-  type ConnectAddress,
-  type Connection,
-  type Host,
-  type ListenAddress,
-  type Listener,
-} from '@batonmq/host';
+import { textOf, type Connection, type Host, type Listener } from '@batonmq/host';
+import type { ConnectAddress, ListenAddress } from '@batonmq/host/internals';
 import { RSocketConnector, RSocketServer, type Frame, type RSocket } from '@rsocket/core';
 import type { Message } from '../core/message';
 import type { NodeId } from '../core/types';

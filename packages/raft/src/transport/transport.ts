@@ -1,4 +1,5 @@
-import { parseAddress, type HostAndPort } from '@batonmq/host';
+import { parseAddress } from '@batonmq/host';
+import type { HostAndPort } from '@batonmq/host/internals';
 import { RaftError } from '../errors';
 import type { Message } from '../core/message';
 import type { NodeId } from '../core/types';

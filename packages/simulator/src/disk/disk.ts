@@ -1,4 +1,5 @@
-import { HostError, type FileLock } from '@batonmq/host';
+import { HostError } from '@batonmq/host';
+import type { FileLock } from '@batonmq/host/internals';
 import type { Prng } from '../prng';
 import type { ProcessResource, SimProcess } from '../process';
 import { DirectoryNode, FileNode, Tree } from './directory';

@@ -1,12 +1,5 @@
-import {
-  HostError,
-  type DiskUsage,
-  type FileLock,
-  type FileStat,
-  type Files,
-  type OpenFile,
-  type OpenMode,
-} from '@batonmq/host';
+import { HostError, type Files, type OpenFile } from '@batonmq/host';
+import type { DiskUsage, FileLock, FileStat, OpenMode } from '@batonmq/host/internals';
 import { DirectoryNode, FileNode, split } from './directory';
 import { SimOpenFile, syncError, type DiskUser } from './open-file';
 

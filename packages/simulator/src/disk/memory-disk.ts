@@ -1,15 +1,5 @@
-import {
-  type DiskUsage,
-  type FileLock,
-  type FileStat,
-  type Files,
-  HostError,
-  nodeHost,
-  nodeScheduler,
-  silentLog,
-  type OpenFile,
-  type OpenMode,
-} from '@batonmq/host';
+import { type Files, HostError, nodeHost, silentLog, type OpenFile } from '@batonmq/host';
+import { type DiskUsage, type FileLock, type FileStat, nodeScheduler, type OpenMode } from '@batonmq/host/internals';
 
 const PAGE = 512;
 

@@ -1,4 +1,5 @@
-import { HostError, type OpenFile, type OpenMode } from '@batonmq/host';
+import { HostError, type OpenFile } from '@batonmq/host';
+import type { OpenMode } from '@batonmq/host/internals';
 import type { SimProcess } from '../process';
 import type { FileNode } from './directory';
 import { BAD_PAGE_BYTES, type SimDisk } from './disk';

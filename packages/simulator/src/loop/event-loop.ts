@@ -1,4 +1,4 @@
-import type { Scheduler } from '@batonmq/host';
+import type { Scheduler } from '@batonmq/host/internals';
 import type { SimProcess } from '../process';
 import { EventQueue, type SimEvent } from './event-queue';
 

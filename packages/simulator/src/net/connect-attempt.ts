@@ -1,4 +1,5 @@
-import { HostError, type ConnectAddress, type Connection } from '@batonmq/host';
+import { HostError, type Connection } from '@batonmq/host';
+import type { ConnectAddress } from '@batonmq/host/internals';
 import type { SimEvent } from '../loop/event-queue';
 import { SimConnection } from './connection';
 import type { NetworkNode, SimListener, SimNetwork } from './network';

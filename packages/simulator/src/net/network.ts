@@ -1,12 +1,5 @@
-import {
-  HostError,
-  isHostName,
-  type ConnectAddress,
-  type Connection,
-  type ListenAddress,
-  type Listener,
-  type Network,
-} from '@batonmq/host';
+import { HostError, type Connection, type Listener, type Network } from '@batonmq/host';
+import { isHostName, type ConnectAddress, type ListenAddress } from '@batonmq/host/internals';
 import type { SimProcess } from '../process';
 import { ConnectAttempt } from './connect-attempt';
 import type { Endpoint, Wire } from './wire';

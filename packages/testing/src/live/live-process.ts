@@ -1,12 +1,5 @@
-import {
-  HostError,
-  type Cancel,
-  type ConnectAddress,
-  type Connection,
-  type Host,
-  type ListenAddress,
-  type Listener,
-} from '@batonmq/host';
+import { HostError, type Cancel, type Connection, type Host, type Listener } from '@batonmq/host';
+import type { ConnectAddress, ListenAddress } from '@batonmq/host/internals';
 import { errorLogger } from '../error-logs';
 import type { Storage } from './storage';
 import type { Partitions } from './partitions';

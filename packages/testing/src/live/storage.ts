@@ -1,4 +1,5 @@
-import type { FileLock, Files, Host, OpenFile } from '@batonmq/host';
+import type { Files, Host, OpenFile } from '@batonmq/host';
+import type { FileLock } from '@batonmq/host/internals';
 import { MemoryFiles, Prng, SimDisk } from '@batonmq/simulator';
 
 /** The files of one process. */

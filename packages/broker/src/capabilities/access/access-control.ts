@@ -1,4 +1,5 @@
-import { NodeAccess, readAclFiles, trustedAddresses, userRequests, type PlainAcl } from '@batonmq/auth';
+import { userRequests, type PlainAcl } from '@batonmq/auth';
+import { NodeAccess, readAclFiles, trustedAddresses } from '@batonmq/auth/internals';
 import { brokerAddresses, brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';

@@ -1,4 +1,5 @@
-import { Directory, NodeAccess, type Account } from '@batonmq/auth';
+import { Directory, type Account } from '@batonmq/auth';
+import { NodeAccess } from '@batonmq/auth/internals';
 import { brokerAddresses, type BrokerConfig } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';

@@ -1,5 +1,6 @@
 import { Requests, type RequestDeclaration } from '@batonmq/protocol';
-import { onlyDeclared, relayedRequest, type RequestHandler, type Response } from '@batonmq/remoting';
+import type { RequestHandler, Response } from '@batonmq/remoting';
+import { onlyDeclared, relayedRequest } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
 import { masterOnly } from '../../handlers/topic-requests';
 import type { UserTable } from './user-table';

@@ -1,4 +1,5 @@
-import { Directory, accountJson, readAccount, type Account } from '@batonmq/auth';
+import { Directory, type Account } from '@batonmq/auth';
+import { accountJson, readAccount } from '@batonmq/auth/internals';
 import { RequestCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { SealedFile } from '../../core/metadata/sealed-file';

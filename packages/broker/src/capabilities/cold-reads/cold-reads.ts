@@ -1,5 +1,6 @@
 import { brokerConfig, part } from '@batonmq/config';
-import { Requests, pullRequests, variantOf } from '@batonmq/protocol';
+import { Requests, pullRequests } from '@batonmq/protocol';
+import { variantOf } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type RequestInterceptor } from '@batonmq/remoting';
 import { capability } from '../../capability';
 import { ColdReadLimiter } from './cold-read-limiter';

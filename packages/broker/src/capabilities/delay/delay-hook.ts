@@ -1,5 +1,6 @@
 import { type MessageInput } from '@batonmq/broker-store';
-import { propertyOf, SCHEDULE_TOPIC, withProperty } from '@batonmq/message';
+import { propertyOf, withProperty } from '@batonmq/message';
+import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
 import { isUndecided, type PutMessageHook } from '../../core/put-hooks';
 import { withoutTimerRequests } from '../../core/timed-properties';
 import { withDestination } from '../../core/destination';

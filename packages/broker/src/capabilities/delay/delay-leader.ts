@@ -1,6 +1,8 @@
-import { CLOCK_AT_PUT, putTime, type MessageInput, type MessageStore } from '@batonmq/broker-store';
+import type { MessageInput, MessageStore } from '@batonmq/broker-store';
+import { CLOCK_AT_PUT, putTime } from '@batonmq/broker-store/internals';
 import type { Logger } from '@batonmq/host';
-import { SCHEDULE_TOPIC, numberOf, propertyOf, withoutProperty, type StoredMessage } from '@batonmq/message';
+import { numberOf, propertyOf, withoutProperty, type StoredMessage } from '@batonmq/message';
+import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
 import { contentOf } from '../../core/content-of';
 import { isForDeletedTopic, type TopicDeletions } from '../../core/destination';
 import { Countdown } from '../../state/countdown';

@@ -1,8 +1,8 @@
-import { parseDelayLevels } from '@batonmq/broker-store';
+import { parseDelayLevels } from '@batonmq/broker-store/internals';
 import { brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, writeJson } from '@batonmq/remoting';
-import { SCHEDULE_TOPIC } from '@batonmq/message';
+import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
 import { capability } from '../../capability';
 import { delayHook } from './delay-hook';
 import { DelayJava } from './delay-java';

@@ -1,15 +1,14 @@
 import { brokerConfig, readConfig, remotingServerConfig } from '@batonmq/config';
 import {
-  ACCESS_KEY,
   RemotingClient,
   RemotingServer,
   RequestCode,
   RequestRouter,
-  signAsNode,
   signWith,
   writeJson,
   type ExtFields,
 } from '@batonmq/remoting';
+import { ACCESS_KEY, signAsNode } from '@batonmq/remoting/internals';
 import { World } from '@batonmq/simulator';
 import { fallbackAccess } from '../access/fallback-access';
 import { FallbackForwarder } from './fallback-forwarder';

@@ -1,5 +1,5 @@
 import { brokerConfig, readConfig, remotingServerConfig } from '@batonmq/config';
-import { HOP, NOT_MASTER } from '@batonmq/protocol';
+import { HOP, NOT_MASTER } from '@batonmq/protocol/internals';
 import { RemotingClient, RequestCode, RemotingServer, writeJson } from '@batonmq/remoting';
 import { World } from '@batonmq/simulator';
 import { fallbackAccess } from '../access/fallback-access';

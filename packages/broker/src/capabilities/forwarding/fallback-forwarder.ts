@@ -1,26 +1,21 @@
-import type { NodeAccess } from '@batonmq/auth';
+import type { NodeAccess } from '@batonmq/auth/internals';
 import { NameServers } from '@batonmq/cluster-client';
-import { brokerAddresses, type BrokerConfig, type RemotingServerConfig } from '@batonmq/config';
+import { brokerAddresses, type BrokerConfig } from '@batonmq/config';
+import type { RemotingServerConfig } from '@batonmq/config/internals';
 import type { Host, Lifecycle } from '@batonmq/host';
-import {
-  ForwardingHeader,
-  Requests,
-  internalAddressFallback,
-  standardRequests,
-  type RequestCatalog,
-} from '@batonmq/protocol';
+import { Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
+import { ForwardingHeader, internalAddressFallback } from '@batonmq/protocol/internals';
 import {
   RemotingClient,
   RemotingServer,
   RequestCode,
   RequestRouter,
   ResponseCode,
-  isSignedByNode,
-  understandsGoAway,
   type Peer,
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
+import { isSignedByNode, understandsGoAway } from '@batonmq/remoting/internals';
 import { Forwarder } from './forwarder';
 import { NameServerWatch } from './name-server-watch';
 import { ConnectionDrain } from './connection-drain';

@@ -1,5 +1,6 @@
-import { HOP, NOT_MASTER, RESEND_FLAG, SEND_ID } from '@batonmq/protocol';
-import { RemotingError, RequestCode, SIGNATURE, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
+import { HOP, NOT_MASTER, RESEND_FLAG, SEND_ID } from '@batonmq/protocol/internals';
+import { RemotingError, RequestCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
+import { SIGNATURE } from '@batonmq/remoting/internals';
 import { Forwarder, type MasterWatch } from './forwarder';
 
 const request = (code: number): RemotingCommand => ({ code, extFields: { a: 'x' } }) as unknown as RemotingCommand;

@@ -1,4 +1,5 @@
 import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
+import { standardRequests, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
 import {
   ForwardingHeader,
   SEND_ID,
@@ -8,12 +9,17 @@ import {
   pollTimeOf,
   releasePopped,
   remainingPollTime,
-  standardRequests,
-  type RequestCatalog,
-  type RequestDeclaration,
-} from '@batonmq/protocol';
+} from '@batonmq/protocol/internals';
 import {
   ResponseCode,
+  type OutgoingRequest,
+  type Peer,
+  type RemotingClient,
+  type RemotingCommand,
+  type Response,
+  type Sign,
+} from '@batonmq/remoting';
+import {
   SharedCount,
   accessKeyOf,
   onlyDeclared,
@@ -22,13 +28,7 @@ import {
   setFields,
   signatureOf,
   withFields,
-  type OutgoingRequest,
-  type Peer,
-  type RemotingClient,
-  type RemotingCommand,
-  type Response,
-  type Sign,
-} from '@batonmq/remoting';
+} from '@batonmq/remoting/internals';
 import { canDeduplicate } from '../../core/send-id';
 
 interface Master {

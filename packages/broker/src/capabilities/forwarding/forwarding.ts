@@ -1,14 +1,14 @@
 import { brokerConfig, part, remotingServerConfig, schema } from '@batonmq/config';
-import { ForwardingHeader, Requests, pullRequests, sendRequests, variantOf } from '@batonmq/protocol';
+import { Requests, pullRequests, sendRequests } from '@batonmq/protocol';
+import { ForwardingHeader, variantOf } from '@batonmq/protocol/internals';
 import {
-  PROTOCOL_LANGUAGE,
   RequestCode,
   ResponseCode,
-  commandOf,
   type RemotingCommand,
   type RequestInterceptor,
   type Response,
 } from '@batonmq/remoting';
+import { PROTOCOL_LANGUAGE, commandOf } from '@batonmq/remoting/internals';
 import { capability } from '../../capability';
 import { Forwarder, type Origin } from './forwarder';
 import { hopRule } from './hop-rule';

@@ -3,12 +3,11 @@ import { Requests } from '@batonmq/protocol';
 import {
   RequestRejected,
   ResponseCode,
-  onlyDeclared,
-  relayedResponse,
   type OutgoingRequest,
   type RequestRouter,
   type Response,
 } from '@batonmq/remoting';
+import { onlyDeclared, relayedResponse } from '@batonmq/remoting/internals';
 import { parseOffsetMessageId } from '@batonmq/message';
 import type { ClientConnection } from '../../core/clients/client-registry';
 import { readThrough } from '../../core/archive';

@@ -1,4 +1,5 @@
-import { Requests, StaticTopicHeader, pullRequests, variantOf } from '@batonmq/protocol';
+import { Requests, pullRequests } from '@batonmq/protocol';
+import { StaticTopicHeader, variantOf } from '@batonmq/protocol/internals';
 import {
   RequestCode,
   RequestRejected,

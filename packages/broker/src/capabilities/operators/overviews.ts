@@ -1,7 +1,8 @@
 import { brokerAddresses } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
-import { decodeMessage, javaHash, propertyOf } from '@batonmq/message';
+import { decodeMessage, propertyOf } from '@batonmq/message';
+import { javaHash } from '@batonmq/message/internals';
 import type { BrokerCore } from '../../core/core';
 import { MAX_REPORTED_LMQ_PAIRS } from '../../core/offsets/consumer-offsets';
 

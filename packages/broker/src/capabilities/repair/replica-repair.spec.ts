@@ -1,4 +1,4 @@
-import type { DamagedRange, DamageListener, RecordSource } from '@batonmq/broker-store';
+import type { DamagedRange, DamageListener, RecordSource } from '@batonmq/broker-store/internals';
 import { silentLog } from '@batonmq/host';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { InSyncPeers } from '../../core/in-sync-peers';

@@ -1,4 +1,4 @@
-import type { DamagedRange, StoreDamage } from '@batonmq/broker-store';
+import type { DamagedRange, StoreDamage } from '@batonmq/broker-store/internals';
 import { textOf, type Cancel, type Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient } from '@batonmq/remoting';

@@ -1,15 +1,15 @@
 import { brokerConfig, part } from '@batonmq/config';
-import { ForwardingHeader, Requests, replyRequests, sendRequests, variantOf } from '@batonmq/protocol';
+import { Requests, sendRequests } from '@batonmq/protocol';
+import { ForwardingHeader, replyRequests, variantOf } from '@batonmq/protocol/internals';
 import {
   RequestRejected,
   ResponseCode,
-  entryBytes,
   type Incoming,
   type Peer,
   type RemotingCommand,
-  type RequestHeader,
   type Response,
 } from '@batonmq/remoting';
+import { entryBytes, type RequestHeader } from '@batonmq/remoting/internals';
 import { PROPERTY, SYS_FLAG, propertyOf, withProperty, withoutProperty } from '@batonmq/message';
 import { capability } from '../../capability';
 import { bornHostOf } from '../../core/born-host';

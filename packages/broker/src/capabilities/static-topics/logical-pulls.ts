@@ -2,15 +2,12 @@ import { Requests } from '@batonmq/protocol';
 import {
   RequestCode,
   ResponseCode,
-  commandOf,
-  onlyDeclared,
-  relayedRequest,
-  relayedResponse,
   type ExtFields,
   type Peer,
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
+import { commandOf, onlyDeclared, relayedRequest, relayedResponse } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
 import { readable, itemAt, toLogical, toPhysical, type LeaderQueue, type LogicQueueMappingItem } from './mapping';
 import { PHYSICAL, type PhysicalQueues } from './physical-queues';

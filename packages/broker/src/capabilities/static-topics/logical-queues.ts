@@ -1,9 +1,9 @@
-import { Requests, StaticTopicHeader, sendRequests, variantOf } from '@batonmq/protocol';
+import { Requests, sendRequests } from '@batonmq/protocol';
+import { StaticTopicHeader, variantOf } from '@batonmq/protocol/internals';
 import {
   RequestCode,
   RequestRejected,
   ResponseCode,
-  commandOf,
   type ExtFields,
   type HeaderCodec,
   type Peer,
@@ -11,6 +11,7 @@ import {
   type RequestHandler,
   type Response,
 } from '@batonmq/remoting';
+import { commandOf } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
 import { LogicalPulls } from './logical-pulls';
 import { readable, itemAt, toLogical, toPhysical, type LeaderQueue } from './mapping';

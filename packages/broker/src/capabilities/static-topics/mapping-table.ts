@@ -1,4 +1,4 @@
-import { type DataVersion, nextVersion, NO_VERSION, toVersion } from '@batonmq/message';
+import { type DataVersion, nextVersion, NO_VERSION, toVersion } from '@batonmq/message/internals';
 import { RequestCode, RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import type { MetadataChange, MetadataTable } from '../../core/metadata/metadata-table';

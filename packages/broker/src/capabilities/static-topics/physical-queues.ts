@@ -1,5 +1,6 @@
 import type { Routes } from '@batonmq/cluster-client';
-import { Requests, StaticTopicHeader } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import { StaticTopicHeader } from '@batonmq/protocol/internals';
 import {
   RequestCode,
   ResponseCode,

@@ -1,11 +1,5 @@
-import {
-  withFields,
-  type ExtFields,
-  type Peer,
-  type RemotingCommand,
-  type RequestRouter,
-  type Response,
-} from '@batonmq/remoting';
+import type { ExtFields, Peer, RemotingCommand, RequestRouter, Response } from '@batonmq/remoting';
+import { withFields } from '@batonmq/remoting/internals';
 
 /** Dispatches a request with overridden header fields and maps its eventual response through `back`. */
 export function deliverAs(

@@ -1,5 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { TIMER_TOPIC, numberOf, type StoredMessage, propertyOf } from '@batonmq/message';
+import { numberOf, type StoredMessage, propertyOf } from '@batonmq/message';
+import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { messagesWithKey } from '../../core/messages-with-key';
 import { DELETE_BODY_CRC, deleteKey } from '../../core/timed-properties';
 import { originMarkOf, originOf } from '../../core/record-marks';

@@ -1,5 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { TIMER_TOPIC, decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
+import { decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
+import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { isForDeletedTopic, type TopicDeletions } from '../../core/destination';
 import { Countdown, aheadByMs } from '../../state/countdown';
 import { readQueue } from '../../state/log-reader';

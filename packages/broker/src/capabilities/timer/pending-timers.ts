@@ -1,6 +1,7 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Logger } from '@batonmq/host';
-import { TIMER_TOPIC, type StoredMessage } from '@batonmq/message';
+import type { StoredMessage } from '@batonmq/message';
+import { TIMER_TOPIC } from '@batonmq/message/internals';
 import type { LeaderLog, StateFiles, StateMachine } from '../../state/state-machine';
 import type { TimerSnapshot, TimerStore } from './files/timer-store';
 import { timedRecordOf } from './timer-copy';

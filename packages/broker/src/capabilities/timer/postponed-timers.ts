@@ -1,5 +1,6 @@
 import type { MessageInput } from '@batonmq/broker-store';
-import { SYSTEM_PREFIX, TIMER_TOPIC, pair, type StoredMessage } from '@batonmq/message';
+import { pair, type StoredMessage } from '@batonmq/message';
+import { SYSTEM_PREFIX, TIMER_TOPIC } from '@batonmq/message/internals';
 import { isSystemRecord } from '../../core/record-marks';
 import { systemRecord } from '../../state/system-record';
 import type { TimerEntry } from './slot-delivery';

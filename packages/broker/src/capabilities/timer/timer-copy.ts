@@ -1,6 +1,8 @@
-import { CLOCK_AT_PUT, putTime, type MessageInput } from '@batonmq/broker-store';
+import type { MessageInput } from '@batonmq/broker-store';
+import { CLOCK_AT_PUT, putTime } from '@batonmq/broker-store/internals';
 import type { TimedRecord } from './files/timer-store';
-import { numberOf, propertyOf, type StoredMessage, TIMER_TOPIC, withoutProperty, withProperty } from '@batonmq/message';
+import { numberOf, propertyOf, type StoredMessage, withoutProperty, withProperty } from '@batonmq/message';
+import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { originMarkOf } from '../../core/record-marks';
 
 /** TIMER_ENQUEUE_MS of an overdue message that bypassed the wheel: Java's Long.MAX_VALUE. */

@@ -1,6 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
-import { TIMER_TOPIC } from '@batonmq/message';
+import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { RequestCode } from '@batonmq/remoting';
 import type { BrokerRole } from '../../core/role';
 import type { JavaAdapter } from '../../state/state-machine';

@@ -1,4 +1,4 @@
-import { CLOCK_TOLERANCE_MS } from '@batonmq/broker-store';
+import { CLOCK_TOLERANCE_MS } from '@batonmq/broker-store/internals';
 import { numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
 import { MAX_CLOCK_SKEW_MS } from '../../state/countdown';
 import type { Leader, LeaderLog, Now } from '../../state/state-machine';

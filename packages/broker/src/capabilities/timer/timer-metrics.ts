@@ -1,5 +1,5 @@
 import type { Clock } from '@batonmq/host';
-import { NO_VERSION, javaHash, nextVersion } from '@batonmq/message';
+import { NO_VERSION, javaHash, nextVersion } from '@batonmq/message/internals';
 import type { JsonFile } from '../../core/metadata/json-file';
 
 /**

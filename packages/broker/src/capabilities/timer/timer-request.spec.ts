@@ -1,6 +1,7 @@
 import { type MessageInput } from '@batonmq/broker-store';
 import { ResponseCode } from '@batonmq/remoting';
-import { pair, propertyOf, TIMER_TOPIC } from '@batonmq/message';
+import { pair, propertyOf } from '@batonmq/message';
+import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { wantsTimer } from '../../core/timed-properties';
 import { redirectTimed } from './timer-request';
 

@@ -1,7 +1,8 @@
 import { type MessageInput } from '@batonmq/broker-store';
-import { hasReceiptKey } from '@batonmq/protocol';
+import { hasReceiptKey } from '@batonmq/protocol/internals';
 import { ResponseCode, type Response } from '@batonmq/remoting';
-import { numberOf, propertyOf, SYSTEM_PREFIX, TIMER_TOPIC, withProperty } from '@batonmq/message';
+import { numberOf, propertyOf, withProperty } from '@batonmq/message';
+import { SYSTEM_PREFIX, TIMER_TOPIC } from '@batonmq/message/internals';
 import { isUndecided } from '../../core/put-hooks';
 import { TIMED_BY, wantsTimer } from '../../core/timed-properties';
 import { withDestination } from '../../core/destination';

@@ -1,5 +1,6 @@
 import { brokerConfig, part, storePaths } from '@batonmq/config';
-import { numberOf, TIMER_TOPIC, propertyOf } from '@batonmq/message';
+import { numberOf, propertyOf } from '@batonmq/message';
+import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { capability } from '../../capability';

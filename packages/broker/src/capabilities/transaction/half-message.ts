@@ -1,15 +1,6 @@
 import { type MessageInput } from '@batonmq/broker-store';
-import {
-  TRANS_CHECK_MAX_TIME_TOPIC,
-  HALF_TOPIC,
-  OP_TOPIC,
-  numberOf,
-  pair,
-  propertyOf,
-  type StoredMessage,
-  SYS_FLAG,
-  withProperty,
-} from '@batonmq/message';
+import { numberOf, pair, propertyOf, type StoredMessage, SYS_FLAG, withProperty } from '@batonmq/message';
+import { TRANS_CHECK_MAX_TIME_TOPIC, HALF_TOPIC, OP_TOPIC } from '@batonmq/message/internals';
 import { contentOf } from '../../core/content-of';
 import { withDestination } from '../../core/destination';
 

@@ -1,6 +1,8 @@
 import { type MessageInput, type PutResult } from '@batonmq/broker-store';
-import { RequestRejected, ResponseCode, entryBytes, type Payer, type Response } from '@batonmq/remoting';
-import { HALF_TOPIC, MAX_PROPERTIES_BYTES, propertyOf, SYS_FLAG } from '@batonmq/message';
+import { RequestRejected, ResponseCode, type Response } from '@batonmq/remoting';
+import { entryBytes, type Payer } from '@batonmq/remoting/internals';
+import { propertyOf, SYS_FLAG } from '@batonmq/message';
+import { HALF_TOPIC, MAX_PROPERTIES_BYTES } from '@batonmq/message/internals';
 import type { PutHooks, PutMessageHook } from '../../core/put-hooks';
 import { isTransactional, toHalf } from './half-message';
 import type { TransactionService } from './transaction-service';

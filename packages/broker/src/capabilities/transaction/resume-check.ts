@@ -1,7 +1,6 @@
 import type { MessageInput } from '@batonmq/broker-store';
 import {
   SYS_FLAG,
-  TRANS_CHECK_MAX_TIME_TOPIC,
   decodeMessage,
   numberOf,
   parseOffsetMessageId,
@@ -9,6 +8,7 @@ import {
   withoutProperty,
   type StoredMessage,
 } from '@batonmq/message';
+import { TRANS_CHECK_MAX_TIME_TOPIC } from '@batonmq/message/internals';
 import type { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type Incoming, type Response } from '@batonmq/remoting';
 import { contentOf } from '../../core/content-of';

@@ -1,15 +1,8 @@
 import { textOf, type Cancel, type Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { OutgoingRequest } from '@batonmq/remoting';
-import {
-  decodeMessage,
-  HALF_TOPIC,
-  TRANS_CHECK_MAX_TIME_TOPIC,
-  numberOf,
-  propertyOf,
-  readdressed,
-  type StoredMessage,
-} from '@batonmq/message';
+import { decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
+import { HALF_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC, readdressed } from '@batonmq/message/internals';
 import type { ClientConnection } from '../../core/clients/client-registry';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';

@@ -1,6 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Clock } from '@batonmq/host';
-import { HALF_TOPIC } from '@batonmq/message';
+import { HALF_TOPIC } from '@batonmq/message/internals';
 import { Countdown } from '../../state/countdown';
 import type { Leader, LeaderLog } from '../../state/state-machine';
 import { opMessage, type Half } from './half-message';

@@ -1,6 +1,6 @@
 import type { Scope } from '@batonmq/host';
-import { HALF_TOPIC, OP_TOPIC } from '@batonmq/message';
-import { SharedCount, type Reservation } from '@batonmq/remoting';
+import { HALF_TOPIC, OP_TOPIC } from '@batonmq/message/internals';
+import { SharedCount, type Reservation } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';
 import type { StateHandle } from '../../state/derived-state';

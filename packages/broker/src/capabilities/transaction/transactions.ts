@@ -1,6 +1,6 @@
 import { brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
-import { TRANS_CHECK_MAX_TIME_TOPIC, HALF_TOPIC, OP_TOPIC } from '@batonmq/message';
+import { TRANS_CHECK_MAX_TIME_TOPIC, HALF_TOPIC, OP_TOPIC } from '@batonmq/message/internals';
 import { capability } from '../../capability';
 import { EndTransaction } from './end-transaction';
 import { HalfMessages } from './half-messages';

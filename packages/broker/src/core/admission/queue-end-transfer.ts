@@ -1,4 +1,5 @@
-import type { MessageStore, QueueEnd } from '@batonmq/broker-store';
+import type { MessageStore } from '@batonmq/broker-store';
+import type { QueueEnd } from '@batonmq/broker-store/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { hasBatchQueues, type TopicConfig } from '../topics/topic-config';

@@ -1,5 +1,7 @@
-import { Requests, type HeartbeatData } from '@batonmq/protocol';
-import { MemoryBudget, type Peer } from '@batonmq/remoting';
+import { Requests } from '@batonmq/protocol';
+import type { HeartbeatData } from '@batonmq/protocol/internals';
+import type { Peer } from '@batonmq/remoting';
+import { MemoryBudget } from '@batonmq/remoting/internals';
 import { ClientRegistry } from './client-registry';
 
 const readHeartbeat = (body: Buffer): HeartbeatData => Requests.Heartbeat.body.of({ body });

@@ -1,14 +1,9 @@
 import type { Principal } from '@batonmq/auth';
 import type { Clock } from '@batonmq/host';
-import { Requests, type ConsumerData, type HeartbeatData, type SubscriptionData } from '@batonmq/protocol';
-import {
-  commandOf,
-  retainedBytes,
-  type Payer,
-  type Peer,
-  type RemotingCommand,
-  type Reservation,
-} from '@batonmq/remoting';
+import { Requests, type SubscriptionData } from '@batonmq/protocol';
+import type { ConsumerData, HeartbeatData } from '@batonmq/protocol/internals';
+import type { Peer, RemotingCommand } from '@batonmq/remoting';
+import { commandOf, retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
 
 export interface ClientConnection {
   readonly clientId: string;

@@ -1,4 +1,4 @@
-import { javaHash } from '@batonmq/message';
+import { javaHash } from '@batonmq/message/internals';
 import { tagFilter } from './tag-filter';
 
 it.each([undefined, '', ' ', '*', ' * ', '||'])('matches everything with %p', (expression) => {

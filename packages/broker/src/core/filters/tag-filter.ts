@@ -1,5 +1,5 @@
 import { type MessageFilter } from '@batonmq/broker-store';
-import { javaHash } from '@batonmq/message';
+import { javaHash } from '@batonmq/message/internals';
 
 /**
  * Messages by the hash of their tag; false positives are dropped by the client.

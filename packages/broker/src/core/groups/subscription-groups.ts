@@ -1,6 +1,8 @@
-import { isLmqTopic } from '@batonmq/broker-store';
-import { RequestCode, type JsonContent } from '@batonmq/remoting';
-import { type DataVersion, groupNameProblem } from '@batonmq/message';
+import { isLmqTopic } from '@batonmq/broker-store/internals';
+import { RequestCode } from '@batonmq/remoting';
+import type { JsonContent } from '@batonmq/remoting/internals';
+import { groupNameProblem } from '@batonmq/message';
+import type { DataVersion } from '@batonmq/message/internals';
 import { rowsOf } from '../replicated-table';
 import type { MetadataChange, MetadataTable } from '../metadata/metadata-table';
 import { tableOf } from '../metadata/patch';

@@ -1,6 +1,6 @@
 import type { Clock } from '@batonmq/host';
 import type { MessageQueue } from '@batonmq/protocol';
-import { SharedCount, retainedBytes, type Payer, type Reservation } from '@batonmq/remoting';
+import { SharedCount, retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
 
 /** Lock lifetime without renewal (rocketmq.broker.rebalance.lockMaxLiveTime). */
 const LOCK_LIVES_MS = 60_000;

@@ -1,6 +1,7 @@
-import { SYSTEM_PREFIX } from '@batonmq/message';
+import { SYSTEM_PREFIX } from '@batonmq/message/internals';
 import type { MessageQueue } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode, type Payer } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode } from '@batonmq/remoting';
+import type { Payer } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../core';
 import { LockJournal } from './lock-journal';
 

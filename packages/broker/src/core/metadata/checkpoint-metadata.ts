@@ -1,5 +1,6 @@
-import { wasLastUsedByUs } from '@batonmq/broker-store';
-import { storePaths, type StoreConfig } from '@batonmq/config';
+import { wasLastUsedByUs } from '@batonmq/broker-store/internals';
+import { storePaths } from '@batonmq/config';
+import type { StoreConfig } from '@batonmq/config/internals';
 import type { Host } from '@batonmq/host';
 import { checkpointOffline } from './offline-checkpoint';
 import { acceptEdits, unseal } from './sealed-file';

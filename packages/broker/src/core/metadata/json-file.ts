@@ -1,4 +1,5 @@
-import { parentDirectory, textOf, type Files, type Logger } from '@batonmq/host';
+import { textOf, type Files, type Logger } from '@batonmq/host';
+import { parentDirectory } from '@batonmq/host/internals';
 import { readJson, writeJson } from '@batonmq/remoting';
 import { BrokerError } from '../../errors';
 

@@ -1,4 +1,5 @@
-import type { Host, Steps } from '@batonmq/host';
+import type { Host } from '@batonmq/host';
+import type { Steps } from '@batonmq/host/internals';
 import { BrokerError } from '../../errors';
 import { KeyFile, type MetadataKey } from './metadata-key';
 import { MetadataTable, type MetadataChange, type TableDefinition } from './metadata-table';

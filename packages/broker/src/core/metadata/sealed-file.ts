@@ -1,5 +1,7 @@
-import { codeOf, parentDirectory, textOf, type Host, type OpenFile } from '@batonmq/host';
-import { readJson, writeJson, type JsonContent } from '@batonmq/remoting';
+import { codeOf, textOf, type Host, type OpenFile } from '@batonmq/host';
+import { parentDirectory } from '@batonmq/host/internals';
+import { readJson, writeJson } from '@batonmq/remoting';
+import type { JsonContent } from '@batonmq/remoting/internals';
 import { BrokerError } from '../../errors';
 import { fingerprintOf, type Fingerprint } from './journal-lines';
 import { JsonFile } from './json-file';

@@ -1,5 +1,5 @@
 import { textOf, type Host } from '@batonmq/host';
-import type { JsonContent } from '@batonmq/remoting';
+import type { JsonContent } from '@batonmq/remoting/internals';
 import { checkpointOffline, isForeign } from './offline-checkpoint';
 import type { Fingerprint } from './journal-lines';
 import { joined, patched, type Patch } from './patch';

@@ -1,5 +1,5 @@
 import type { Host, OpenFile } from '@batonmq/host';
-import { jsonFragments, chunksPerTick, type JsonContent } from '@batonmq/remoting';
+import { jsonFragments, chunksPerTick, type JsonContent } from '@batonmq/remoting/internals';
 import { fingerprintFrom, type Fingerprint } from './journal-lines';
 
 /**

@@ -1,5 +1,5 @@
 import { nodeHost, silentLog, type Host } from '@batonmq/host';
-import { jsonFragments, chunksPerTick } from '@batonmq/remoting';
+import { jsonFragments, chunksPerTick } from '@batonmq/remoting/internals';
 import { memoryTables } from '../../../test/memory-tables';
 import { ConsumerOffsets } from '../offsets/consumer-offsets';
 import { subscriptionGroup } from '../groups/subscription-groups';

@@ -1,5 +1,6 @@
 import type { Metric, Unit } from '@batonmq/metrics';
-import { Requests, type HaStatus } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import type { HaStatus } from '@batonmq/protocol/internals';
 import type { BrokerCore } from '../core';
 
 type Slave = HaStatus['haConnectionInfo'][number];

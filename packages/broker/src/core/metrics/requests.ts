@@ -1,5 +1,6 @@
 import type { Metric } from '@batonmq/metrics';
-import { LATENCY_BOUNDS_MS, RequestCode, ResponseCode } from '@batonmq/remoting';
+import { RequestCode, ResponseCode } from '@batonmq/remoting';
+import { LATENCY_BOUNDS_MS } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../core';
 
 /** Must be a subset of the request latency bounds. */

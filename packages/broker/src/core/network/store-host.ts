@@ -1,6 +1,7 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { isHostName, parseAddress, resolveServers, textOf, type Cancel, type Host } from '@batonmq/host';
-import { parseIp } from '@batonmq/message';
+import { parseAddress, textOf, type Cancel, type Host } from '@batonmq/host';
+import { isHostName, resolveServers } from '@batonmq/host/internals';
+import { parseIp } from '@batonmq/message/internals';
 
 const REFRESH_MS = 30_000;
 

@@ -1,7 +1,7 @@
 import { nodeHost, silentLog } from '@batonmq/host';
 import { patched } from '../metadata/patch';
 import type { TableFile } from '../metadata/tables';
-import { jsonFragments } from '@batonmq/remoting';
+import { jsonFragments } from '@batonmq/remoting/internals';
 import { ConsumerOffsets } from './consumer-offsets';
 import { OffsetTable } from './offset-table';
 

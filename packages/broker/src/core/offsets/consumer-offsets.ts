@@ -1,7 +1,7 @@
-import { isLmqTopic } from '@batonmq/broker-store';
+import { isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
-import type { JsonContent } from '@batonmq/remoting';
-import { type DataVersion, nextVersion, NO_VERSION, toVersion } from '@batonmq/message';
+import type { JsonContent } from '@batonmq/remoting/internals';
+import { type DataVersion, nextVersion, NO_VERSION, toVersion } from '@batonmq/message/internals';
 import { tableOf } from '../metadata/patch';
 import { OffsetSyncState } from './offset-sync-state';
 import type { TableFile } from '../metadata/tables';

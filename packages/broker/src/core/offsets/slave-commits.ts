@@ -1,6 +1,7 @@
 import { textOf } from '@batonmq/host';
 import { decodeMessages } from '@batonmq/message';
-import { Requests, StaticTopicHeader } from '@batonmq/protocol';
+import { Requests } from '@batonmq/protocol';
+import { StaticTopicHeader } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import type { BrokerCore } from '../core';
 import type { JsonFile } from '../metadata/json-file';

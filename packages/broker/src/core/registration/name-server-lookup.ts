@@ -1,4 +1,5 @@
-import { resolveServers, splitAddresses, textOf, type Host } from '@batonmq/host';
+import { textOf, type Host } from '@batonmq/host';
+import { resolveServers, splitAddresses } from '@batonmq/host/internals';
 
 /** Expands the names in `namesrvAddr` to all their IP addresses. A name whose lookup fails keeps its last result. */
 export class NameServerLookup {

@@ -1,4 +1,5 @@
-import { splitAddresses, textOf, type Cancel, type Host } from '@batonmq/host';
+import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { splitAddresses } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import {
   RequestCode,

@@ -1,7 +1,8 @@
 import type { Timers } from '@batonmq/host';
-import { NO_VERSION, type DataVersion } from '@batonmq/message';
-import { NO_TOPICS, TOPICS_MORE, TOPICS_SINCE, TOPICS_UP_TO } from '@batonmq/protocol';
-import { chunksPerTick, writeJson, type ExtFields } from '@batonmq/remoting';
+import { NO_VERSION, type DataVersion } from '@batonmq/message/internals';
+import { NO_TOPICS, TOPICS_MORE, TOPICS_SINCE, TOPICS_UP_TO } from '@batonmq/protocol/internals';
+import { writeJson, type ExtFields } from '@batonmq/remoting';
+import { chunksPerTick } from '@batonmq/remoting/internals';
 import type { BrokerRole } from '../role';
 import type { TopicConfig } from '../topics/topic-config';
 import type { TopicTable } from '../topics/topic-table';

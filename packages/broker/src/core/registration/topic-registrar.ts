@@ -1,5 +1,6 @@
-import { sameVersion, type DataVersion } from '@batonmq/message';
-import { NO_TOPICS, Requests, TOPICS_UP_TO } from '@batonmq/protocol';
+import { sameVersion, type DataVersion } from '@batonmq/message/internals';
+import { Requests } from '@batonmq/protocol';
+import { NO_TOPICS, TOPICS_UP_TO } from '@batonmq/protocol/internals';
 import { RequestCode, ResponseCode, writeJson, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
 import type { RegisteredTopics } from './registered-topics';
 

@@ -1,4 +1,5 @@
-import { flag, header, int64, optional, sentAs, text } from '@batonmq/remoting';
+import { flag, header, int64, optional, text } from '@batonmq/remoting';
+import { sentAs } from '@batonmq/remoting/internals';
 
 /** Requests the consumer offsets in pages, starting after a token. Java masters ignore it and return the full table. */
 export const PageRequest = header('PageRequest', { since: sentAs('batonSince', optional(text())) });

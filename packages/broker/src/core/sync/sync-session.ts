@@ -1,4 +1,5 @@
-import { Scope, textOf, TaskScheduler, type Cancel, type Host, type Steps } from '@batonmq/host';
+import { Scope, textOf, type Cancel, type Host } from '@batonmq/host';
+import { TaskScheduler, type Steps } from '@batonmq/host/internals';
 import {
   RequestRejected,
   ResponseCode,

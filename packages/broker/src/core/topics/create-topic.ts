@@ -1,4 +1,5 @@
-import { DEFAULT_TOPIC, RETRY_PREFIX } from '@batonmq/message';
+import { RETRY_PREFIX } from '@batonmq/message';
+import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import { MAX_RETRY_QUEUES, PERM_INHERIT, PERM_READ, PERM_WRITE, topicConfig, type TopicConfig } from './topic-config';
 import type { TopicTable } from './topic-table';
 

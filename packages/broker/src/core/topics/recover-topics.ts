@@ -1,4 +1,5 @@
-import { isLmqTopic, type MessageStore } from '@batonmq/broker-store';
+import type { MessageStore } from '@batonmq/broker-store';
+import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { PERM_READ, PERM_WRITE, topicConfig, type TopicConfig } from './topic-config';
 import type { TopicTable } from './topic-table';
 

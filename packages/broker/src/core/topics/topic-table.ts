@@ -1,7 +1,9 @@
-import { isLmqTopic } from '@batonmq/broker-store';
+import { isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
-import { RequestCode, type JsonContent } from '@batonmq/remoting';
-import { type DataVersion, isForbiddenToSend, isSystemTopic } from '@batonmq/message';
+import { RequestCode } from '@batonmq/remoting';
+import type { JsonContent } from '@batonmq/remoting/internals';
+import { isSystemTopic } from '@batonmq/message';
+import { type DataVersion, isForbiddenToSend } from '@batonmq/message/internals';
 import { rowsOf } from '../replicated-table';
 import type { Metadata } from '../metadata/metadata';
 import type { MetadataWriter } from '../metadata/metadata-log';

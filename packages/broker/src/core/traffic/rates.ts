@@ -1,5 +1,5 @@
 import { textOf, type Cancel, type Host } from '@batonmq/host';
-import { TimeSlicer } from '@batonmq/metrics';
+import { TimeSlicer } from '@batonmq/metrics/internals';
 import type { Count } from './count';
 import type { Traffic } from './traffic';
 

@@ -1,4 +1,5 @@
-import { RequestCode, RequestStats, ResponseCode } from '@batonmq/remoting';
+import { RequestCode, ResponseCode } from '@batonmq/remoting';
+import { RequestStats } from '@batonmq/remoting/internals';
 import { requestTimes, sendLatencies } from './request-times';
 
 it('reports percentiles as bucket bounds that never exceed the exact maximum', () => {

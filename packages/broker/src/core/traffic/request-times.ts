@@ -1,5 +1,7 @@
-import { pullRequests, sendRequests, variantOf } from '@batonmq/protocol';
-import { ResponseCode, percentileOf, type RequestStats, type RequestType } from '@batonmq/remoting';
+import { pullRequests, sendRequests } from '@batonmq/protocol';
+import { variantOf } from '@batonmq/protocol/internals';
+import { ResponseCode, type RequestType } from '@batonmq/remoting';
+import { percentileOf, type RequestStats } from '@batonmq/remoting/internals';
 
 /** rocketmq-exporter looks the ranges up by these names. */
 const RANGES = '<=0ms 0~10ms 10~50ms 50~100ms 100~200ms 200~500ms 500ms~1s 1~2s 2~3s 3~4s 4~5s 5~10s 10s~'.split(' ');

@@ -1,5 +1,7 @@
-import { LiveConfig, brokerConfig, remotingServerConfig, type LiveUpdate } from '@batonmq/config';
-import { codeOf, splitAddresses as splitItems, textOf } from '@batonmq/host';
+import { brokerConfig, remotingServerConfig } from '@batonmq/config';
+import { LiveConfig, type LiveUpdate } from '@batonmq/config/internals';
+import { codeOf, textOf } from '@batonmq/host';
+import { splitAddresses as splitItems } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, writeJson } from '@batonmq/remoting';
 import type { BrokerCore, BrokerSettings } from '../../core/core';

@@ -1,4 +1,4 @@
-import type { KeyQueryResult } from '@batonmq/broker-store';
+import type { KeyQueryResult } from '@batonmq/broker-store/internals';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
 import { readThrough } from '../../core/archive';

@@ -1,8 +1,9 @@
-import { usedRatio, type MessageStore } from '@batonmq/broker-store';
-import type { StorePaths } from '@batonmq/config';
+import type { MessageStore } from '@batonmq/broker-store';
+import { usedRatio } from '@batonmq/broker-store/internals';
+import type { StorePaths } from '@batonmq/config/internals';
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import { PROTOCOL_VERSION } from '@batonmq/remoting';
+import { PROTOCOL_VERSION } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
 import { requestTimes } from '../../core/traffic/request-times';
 import { StoreRates } from './store-rates';

@@ -1,5 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import { RequestCode, RequestStats, ResponseCode } from '@batonmq/remoting';
+import { RequestCode, ResponseCode } from '@batonmq/remoting';
+import { RequestStats } from '@batonmq/remoting/internals';
 import { StoreRates } from './store-rates';
 
 // rocketmq-exporter parses the counts as 32-bit integers, which totals since the start would exceed.

@@ -1,6 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Cancel, Host } from '@batonmq/host';
-import type { RequestStats } from '@batonmq/remoting';
+import type { RequestStats } from '@batonmq/remoting/internals';
 import { sendLatencies, type SendLatencies } from '../../core/traffic/request-times';
 import type { Traffic } from '../../core/traffic/traffic';
 

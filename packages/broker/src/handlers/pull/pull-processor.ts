@@ -4,13 +4,13 @@ import {
   RequestCode,
   RequestRejected,
   ResponseCode,
-  entryBytes,
   type HeaderOf,
   type Incoming,
   type Peer,
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
+import { entryBytes } from '@batonmq/remoting/internals';
 import { readThrough, resume } from '../../core/archive';
 import type { BrokerCore } from '../../core/core';
 import { readForbidden } from '../../core/groups/forbidden-topics';

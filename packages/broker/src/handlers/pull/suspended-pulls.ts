@@ -1,6 +1,7 @@
 import type { MessageFilter } from '@batonmq/broker-store';
 import type { Cancel, Clock, Timers } from '@batonmq/host';
-import { SharedCount, type Peer, type RemotingCommand, type Reservation } from '@batonmq/remoting';
+import type { Peer, RemotingCommand } from '@batonmq/remoting';
+import { SharedCount, type Reservation } from '@batonmq/remoting/internals';
 
 export interface SuspendedPull {
   readonly request: RemotingCommand;

@@ -1,12 +1,5 @@
-import {
-  RETRY_PREFIX,
-  decodeMessage,
-  lmqOffsetOf,
-  propertyOf,
-  splitRecord,
-  type StoredMessage,
-  type UntrustedOffset,
-} from '@batonmq/message';
+import { RETRY_PREFIX, decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
+import { lmqOffsetOf, splitRecord, type UntrustedOffset } from '@batonmq/message/internals';
 import { RequestRejected, ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { isForeignRetry } from '../../core/retry-owner';

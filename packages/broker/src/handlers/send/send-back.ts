@@ -1,22 +1,16 @@
 import type { MessageInput } from '@batonmq/broker-store';
 import type { Requests } from '@batonmq/protocol';
-import {
-  RequestRejected,
-  ResponseCode,
-  type Incoming,
-  type Payer,
-  type RemotingCommand,
-  type Response,
-} from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, type Incoming, type RemotingCommand, type Response } from '@batonmq/remoting';
+import type { Payer } from '@batonmq/remoting/internals';
 import {
   decodeMessages,
   DLQ_PREFIX,
   encodeProperties,
-  MAX_PROPERTIES_BYTES,
   propertyOf,
   RETRY_PREFIX,
   type ReceivedMessage,
 } from '@batonmq/message';
+import { MAX_PROPERTIES_BYTES } from '@batonmq/message/internals';
 import { readThrough } from '../../core/archive';
 import { bornHost } from '../../core/born-host';
 import type { BrokerCore } from '../../core/core';

@@ -6,11 +6,10 @@ import {
   type Incoming,
   type Peer,
   type RemotingCommand,
-  type RequestHeader,
   type Response,
 } from '@batonmq/remoting';
+import type { RequestHeader } from '@batonmq/remoting/internals';
 import {
-  countBatch,
   DLQ_PREFIX,
   numberOf,
   propertyOf,
@@ -19,6 +18,7 @@ import {
   withProperty,
   type StoredMessage,
 } from '@batonmq/message';
+import { countBatch } from '@batonmq/message/internals';
 import { bornHostOf } from '../../core/born-host';
 import type { BrokerCore } from '../../core/core';
 import { offsetIdOf } from '../../core/offset-id';

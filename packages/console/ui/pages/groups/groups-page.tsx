@@ -1,4 +1,4 @@
-import type { GroupEntry } from '@batonmq/admin';
+import type { GroupEntry } from '@batonmq/admin/internals';
 import { Plus } from 'lucide-react';
 import { Link } from 'wouter';
 import { useApi } from '../../api';

@@ -1,4 +1,4 @@
-import type { QueueReset } from '@batonmq/admin';
+import type { QueueReset } from '@batonmq/admin/internals';
 import { useState } from 'react';
 import { act, useApi } from '../../api';
 import { ActionForm } from '../../components/action';

@@ -1,4 +1,5 @@
-import type { MessageQueue, StuckReason } from '@batonmq/admin';
+import type { MessageQueue } from '@batonmq/admin';
+import type { StuckReason } from '@batonmq/admin/internals';
 import { Link } from 'wouter';
 import { Notice } from '../../components/states';
 import { formatDuration } from '../../format';

@@ -1,4 +1,5 @@
-import type { Election, Incident } from '@batonmq/admin';
+import type { Incident } from '@batonmq/admin';
+import type { Election } from '@batonmq/admin/internals';
 import type { Tone } from '../../components/page';
 import { formatBytes } from '../../format';
 import { t, type Text } from '../../i18n';

@@ -1,4 +1,4 @@
-import type { ReplicaGroupView, ReplicaView } from '@batonmq/admin';
+import type { ReplicaGroupView, ReplicaView } from '@batonmq/admin/internals';
 import { ArrowLeftRight, Crown, Server } from 'lucide-react';
 import { Link } from 'wouter';
 import { Action } from '../../components/action';

@@ -1,4 +1,4 @@
-import type { NodeState } from '@batonmq/admin';
+import type { NodeState } from '@batonmq/admin/internals';
 import { Badge } from '../../components/page';
 import { t } from '../../i18n';
 

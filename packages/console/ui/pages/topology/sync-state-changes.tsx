@@ -1,4 +1,4 @@
-import type { SyncStateChange } from '@batonmq/admin';
+import type { SyncStateChange } from '@batonmq/admin/internals';
 import { Link } from 'wouter';
 import { Badge, type Tone } from '../../components/page';
 import { Empty } from '../../components/states';

@@ -1,4 +1,5 @@
-import type { Candidate, Election, Incident } from '@batonmq/admin';
+import type { Incident } from '@batonmq/admin';
+import type { Candidate, Election } from '@batonmq/admin/internals';
 import { Timer } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';

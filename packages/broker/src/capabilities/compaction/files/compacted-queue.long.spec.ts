@@ -1,6 +1,7 @@
 import { World, CrashingFiles, type SimMachine } from '@batonmq/simulator';
-import { nodeChecksums } from '@batonmq/host';
-import { RecordEncoder, decodeMessage, hostBytes, propertiesOf, propertyOf } from '@batonmq/message';
+import { nodeChecksums } from '@batonmq/host/internals';
+import { RecordEncoder, decodeMessage, propertyOf } from '@batonmq/message';
+import { hostBytes, propertiesOf } from '@batonmq/message/internals';
 import type { CompactedQueue } from './compacted-queue';
 import { CompactedQueues } from './compacted-queues';
 

@@ -1,11 +1,7 @@
-import { codeOf, parentDirectory, textOf, type Files, type Logger } from '@batonmq/host';
-import {
-  startOffsetOf,
-  type OpenFiles,
-  type GetResult,
-  type GetStatus,
-  type MessageFilter,
-} from '@batonmq/broker-store';
+import { codeOf, textOf, type Files, type Logger } from '@batonmq/host';
+import { parentDirectory } from '@batonmq/host/internals';
+import type { GetResult, GetStatus, MessageFilter } from '@batonmq/broker-store';
+import { startOffsetOf, type OpenFiles } from '@batonmq/broker-store/internals';
 import { BrokerError } from '../../../errors';
 import { CompactedSegment, fits, type CompactedLayout, type SegmentHost, type StoredRecord } from './compacted-segment';
 import { KeyedRecord, eachKeyedRecord } from './keyed-record';

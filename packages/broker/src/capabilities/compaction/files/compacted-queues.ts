@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { BATCH_UNIT_BYTES, OpenFiles } from '@batonmq/broker-store';
+import { BATCH_UNIT_BYTES, OpenFiles } from '@batonmq/broker-store/internals';
 import { CompactedQueue, type QueueObserver } from './compacted-queue';
 
 const MAX_OPEN_FILES = 64;

@@ -1,5 +1,6 @@
 import type { Checksums } from '@batonmq/host';
-import { PropertyOffsets, RecordHeader } from '@batonmq/message';
+import { RecordHeader } from '@batonmq/message';
+import { PropertyOffsets } from '@batonmq/message/internals';
 
 /** The record fields needed for compaction. An instance is reused across records. */
 export class KeyedRecord {

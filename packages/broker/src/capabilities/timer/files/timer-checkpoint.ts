@@ -1,5 +1,6 @@
-import { parentDirectory, type Files } from '@batonmq/host';
-import { readInt64, writeInt64 } from '@batonmq/message';
+import type { Files } from '@batonmq/host';
+import { parentDirectory } from '@batonmq/host/internals';
+import { readInt64, writeInt64 } from '@batonmq/message/internals';
 
 const FILE_BYTES = 4096;
 const USED_BYTES = 56;

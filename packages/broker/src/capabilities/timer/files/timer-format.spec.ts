@@ -1,4 +1,4 @@
-import { javaHash } from '@batonmq/message';
+import { javaHash } from '@batonmq/message/internals';
 import { decodeTimerCheckpoint, encodeTimerCheckpoint } from './timer-checkpoint';
 import { NODE_BIT, NodeView, blankNode, lastNodePosition, writeNode } from './timer-node';
 import { WHEEL_SLOTS, assignSlot, wheelShape } from './slot-assignment';

@@ -1,5 +1,6 @@
 import type { Files, Logger } from '@batonmq/host';
-import { FileSeries, OpenFiles, StoreError } from '@batonmq/broker-store';
+import { StoreError } from '@batonmq/broker-store';
+import { FileSeries, OpenFiles } from '@batonmq/broker-store/internals';
 import { BLANK_NODE_BYTES, NODE_BYTES, NodeView, blankNode, lastNodePosition, writeNode } from './timer-node';
 
 const MAX_OPEN_FILES = 4;

@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { javaHash } from '@batonmq/message';
+import { javaHash } from '@batonmq/message/internals';
 import { ALL_SLOTS, doneBelow, type TimerProgress } from '../timer-progress';
 import { assignSlot, isAtWindowEnd, slotTime, type SlotAssignment, type WheelShape } from './slot-assignment';
 import { SlotReader } from './slot-reader';

@@ -1,4 +1,4 @@
-import { writeInt64 } from '@batonmq/message';
+import { writeInt64 } from '@batonmq/message/internals';
 import type { WheelShape } from './slot-assignment';
 import { changeOf, hashOf, sumOf, type TimerNode } from './timer-node';
 

@@ -1,4 +1,4 @@
-/** `@batonmq/client/internal`: shared with `@batonmq/admin` of the same version. Not a stable API. */
+/** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
 export { allocateAveragely } from './consumer/allocation';
 export type { MessageQueue } from './consumer/message-queue';
 export { BrokerOffsetStore } from './consumer/offset-store';

@@ -1,0 +1,26 @@
+/** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
+export { allocateAveragely, readDeliveries, type ClientOptions } from '@batonmq/client/internals';
+export type {
+  ClientConnection,
+  ConsumerConnection,
+  ConsumerRunningInfo,
+  Election,
+  Damage,
+  HaStatus,
+  SyncStateChange,
+} from '@batonmq/protocol/internals';
+export type { BrokerOverview, BrokerTraffic } from './broker-status';
+export type { Candidate } from './controller-admin';
+export type { LearnerStatus } from './doctor/checks/replicas';
+export { incidentsOf } from './incidents';
+export type { RoutedQueue } from './messages';
+export type { QueueReset } from './offsets';
+export type { MasterSwitch, PlacedReplica } from './placement/plan-switches';
+export type { QueueStatus } from './topics';
+export type { Trace } from './traces';
+export type { GroupEntry, TopicEntry, TopicKind } from './views/catalog';
+export type { GroupDetail, GroupMember, QueueDetail } from './views/group-detail';
+export type { NodeState, PartialList } from './views/reachability';
+export type { StuckReason } from './views/stuck-reasons';
+export type { TopicSize } from './views/topic-detail';
+export type { ReplicaGroupView, ReplicaView } from './views/topology';

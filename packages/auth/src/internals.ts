@@ -1,0 +1,10 @@
+/** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
+export type { Publishers } from './access-interceptor';
+export { readAclFiles } from './acl-files';
+export { actionNames } from './action';
+export { trustedAddresses } from './addresses';
+export { BrokerUsers } from './broker-users';
+export { accountJson, readAccount, type Accounts } from './directory';
+export { examplePolicies, exampleRequest } from './example-request';
+export { NodeAccess } from './node-access';
+export type { AuthKeys } from './settings';

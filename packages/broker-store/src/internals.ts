@@ -1,0 +1,22 @@
+/** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
+export { usedRatio } from './cleaning/clean-policy';
+export { ExpiryClock } from './cleaning/expiry-clock';
+export type { RetentionHold } from './cleaning/retention-holds';
+export { maskBadSectors } from './damage/bad-sectors';
+export type { DamagedRange, DamageListener } from './damage/log-damage';
+export type { RecordSource } from './damage/range-repair';
+export type { StoreDamage } from './damage/store-damage';
+export { FileSeries } from './file-series';
+export { BATCH_UNIT_BYTES, BatchUnit, writeBatchUnit } from './format/batch-unit';
+export { parseDelayLevels } from './format/delay-levels';
+export { fileName, startOffsetOf } from './format/file-name';
+export { messagesIn } from './format/message-count';
+export { CLOCK_AT_PUT, CLOCK_TOLERANCE_MS, putTime } from './format/put-time';
+export type { StoreProblem } from './inspect/report';
+export type { LmqInfo } from './lmq/lmq-catalog';
+export { isLmqTopic } from './lmq/lmq-name';
+export { OpenFiles } from './open-files';
+export { DYNAMIC_STORE_OPTIONS } from './options';
+export type { QueueEnd } from './queue/queue-ends';
+export { hasKey, keyPrefixHash, type KeyKind, type KeyQueryResult } from './read/query-by-key';
+export { wasLastUsedByUs } from './store/directory-lock';

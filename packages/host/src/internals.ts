@@ -1,0 +1,36 @@
+/** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
+export { isHostName, listenHost, splitAddresses, type HostAndPort } from './address';
+export { DecayingBackoff } from './decaying-backoff';
+export type {
+  ConnectAddress,
+  DiskUsage,
+  FileLock,
+  FileStat,
+  HostTlsServer,
+  ListenAddress,
+  OpenMode,
+  Watchdog,
+  WatchdogOptions,
+  Scheduler,
+  TlsClientOptions,
+  TlsPolicy,
+  TlsServerOptions,
+} from './host';
+export { missingPeer } from './missing-peer';
+export { Admission } from './node/admission';
+export { nodeCipher } from './node/cipher';
+export { nodeScheduler } from './node/clock';
+export { withChildLoggers } from './node/log';
+export { nodeChecksums, nodeCompression } from './node/machine';
+export { NodeNetwork } from './node/network';
+export { PassedSockets } from './node/passed-sockets';
+export { certificateExpiryMs, isCertificateOf, newKeyPair, selfSigned } from './node/self-signed';
+export { checkClientTls, hasLegacyEncryption, supportsCipherSuite } from './node/tls-support';
+export { nodeWatchdog } from './node/watchdog';
+export { parentDirectory } from './path';
+export { repeating } from './repeating';
+export { resolveServers } from './resolve';
+export { isScopeEnded } from './scope';
+export { TaskScheduler, runToCompletion, type Steps } from './task-scheduler';
+export { diskProbe } from './watchdog/disk-probe';
+export { WatchdogLoop, TICK_MS } from './watchdog/watchdog-loop';

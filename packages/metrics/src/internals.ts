@@ -1,0 +1,6 @@
+/** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
+export { LoopDelay } from './loop-delay';
+export { readPairs } from './pairs';
+export { labelText, prometheusName } from './prometheus';
+export { histogramSeries, scalarSeries } from './series';
+export { TimeSlicer } from './time-slicer';

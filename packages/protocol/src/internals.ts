@@ -1,0 +1,33 @@
+/** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
+export type {
+  ClientConnection,
+  ConsumerConnection,
+  ConsumerData,
+  ConsumerRunningInfo,
+  HeartbeatData,
+} from './bodies/clients';
+export { LITE_POLICY, type LiteOffsetOption, type LiteSubscriptionChange } from './bodies/lite';
+export type { AclInfo, UserInfo } from './bodies/metadata';
+export type { Damage, Election, ElectionPreview, EpochCache, HaStatus, SyncStateChange } from './bodies/replication';
+export type { BrokerData } from './bodies/routes';
+export { controllerMembers } from './controller-members';
+export { replyRequests, variantOf } from './families';
+export { RESEND_FLAG, HOP, SEND_ID, SEND_ID_PROPERTY, SendIds, ForwardingHeader, NOT_MASTER } from './forwarding';
+export { internalAddressFallback, internalAddressOf } from './internal-address';
+export { outlivesCaller, pollTimeOf, remainingPollTime } from './long-poll';
+export {
+  Action,
+  resourceNames,
+  type ActionName,
+  type RequiredPermission,
+  type RequiredPermissions,
+} from './permissions';
+export { batchAcksOf, encodeBatchAcks, type BatchAck } from './pop/batch-ack';
+export { ORDERED, ackKey, formatPopHandle, hasReceiptKey, renewalKey } from './pop/handle';
+export { liteGroupOf, type LiteGroup } from './pop/lite-group';
+export { poppedLiteMessages } from './pop/lite-messages';
+export { OffsetInfo } from './pop/offset-info';
+export { releasePopped } from './pop/release';
+export { markedTopic, originalTopic, popRetryTopic, retryMark, type RetryMark } from './pop/retry-topic';
+export { StaticTopicHeader } from './shared-fields';
+export { NO_TOPICS, TOPICS_MORE, TOPICS_SINCE, TOPICS_UP_TO } from './topic-delta';

@@ -1,0 +1,32 @@
+/** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
+export { AddressFallback, type FallbackSource } from './address-fallback';
+export { PROTOCOL_LANGUAGE, PROTOCOL_VERSION, isOneway, understandsGoAway } from './command';
+export { MAX_FRAME_BYTES } from './frame';
+export { sentAs, timeBound } from './header';
+export { MAX_SYNC_JSON_BYTES } from './json';
+export { memberNames } from './json-reader';
+export { bodyOfFragments, jsonFragments, chunksPerTick, type JsonContent } from './json-stream';
+export type { LocalServer } from './local-peer';
+export { MemoryBudget, entryBytes, retainedBytes, type Payer, type Reservation } from './memory-budget';
+export {
+  commandOf,
+  contentBytesOf,
+  onlyDeclared,
+  relayedRequest,
+  relayedResponse,
+  setFields,
+  withFields,
+} from './relay';
+export { LATENCY_BOUNDS_MS, RequestStats, percentileOf } from './request-stats';
+export type { RequestBody, RequestHeader } from './request-type';
+export { SharedCount } from './shared-count';
+export {
+  ACCESS_KEY,
+  SIGNATURE,
+  RequestSigner,
+  accessKeyOf,
+  constantTimeEquals,
+  isSignedByNode,
+  signAsNode,
+  signatureOf,
+} from './signature';

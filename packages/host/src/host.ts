@@ -89,7 +89,7 @@ export interface Random {
 /** Synchronous checksums, digests and MACs. */
 export interface Checksums {
   /** CRC-32 (IEEE, as zip and java.util.zip), unsigned; `previous` continues an earlier one. */
-  crc32(bytes: Buffer, previous?: number): number;
+  crc32(bytes: Uint8Array, previous?: number): number;
   /** The 16-byte MD5 digest. For protocol compatibility only; not secure. */
   md5(bytes: Buffer): Buffer;
   /** The 20-byte HMAC-SHA1 of `bytes`. */

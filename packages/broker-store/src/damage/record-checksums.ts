@@ -139,7 +139,7 @@ export class RecordChecksums extends RecordCheck {
   }
 
   private slotOf(buffer: Buffer, at: number, size: number): number {
-    const sum = this.host.checksums.crc32(buffer.subarray(at, at + size)) << 8;
+    const sum = this.crc(buffer, at, at + size) << 8;
     return sum | checkByteOf(sum);
   }
 

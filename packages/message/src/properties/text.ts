@@ -61,8 +61,10 @@ export function withoutProperty(properties: string, name: string): string {
 
 /** Where the value of `name` begins, -1 when it is absent. */
 function startOf(properties: string, name: string): number {
-  const key = name + NAME_END;
-  if (properties.startsWith(key)) return key.length;
-  const at = properties.indexOf(PAIR_END + key);
-  return at < 0 ? -1 : at + 1 + key.length;
+  // Runs many times per message, so it builds no search string.
+  for (let at = properties.indexOf(name); at >= 0 && at < properties.length; at = properties.indexOf(name, at + 1)) {
+    const end = at + name.length;
+    if (properties[end] === NAME_END && (at === 0 || properties[at - 1] === PAIR_END)) return end + 1;
+  }
+  return -1;
 }

@@ -42,7 +42,9 @@ export class RecordCheck {
     return header.physicalOffset === offset && this.crcMatches(header, buffer, at) ? found : FOUND.bad;
   }
 
-  private crc(buffer: Buffer, start: number, end: number): number {
-    return this.checksums.crc32(buffer.subarray(start, end)) & 0x7fff_ffff;
+  /** The lower 31 bits of the CRC-32, as RocketMQ stores it. */
+  protected crc(buffer: Buffer, start: number, end: number): number {
+    // `subarray` would add a third to the time for a record of 1 KB.
+    return this.checksums.crc32(new Uint8Array(buffer.buffer, buffer.byteOffset + start, end - start)) & 0x7fff_ffff;
   }
 }

@@ -73,3 +73,20 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: cut-off }
             exp_annotations: { summary: 'cut-off was last caught up 3m 0s ago' }
+  - name: a damaged controller store fires one alert until it is replaced, and another afterwards
+    interval: 30s
+    input_series:
+      - { series: 'batonmq_controller_store_damaged{instance="1"}', values: '0 1x5 0x5' }
+      - { series: 'batonmq_controller_store_replacements_total{instance="1"}', values: '0x6 1x5' }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: BatonMQControllerStoreDamaged
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: '1' }
+            exp_annotations: { summary: '1 cannot vote until the other controllers have a leader' }
+      - { eval_time: 5m, alertname: BatonMQControllerStoreDamaged, exp_alerts: [] }
+      - eval_time: 5m
+        alertname: BatonMQDiskCorruptsData
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: '1' }
+            exp_annotations: { summary: '1 has repaired corrupt data: check its disk' }

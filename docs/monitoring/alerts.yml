@@ -68,8 +68,13 @@ groups:
         labels: { severity: critical }
         annotations:
           { summary: 'no replica has repaired the damaged messages of {{ $labels.instance }}: run mqadmin doctor' }
+      - alert: BatonMQControllerStoreDamaged
+        expr: batonmq_controller_store_damaged == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: '{{ $labels.instance }} cannot vote until the other controllers have a leader' }
       - alert: BatonMQDiskCorruptsData
-        expr: increase(batonmq_storage_repairs_total[1h]) > 0
+        expr: increase(batonmq_storage_repairs_total[1h]) > 0 or increase(batonmq_controller_store_replacements_total[1h]) > 0
         labels: { severity: warning }
         annotations: { summary: '{{ $labels.instance }} has repaired corrupt data: check its disk' }
       - alert: BatonMQTieredStorageFailing

@@ -227,6 +227,11 @@ const faults: [string, (cluster: Snapshot) => Snapshot, RegExp][] = [
     /commit log of 10\.0\.0\.2:10911 has 2 corrupt/,
   ],
   [
+    'a damaged compacted queue',
+    (cluster) => slave(cluster, { status: new Map([['damagedCompactedQueues', 'Prices:0']]) }),
+    /Prices:0/,
+  ],
+  [
     'an object store that rejects a broker',
     (cluster) => slave(cluster, { status: new Map([['tieredProblem', 'probe: InvalidAccessKeyId']]) }),
     /tiered storage fails on 10\.0\.0\.2:10911: probe: InvalidAccessKeyId/,

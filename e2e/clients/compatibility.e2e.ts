@@ -39,7 +39,7 @@ function promised(row: Row, column: Column): string {
 }
 
 interopSuite('the compatibility matrix', ['jdk', 'maven'], () => {
-  const page = new MarkedTable(join(E2E_ROOT, '..', 'docs', 'compatibility.md'), 'matrix');
+  const page = new MarkedTable(join(E2E_ROOT, '..', 'docs/deployment/controller-mode.md'), 'matrix');
 
   it(
     'G22: every combination of broker and name server behaves as documented',

@@ -25,7 +25,11 @@ function withRemainingPages(groups) {
 
 export const english = {
   nav: [
-    ...items({ 'first-ten-minutes': 'Quick start', 'deployment/index': 'Deployment', architecture: 'Architecture' }),
+    ...items({
+      'deployment/controller-mode': 'Deploy',
+      'first-ten-minutes': 'Quick start',
+      architecture: 'Architecture',
+    }),
     { text: 'Reference', link: '/reference/configuration', activeMatch: '^/reference/' },
     api,
   ],
@@ -33,6 +37,7 @@ export const english = {
     {
       text: 'Getting started',
       items: items({
+        'deployment/controller-mode': 'Automatic master/slave switching',
         introduction: 'Introduction',
         'first-ten-minutes': 'Quick start',
         install: 'Installation',
@@ -122,14 +127,19 @@ export const english = {
 
 export const chinese = {
   nav: [
-    ...items({ 'zh/first-ten-minutes': '快速开始', 'zh/deployment/index': '部署', 'zh/upgrade': '升级' }),
+    ...items({ 'zh/deployment/controller-mode': '部署', 'zh/first-ten-minutes': '快速开始', 'zh/upgrade': '升级' }),
     { text: '参考', link: '/zh/reference/configuration', activeMatch: '^/zh/reference/' },
     api,
   ],
   sidebar: [
     {
       text: '入门',
-      items: items({ 'zh/introduction': '简介', 'zh/first-ten-minutes': '快速开始', 'zh/install': '安装' }),
+      items: items({
+        'zh/deployment/controller-mode': '主备自动切换',
+        'zh/introduction': '简介',
+        'zh/first-ten-minutes': '快速开始',
+        'zh/install': '安装',
+      }),
     },
     {
       text: '部署与升级',

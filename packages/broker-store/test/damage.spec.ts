@@ -103,6 +103,20 @@ describe('a damaged record', () => {
     expect(world.disk.paths().filter((path) => path.includes('cut-tail/damaged'))).toHaveLength(1);
   });
 
+  it('is replicated from the tail cache, also by a read that begins on disk', async () => {
+    const { world, end, flip } = await stopped();
+    const { store } = await world.open();
+    const { physicalOffset, endOffset } = store.put(message('T', 0, 'new'));
+    await store.log.sync();
+    const cached = Buffer.from(store.log.read(physicalOffset, LOG_FILE) as Buffer);
+    flip(physicalOffset + 16);
+    const parts: Buffer[] = [];
+    for (let at = end - SIZE; at < endOffset; at += (parts.at(-1) as Buffer).length)
+      parts.push(store.log.read(at, LOG_FILE) as Buffer);
+    expect(Buffer.concat(parts).subarray(SIZE)).toEqual(cached);
+    await world.leave('stop');
+  });
+
   it('is found by an inspection', async () => {
     const { world, at, flip } = await stopped();
     const host = { ...nodeHost(silentLog), files: world.disk.boot() };

@@ -26,7 +26,10 @@ describe('recovery of a partially written record', () => {
       const again = await Fixture.open(root, { enableControllerMode: true });
       expect(again.store.log.maxOffset()).toBe(first.endOffset);
       again.store.log.append(first.endOffset, bytes.subarray(first.endOffset));
-      expect(again.store.log.read(0, second.endOffset)?.equals(bytes)).toBe(true);
+      const records = [first, second].map((at) =>
+        again.store.log.read(at.physicalOffset, at.endOffset - at.physicalOffset),
+      );
+      expect(Buffer.concat(records as Buffer[])).toEqual(bytes);
       await again.store.stop();
       await master.store.stop();
     },

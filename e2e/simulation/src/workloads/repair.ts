@@ -16,7 +16,10 @@ export const repair: Workload = {
     const topic = await TestTopic.create(context);
     const stored: { readonly body: string; readonly offset: number }[] = [];
     let corrupted: string | undefined;
-    context.expectErrorLogs(/commit log is corrupt|corrupt range in the commit log/, (node) => node === corrupted);
+    context.expectErrorLogs(
+      /commit log is corrupt|corrupt range in the commit log|TIERED_LOCAL_CORRUPT/,
+      (node) => node === corrupted,
+    );
     context.produce(600, async () => {
       const message = topic.model.add('repairable');
       const { ok, fields } = await topic.send(message);

@@ -41,6 +41,8 @@ export class VerifiedReads {
     finder.cursor.reset();
     let at = this.verifiedTo.get(offset) ?? finder.startBefore(offset);
     while (at < end) {
+      // From here on the finder would verify the tail cache, although the bytes are read from the file.
+      if (at > offset && log.cached(at) !== undefined) return at;
       const size = finder.sizeAt(at);
       if (size === FOUND.blank) return log.series.startOf(at) + log.fileSize;
       const range = size > 0 ? undefined : damage.checkRecord(at);

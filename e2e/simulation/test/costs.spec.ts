@@ -48,12 +48,12 @@ async function costsAt(count: number): Promise<Record<string, number>> {
   const core = (name: string): Broker['core'] => cluster.brokers.find((one) => one.name === name)!.service!.core;
   const { name: master, address } = cluster.master!;
   const [slave = ''] = [...work.keys()].filter((name) => name !== master);
-  const { topics, groups, offsets } = core(master);
+  const { topics, groups, offsets, limits } = core(master);
   const sample = topics.get('TBW102')!;
   const names = Array.from({ length: count }, (_, index) => `name-${index}`);
   for (const topicName of names) topics.put({ ...sample, topicName });
   for (const name of names) {
-    groups.find(name);
+    groups.find(name, limits.of());
     for (let queue = 0; queue < 10; queue += 1) offsets.commit(name, name, queue, 0);
   }
   const last = `name-${count - 1}`;

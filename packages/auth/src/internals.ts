@@ -8,3 +8,4 @@ export { accountJson, readAccount, type Accounts } from './directory';
 export { examplePolicies, exampleRequest } from './example-request';
 export { NodeAccess } from './node-access';
 export type { AuthKeys } from './settings';
+export { lmqNamesOf } from './lmq-names';

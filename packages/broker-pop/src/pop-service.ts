@@ -40,6 +40,7 @@ export interface PopDeps
   readonly groups: RequestValidatorDeps['groups'] & RetryTopicDeps['groups'];
   readonly offsets: RedeliveryDeps['offsets'] & RetryTopicDeps['offsets'];
   readonly tenants: PopRequestDeps['tenants'];
+  readonly limits: PopRequestDeps['limits'];
   readonly timersPendingFrom: BrokerCore['timersPendingFrom'];
   readonly priorityFactor: PriorityFactor;
   readonly recordStart: QueuePopperDeps['recordStart'];
@@ -158,6 +159,8 @@ export class PopService {
     this.pops = new PopRequests({
       clock,
       tenants,
+      limits: deps.limits,
+      retryTopics,
       validator,
       topicPopper,
       suspended,
@@ -170,6 +173,7 @@ export class PopService {
     this.notifications = new NotificationRequests({
       clock,
       tenants,
+      limits: deps.limits,
       validator,
       topicPopper,
       queuePopper,

@@ -126,6 +126,7 @@ function partsOf(core: BrokerCore): PopDeps {
   const { host, store, queues, role, topics, groups, offsets, acks, putHooks, filters, traffic, tenants } = core;
   return {
     ...{ host, store, queues, role, topics, groups, offsets, traffic, tenants },
+    limits: core.limits,
     state: core.state,
     timersPendingFrom: (logEnd) => core.timersPendingFrom(logEnd),
     orderFile: core.file('consumerOrderInfo.json'),
@@ -136,7 +137,13 @@ function partsOf(core: BrokerCore): PopDeps {
         : 0,
     recordStart: (start) => core.offsetChanges.start(start),
     makeTopic: (name, queues) => {
-      const topic = ensureTopic(topics, name, queues);
+      // The pop has normally charged its user. A rejection postpones the retry, which stays in the log.
+      const topic = ensureTopic(
+        topics,
+        name,
+        queues,
+        core.limits.topics.isCharged(name) ? undefined : core.limits.of(),
+      );
       // The creator of the topic may have left it without the queue that this record needs.
       if (queues > topic.readQueueNums)
         topics.put({ ...topic, readQueueNums: queues, writeQueueNums: Math.max(queues, topic.writeQueueNums) });

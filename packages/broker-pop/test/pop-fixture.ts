@@ -138,7 +138,8 @@ export class PopFixture {
         },
         timersPendingFrom: (logEnd) =>
           logEnd <= store.dispatchedOffset() ? Math.min(...this.pendingSlots.values()) : undefined,
-        tenants: new Tenants(1 << 28),
+        tenants: new Tenants(1 << 28, host.clock),
+        limits: { of: () => ({ offset: () => {}, expectTopic: () => {} }) as never },
         recordStart: () => {},
         makeTopic: (name, queues) => this.makeTopic(name, queues),
         put: (message) => this.put(message),

@@ -14,7 +14,7 @@ export { messagesIn } from './format/message-count';
 export { CLOCK_AT_PUT, CLOCK_TOLERANCE_MS, putTime } from './format/put-time';
 export type { StoreProblem } from './inspect/report';
 export type { LmqInfo } from './lmq/lmq-catalog';
-export { isLmqTopic } from './lmq/lmq-name';
+export { isImplicitLmq, isLmqTopic } from './lmq/lmq-name';
 export { OpenFiles } from './open-files';
 export { DYNAMIC_STORE_OPTIONS } from './options';
 export type { QueueEnd } from './queue/queue-ends';

@@ -41,3 +41,5 @@ export type { LongLivedState } from './state/long-lived-state';
 export { Snapshots } from './state/snapshots';
 export { StateRuntime } from './state/state-runtime';
 export { systemRecord } from './state/system-record';
+export type { SharedTable } from './core/shared-table';
+export type { Charges } from './core/table-limits';

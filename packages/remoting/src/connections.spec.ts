@@ -7,7 +7,7 @@ import {
   type ProtocolDetector,
   type RemotingServerOptions,
 } from './index';
-import { InputBudget } from './input-budget';
+import { BufferBudget } from './buffer-budget';
 import { RawClient, hostWithManualClock } from '../test/raw-client';
 
 const SLOW = 60_000;
@@ -312,7 +312,7 @@ describe('connections', () => {
     });
 
     it('limits partial frames across connections without affecting fast peers', async () => {
-      const { server, address } = await serve({ inputBudget: new InputBudget(1_000_000) });
+      const { server, address } = await serve({ inputBudget: new BufferBudget(1_000_000) });
       server.handle(1, ({ body }) => ({ code: 0, remark: String(body?.length) }));
       const start = Buffer.alloc(100_000);
       start.writeUInt32BE(900_000);

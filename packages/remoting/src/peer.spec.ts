@@ -1,7 +1,9 @@
 import type { Connection } from '@batonmq/host';
 import { hostWithManualClock } from '../test/raw-client';
+import { BufferBudget } from './buffer-budget';
 import { MemoryBudget } from './memory-budget';
 import { RemotingPeer } from './peer';
+import { commandOf } from './relay';
 import { RequestRouter } from './router';
 
 const MIB = 1 << 20;
@@ -33,4 +35,31 @@ it('limits unread requests per connection and per user, until they are read or t
   all[0]?.handlers?.drain?.();
   for (const { handlers } of all.slice(1)) handlers?.close(undefined);
   expect(budget.usedBytes).toBe(0);
+});
+
+it('slows down, then disconnects, the user who leaves most responses unread', () => {
+  const outputBudget = new BufferBudget(16 * MIB);
+  const respondTo = (user: string) => {
+    let handlers: Parameters<Connection['receive']>[0] | undefined;
+    const connection = {
+      ...{ bufferedBytes: 0, pause: jest.fn(), resume: jest.fn(), destroy: jest.fn() },
+      write: (bytes: Buffer) => void (connection.bufferedBytes += bytes.length),
+      receive: (given: typeof handlers) => void (handlers = given),
+    };
+    const { host } = hostWithManualClock();
+    const options = { outputBudget };
+    const peer = new RemotingPeer(host, connection as unknown as Connection, new RequestRouter(), () => {}, options);
+    peer.user = user;
+    peer.open();
+    peer.respond(commandOf({ code: 1 }), { ...PUSH, code: 0 });
+    return { peer, connection, handlers };
+  };
+  const honest = respondTo('honest');
+  const hostile = Array.from({ length: 40 }, () => respondTo('hostile'));
+  expect(honest.connection.destroy).not.toHaveBeenCalled();
+  expect(honest.peer.busy).toBe(false);
+  expect(hostile.filter(({ connection }) => connection.destroy.mock.calls.length === 0)).toHaveLength(15);
+  expect(hostile.at(-1)?.connection.pause).toHaveBeenCalled();
+  for (const { handlers } of [honest, ...hostile]) handlers?.drain?.();
+  expect(outputBudget.usedBytes).toBe(0);
 });

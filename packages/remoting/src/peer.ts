@@ -10,7 +10,7 @@ import {
 } from './command';
 import { RemotingError, type RequestRejected } from './errors';
 import { FrameReader, MAX_FRAME_BYTES, encodeFrame, type OutgoingFrame } from './frame';
-import type { FrameHolder, InputBudget } from './input-budget';
+import type { FrameHolder, BufferBudget } from './buffer-budget';
 import type { LargeBodyParser } from './large-body-parser';
 import type { MemoryBudget, Reservation } from './memory-budget';
 import { ResponseCode } from './response-code';
@@ -49,7 +49,9 @@ export interface PeerOptions {
   /** Reading pauses while more output than this is unsent. Default 4 MiB. */
   readonly highWaterBytes?: number | undefined;
   /** Memory limit for partial frames, shared between connections. */
-  readonly inputBudget?: InputBudget | undefined;
+  readonly inputBudget?: BufferBudget | undefined;
+  /** Memory limit for responses that the other end has not read, shared between connections. Default: none. */
+  readonly outputBudget?: BufferBudget | undefined;
   /** Memory limit for requests that the other end has not read, shared between connections. Default: none. */
   readonly pushBudget?: MemoryBudget | undefined;
   /** Shared by the connections of a server: one large JSON body is read at a time. */
@@ -64,6 +66,9 @@ interface Pending {
 
 /** One connection's limit in `pushBudget`. */
 const MAX_UNREAD_BYTES = 2 * MAX_FRAME_BYTES;
+
+/** Less output is not charged to `outputBudget`. It is also the high-water mark of a user who has much unread output. */
+const SMALL_OUTPUT_BYTES = 32 * 1024;
 
 let lastPeerId = 0;
 export const nextPeerId = (): number => (lastPeerId += 1);
@@ -146,7 +151,10 @@ export class RemotingPeer implements Peer, FrameHolder {
   }
 
   get busy(): boolean {
-    return this.connection.bufferedBytes > this.highWaterBytes;
+    const bytes = this.connection.bufferedBytes;
+    return (
+      bytes > this.highWaterBytes || (bytes > SMALL_OUTPUT_BYTES && this.options.outputBudget?.isLarge(this) === true)
+    );
   }
 
   respond(request: RemotingCommand, response: Response): void {
@@ -172,6 +180,8 @@ export class RemotingPeer implements Peer, FrameHolder {
         this.send,
       );
     }
+    const { bufferedBytes } = this.connection;
+    if (bufferedBytes > SMALL_OUTPUT_BYTES) this.options.outputBudget?.hold(this, bufferedBytes);
     if (this.busy) this.pauseReading();
   }
 
@@ -252,6 +262,7 @@ export class RemotingPeer implements Peer, FrameHolder {
   }
 
   private releaseUnread(): void {
+    this.options.outputBudget?.release(this);
     this.unread?.reservation.release();
     this.unread = undefined;
   }

@@ -1,7 +1,7 @@
 import { textOf, type Cancel, type Connection, type Host, type Lifecycle, type Listener } from '@batonmq/host';
 import type { ListenAddress } from '@batonmq/host/internals';
 import { RemotingError } from './errors';
-import { InputBudget } from './input-budget';
+import { BufferBudget } from './buffer-budget';
 import { LargeBodyParser } from './large-body-parser';
 import { MemoryBudget } from './memory-budget';
 import { RemotingPeer, type Peer, type PeerOptions } from './peer';
@@ -36,6 +36,9 @@ const UNFINISHED_BYTES = 256 * 1024 * 1024;
 /** Default budget for requests that clients have not read, per server. One user gets half. */
 const UNREAD_BYTES = 256 * 1024 * 1024;
 
+/** Default budget for responses that clients have not read, per server. */
+const OUTPUT_BYTES = 1024 * 1024 * 1024;
+
 /** How long `stop` lets buffered responses drain. */
 const DRAIN_TIMEOUT_MS = 1000;
 
@@ -69,7 +72,8 @@ export class RemotingServer implements Lifecycle {
     readonly router: RequestRouter = new RequestRouter(),
   ) {
     this.options = {
-      inputBudget: new InputBudget(UNFINISHED_BYTES),
+      inputBudget: new BufferBudget(UNFINISHED_BYTES),
+      outputBudget: new BufferBudget(OUTPUT_BYTES, 'unread responses'),
       pushBudget: new MemoryBudget(UNREAD_BYTES),
       largeBodyParser: new LargeBodyParser(host.timers),
       ...options,

@@ -1,3 +1,4 @@
+import type { Payer } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '@batonmq/broker/internals';
 import type { BoundGroup, Bounds, Catalog } from '../topics/catalog';
 import { cursorAt, skipBelow, type Cursor, type Lease } from './cursor';
@@ -58,8 +59,12 @@ export class Cursors {
     return { queue, first, end, cursor, isKnown: true };
   }
 
-  /** @throws RequestRejected SYSTEM_BUSY */
-  set(group: BoundGroup, liteTopic: string, cursor: Cursor): void {
+  /**
+   * @param payer is charged if the cursor is new. Omit it to change one that exists
+   * @throws RequestRejected SYSTEM_BUSY
+   */
+  set(group: BoundGroup, liteTopic: string, cursor: Cursor, payer?: Payer): void {
+    if (payer !== undefined) this.records.charge(group, liteTopic, payer.user);
     const { queue, first, end } = this.catalog.bounds(group.parent, liteTopic);
     const stored: Stored = {
       ...cursor,

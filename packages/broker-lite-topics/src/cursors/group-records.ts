@@ -38,7 +38,7 @@ export class GroupRecords {
   private evictAt = MAX_CACHED;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'groups'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'groups' | 'limits'>,
     private readonly deletions: Pick<DeletionLog, 'isPending'>,
   ) {}
 
@@ -63,6 +63,13 @@ export class GroupRecords {
     this.cache.delete(lmq);
     this.cache.set(lmq, { value, logEnd: this.logEnd });
     if (this.cache.size >= this.evictAt) this.evict();
+  }
+
+  /** Call before a `set` that may be the first. @throws RequestRejected SYSTEM_BUSY if it is, and `user` has no room */
+  charge(group: BoundGroup, liteTopic: string, user: string | undefined): void {
+    const lmq = cursorQueueName(group, liteTopic);
+    if (!this.cache.has(lmq) && this.core.store.maxOffsetInQueue(lmq, 0) === 0)
+      this.core.limits.chargeLmqWithPrefix(user, cursorQueueName(group, ''));
   }
 
   /** Call when an LMQ was deleted. */

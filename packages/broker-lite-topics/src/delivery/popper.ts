@@ -64,7 +64,7 @@ export class Popper {
     for (const one of found) {
       const cursor = { ...deliver(one.cursor, one.offsets, { popTime, attemptId, nowMs, invisibleMs }), owner };
       try {
-        state.cursors.set(session.group, one.liteTopic, cursor);
+        state.cursors.set(session.group, one.liteTopic, cursor, client.payer);
         session.block(one.liteTopic, invisibleMs, attemptId);
         batches.push(one);
         failures.push(...cursor.leases.slice(0, one.offsets.length).map((lease) => lease.failures));

@@ -83,7 +83,7 @@ export class SubscriptionRequests {
         const rewinds = group.rewindsOnTakeover && group.isExclusive && (cursor.owner ?? client.id) !== client.id;
         const offset = (option && this.offsetFor(option, position)) ?? (rewinds ? position.first : undefined);
         const moved = offset === undefined ? cursor : movedTo(cursor, offset);
-        state.cursors.set(group, name, { ...moved, owner: group.isExclusive ? client.id : undefined });
+        state.cursors.set(group, name, { ...moved, owner: group.isExclusive ? client.id : undefined }, client.payer);
         for (const other of others) {
           session.unsubscribe(other, name);
           evicted.push([other, name]);

@@ -1,4 +1,4 @@
-import type { BrokerCore } from '@batonmq/broker/internals';
+import type { BrokerCore, SharedTable } from '@batonmq/broker/internals';
 import type { MessageInput } from '@batonmq/broker-store';
 import { DLQ_PREFIX, PROPERTY, RETRY_PREFIX, SYS_FLAG, propertyOf } from '@batonmq/message';
 import { LITE_PREFIX, liteQueueName, liteTopicProblem, parseLiteQueueName } from '@batonmq/message/internals';
@@ -21,17 +21,29 @@ const illegal = (remark: string): Response => ({ code: ResponseCode.MESSAGE_ILLE
 export class LiteSends {
   /** New lite topics whose first message is not visible yet. They count for the quota. */
   private readonly creating = new Set<string>();
+  /** By parent. */
+  private readonly quota: SharedTable;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'putHooks' | 'requests'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'putHooks' | 'requests' | 'tenants' | 'limits'>,
     private readonly settings: LiteSettings,
     private readonly catalog: Catalog,
     private readonly deletions: DeletionLog,
   ) {
+    this.quota = core.tenants.share({
+      limit: 'maxLmqConsumeQueueNum',
+      maxEntries: () => settings.maxLmqConsumeQueueNum,
+      size: () => catalog.count(),
+      entriesOf: (parent) => catalog.count(parent),
+    });
     core.requests.intercept((request) => (deletions.hasPending ? this.hold(request) : undefined));
     core.putHooks.addValidator((message, isBatch) => this.rejectionOf(message, isBatch));
     if (settings.enableLmq) core.putHooks.addValidator((message) => this.directWriteOf(message));
-    core.putHooks.add({ triggerProperties: [PROPERTY.liteTopic], place: (message) => this.place(message) });
+    core.putHooks.add({
+      triggerProperties: [PROPERTY.liteTopic],
+      place: (message) => this.place(message),
+      charge: (placed, { user }) => this.charge(placed, user),
+    });
   }
 
   arrived(queue: string): void {
@@ -109,6 +121,13 @@ export class LiteSends {
       this.reserve(lmq);
     }
     return { ...message, lmq };
+  }
+
+  private charge({ topic, lmq }: MessageInput, user: string | undefined): undefined {
+    const { store, limits, tenants } = this.core;
+    if (lmq === undefined || tenants.access === undefined || store.maxOffsetInQueue(lmq, 0) > 0) return;
+    if (this.settings.enableLmqQuota) this.quota.charge(user, [[topic, this.catalog.count(topic) + 1]]);
+    limits.chargeLmqWithPrefix(user, liteQueueName(topic, ''));
   }
 
   /** The store may still reject the message, so the reservation also ends when the log is dispatched past it. */

@@ -1,4 +1,4 @@
-import type { BrokerCore, MetadataTable } from '@batonmq/broker/internals';
+import type { BrokerCore, MetadataTable, SharedTable } from '@batonmq/broker/internals';
 import { RequestCode } from '@batonmq/remoting';
 
 /** How a group fetches the messages of a topic. @source SetMessageRequestModeRequestBody */
@@ -14,14 +14,20 @@ export interface RequestModesJson {
   readonly messageRequestModeMap: Readonly<Record<string, Readonly<Record<string, RequestMode>>>>;
 }
 
+/** Each change rewrites their file. */
+const MAX_MODES = 200_000;
+
 /**
  * The configured request modes, by topic and group.
  * @source MessageRequestModeManager
  */
 export class RequestModes {
   private readonly table: MetadataTable<RequestMode>;
+  private readonly shares: SharedTable;
 
-  constructor(private readonly core: Pick<BrokerCore, 'sealedFile' | 'metadata' | 'metadataLog' | 'topics'>) {
+  constructor(
+    private readonly core: Pick<BrokerCore, 'sealedFile' | 'metadata' | 'metadataLog' | 'topics' | 'tenants'>,
+  ) {
     const file = core.sealedFile('messageRequestMode.json');
     this.table = core.metadata.table({
       name: 'messageRequestModes',
@@ -29,6 +35,12 @@ export class RequestModes {
       load: () => readModes(file.read()),
       save: () => file.write(this.toJson()),
       poll: { code: RequestCode.GET_ALL_MESSAGE_REQUEST_MODE, rows: readModes },
+    });
+    this.shares = core.tenants.share({
+      limit: 'request modes',
+      maxEntries: () => MAX_MODES,
+      size: () => this.table.confirmed.size,
+      entriesOf: (key) => Number(this.table.get(key) !== undefined),
     });
     core.topics.onDeleted((topic, logOffset) => {
       for (const [key, mode] of this.table.confirmed) if (mode.topic === topic) this.table.apply(key, null, logOffset);
@@ -39,8 +51,9 @@ export class RequestModes {
     return this.table.confirmed.get(keyOf(topic, group));
   }
 
-  /** @throws RequestRejected if the change is not confirmed */
-  set(mode: RequestMode): Promise<void> {
+  /** @throws RequestRejected if the change is not confirmed, or `user` has no room for it */
+  set(mode: RequestMode, user: string | undefined): Promise<void> {
+    this.shares.charge(user, [[keyOf(mode.topic, mode.consumerGroup), 1]]);
     return this.core.metadataLog.commit([this.table.change(keyOf(mode.topic, mode.consumerGroup), mode)]);
   }
 
@@ -52,9 +65,11 @@ export class RequestModes {
 const keyOf = (topic: string, group: string): string => `${topic}@${group}`;
 
 export function writeModes(modes: Iterable<RequestMode>): RequestModesJson {
-  const topics = new Map<string, Record<string, RequestMode>>();
-  for (const mode of modes) topics.set(mode.topic, { ...topics.get(mode.topic), [mode.consumerGroup]: mode });
-  return { messageRequestModeMap: Object.fromEntries(topics) };
+  const topics = new Map<string, Map<string, RequestMode>>();
+  for (const mode of modes)
+    topics.set(mode.topic, (topics.get(mode.topic) ?? new Map<string, RequestMode>()).set(mode.consumerGroup, mode));
+  const rows = [...topics].map(([topic, groups]) => [topic, Object.fromEntries(groups)] as const);
+  return { messageRequestModeMap: Object.fromEntries(rows) };
 }
 
 /** Reads {@link RequestModesJson}. Invalid entries are skipped. */

@@ -30,6 +30,16 @@ export class OrderedQueues {
     private readonly log: BatchLog,
   ) {}
 
+  /** The number of locked queues. */
+  get size(): number {
+    return this.queues.size;
+  }
+
+  /** @param key see {@link keyOf} */
+  has(key: string): boolean {
+    return this.queues.has(key);
+  }
+
   /** Takes over the locks of earlier masters, once. @returns false if they are not known yet */
   restore(): boolean {
     const inherited = this.isRestored ? [] : this.log.inherited();

@@ -18,6 +18,8 @@ export interface PopCall {
   readonly attemptId: string | undefined;
   readonly filter: MessageFilter | undefined;
   readonly reviveQueueId: number;
+  /** Called before an ordered pop locks a queue. @throws RequestRejected SYSTEM_BUSY */
+  readonly chargeLock: (queueId: number) => void;
 }
 
 /** Accumulates the result of one pop across queues. */

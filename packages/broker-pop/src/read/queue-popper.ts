@@ -107,6 +107,7 @@ export class QueuePopper {
     const offsets = result.messages.flatMap((bytes) => [...recordsOf(bytes)].map(({ queueOffset }) => queueOffset));
     const mark = retryMark(topic);
     if (call.order) {
+      call.chargeLock(queueId);
       const batch = ordered.give(topic, group, queueId, call.attemptId, popTime, invisibleTime, offsets);
       popped.locked.push(queueId);
       popped.info.addCounts(mark, queueId, batch.counts, batch.leastCount);

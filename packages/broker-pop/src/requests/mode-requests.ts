@@ -1,3 +1,4 @@
+import type { BrokerCore, Charges } from '@batonmq/broker/internals';
 import type { MessageQueue, Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, writeJson, type Incoming, type Response } from '@batonmq/remoting';
 import { RETRY_PREFIX } from '@batonmq/message';
@@ -11,7 +12,8 @@ export interface ModeDeps {
   /** Ids of a group's members; undefined when there are none. */
   readonly clientsOf: (group: string) => readonly string[] | undefined;
   readonly topics: { get(name: string): unknown };
-  readonly groups: { find(name: string): unknown };
+  readonly groups: { find(name: string, charges: Charges): unknown };
+  readonly limits: Pick<BrokerCore['limits'], 'of'>;
 }
 
 export interface ModeSettings {
@@ -42,15 +44,16 @@ export class ModeRequests {
   };
 
   /** SET_MESSAGE_REQUEST_MODE */
-  readonly set = async ({ body }: Incoming<typeof Requests.SetMessageRequestMode>): Promise<Response> => {
+  readonly set = async ({ body, request }: Incoming<typeof Requests.SetMessageRequestMode>): Promise<Response> => {
     const { topic, consumerGroup, mode, popShareQueueNum } = body;
     if (topic.startsWith(RETRY_PREFIX))
       throw new RequestRejected(ResponseCode.NO_PERMISSION, 'retry topic is not allowed to set mode');
     if (this.deps.topics.get(topic) === undefined)
       throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `topic[${topic}] not exist`);
-    if (this.deps.groups.find(consumerGroup) === undefined)
+    const charges = this.deps.limits.of(request);
+    if (this.deps.groups.find(consumerGroup, charges) === undefined)
       throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, 'subscription group does not exist');
-    await this.deps.modes.set({ topic, consumerGroup, mode, popShareQueueNum });
+    await this.deps.modes.set({ topic, consumerGroup, mode, popShareQueueNum }, charges.user);
     return { code: ResponseCode.SUCCESS };
   };
 

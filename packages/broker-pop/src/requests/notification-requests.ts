@@ -1,4 +1,4 @@
-import type { Tenants } from '@batonmq/broker/internals';
+import type { BrokerCore, Tenants } from '@batonmq/broker/internals';
 import type { Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import {
@@ -21,6 +21,7 @@ import type { QueueReader } from '../read/message-reader';
 export interface NotificationDeps {
   readonly clock: Clock;
   readonly tenants: Tenants;
+  readonly limits: Pick<BrokerCore['limits'], 'of'>;
   readonly validator: RequestValidator;
   readonly topicPopper: TopicPopper;
   readonly queuePopper: QueuePopper;
@@ -49,7 +50,7 @@ export class NotificationRequests {
   readonly notify = ({ header, request, peer }: Incoming<typeof Requests.Notification>): Response | undefined => {
     const { validator, clock } = this.deps;
     validator.requireMaster();
-    validator.validateConsumer(header);
+    validator.validateConsumer(header, this.deps.limits.of(request));
     const now = clock.wallMs();
     const waitMs = header.pollTime > 0 ? Math.min(header.bornTime || now, now) + header.pollTime - now - EARLY_MS : 0;
     return this.handle(request, peer, header, clock.monotonicMs() + this.deps.tenants.waitMs(waitMs));
@@ -84,16 +85,16 @@ export class NotificationRequests {
   }
 
   /** POLLING_INFO: the number of suspended pops. */
-  readonly pollingInfo = ({ header, reply }: Incoming<typeof Requests.PollingInfo>): Response => {
-    this.deps.validator.validateConsumer(header);
+  readonly pollingInfo = ({ header, request, reply }: Incoming<typeof Requests.PollingInfo>): Response => {
+    this.deps.validator.validateConsumer(header, this.deps.limits.of(request));
     const pollingNum = this.deps.suspended.sizeOf(header.topic, header.consumerGroup, header.queueId);
     return reply({ pollingNum });
   };
 
   /** PEEK_MESSAGE: the messages that a pop would return. */
-  readonly peek = ({ header }: Incoming<typeof Requests.PeekMessage>): Response => {
+  readonly peek = ({ header, request }: Incoming<typeof Requests.PeekMessage>): Response => {
     const { validator, topicPopper, queuePopper, store } = this.deps;
-    validator.validateConsumer(header);
+    validator.validateConsumer(header, this.deps.limits.of(request));
     const { topic: requested, consumerGroup: group, maxMsgNums } = header;
     const messages: Buffer[] = [];
     let count = 0;

@@ -1,4 +1,11 @@
-import { readThrough, resume, type BrokerCore, type Tenants } from '@batonmq/broker/internals';
+import {
+  readThrough,
+  resume,
+  type BrokerCore,
+  type Charges,
+  type SharedTable,
+  type Tenants,
+} from '@batonmq/broker/internals';
 import type { MessageFilter } from '@batonmq/broker-store';
 import type { Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
@@ -13,9 +20,11 @@ import {
   type Response,
 } from '@batonmq/remoting';
 import { entryBytes } from '@batonmq/remoting/internals';
+import { keyOf } from '../in-flight/in-flight-batches';
 import type { SuspendedPops } from '../long-polling/suspended-pops';
 import type { PopAccumulator, PopCall } from '../read/pop-accumulator';
 import type { TopicPopper } from '../read/topic-popper';
+import type { RetryTopics } from '../revive/retry-topics';
 import type { RequestValidator } from './request-validator';
 import type { OrderedQueues } from '../ordered/ordered-queues';
 
@@ -33,6 +42,8 @@ export type CompileFilter = (
 export interface PopRequestDeps {
   readonly clock: Clock;
   readonly tenants: Tenants;
+  readonly limits: Pick<BrokerCore['limits'], 'of'>;
+  readonly retryTopics: Pick<RetryTopics, 'of'>;
   readonly validator: RequestValidator;
   readonly topicPopper: TopicPopper;
   readonly suspended: SuspendedPops;
@@ -48,6 +59,8 @@ export interface PopRequestDeps {
 
 /** Maximum number of messages per pop. */
 const MAX_COUNT = 32;
+/** As many as the queue locks of pull consumers. Applies with access control. */
+const MAX_FIFO_LOCKS = 500_000;
 /** An attempt id is stored with each change of a FIFO lock. */
 const MAX_ATTEMPT_ID = 256;
 /** A request this far past its deadline is rejected, because the client has timed out. */
@@ -59,8 +72,17 @@ const EARLY_MS = 50;
 export class PopRequests {
   /** Round-robin counter for revive queues. */
   private nextReviveQueue = 0;
+  private readonly locks: SharedTable;
 
-  constructor(private readonly deps: PopRequestDeps) {}
+  constructor(private readonly deps: PopRequestDeps) {
+    const { tenants, ordered } = deps;
+    this.locks = tenants.share({
+      limit: 'FIFO locks',
+      maxEntries: () => MAX_FIFO_LOCKS,
+      size: () => ordered.size,
+      entriesOf: (key) => Number(ordered.has(key)),
+    });
+  }
 
   readonly pop = (incoming: Incoming<typeof Requests.PopMessage>) => readThrough(incoming, () => this.begin(incoming));
 
@@ -78,7 +100,7 @@ export class PopRequests {
         ResponseCode.INVALID_PARAMETER,
         `attemptId is longer than ${MAX_ATTEMPT_ID} characters`,
       );
-    validator.validateConsumer(header);
+    validator.validateConsumer(header, this.deps.limits.of(request));
     if (!header.order) validator.validateRevivable(header.topic, header.consumerGroup, header.invisibleTime);
     const filter = compile(header.expType, header.exp);
     const deadlineMs = clock.monotonicMs() + (header.pollTime > 0 ? this.deps.tenants.waitMs(waitMs - EARLY_MS) : 0);
@@ -94,8 +116,12 @@ export class PopRequests {
   ): Response | undefined {
     const { topic, consumerGroup: group, queueId } = header;
     const { topicPopper, suspended, ordered } = this.deps;
-    const call = this.callOf(header, filter);
+    const charges = this.deps.limits.of(request);
+    const call = this.callOf(header, filter, charges);
+    charges.offset(topic, group, queueId);
     const popped = topicPopper.pop(call);
+    if (popped.count > 0 && !call.order)
+      charges.expectTopic(this.deps.retryTopics.of(topic, group)[0], call.invisibleTime);
     const { logEnd } = ordered;
     if (popped.count === 0 && popped.error !== undefined) throw popped.error;
     if (popped.count === 0 && popped.rejection !== undefined)
@@ -134,7 +160,7 @@ export class PopRequests {
     const wake = (): void =>
       resume({ peer, request }, () => {
         this.deps.validator.requireMaster();
-        this.deps.validator.validateConsumer(header);
+        this.deps.validator.validateConsumer(header, this.deps.limits.of(request));
         return this.handle(request, peer, header, filter, deadlineMs);
       });
     const pop = {
@@ -147,7 +173,7 @@ export class PopRequests {
     return suspended.suspend(pop, Math.min(waitMs, untilFree)) ? undefined : ResponseCode.POLLING_FULL;
   }
 
-  private callOf(header: Header, filter: MessageFilter | undefined): PopCall {
+  private callOf(header: Header, filter: MessageFilter | undefined, charges: Charges): PopCall {
     const { topic, consumerGroup: group, queueId, maxMsgNums, invisibleTime, initMode, order, attemptId } = header;
     return {
       topic,
@@ -157,6 +183,7 @@ export class PopRequests {
       order,
       attemptId,
       filter,
+      chargeLock: (id) => this.locks.charge(charges.user, [[keyOf(topic, group, id), 1]]),
       maxCount: maxMsgNums,
       popTime: this.deps.clock.wallMs(),
       begin: initMode === 0 ? 'first' : 'last',

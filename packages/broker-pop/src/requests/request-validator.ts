@@ -1,3 +1,4 @@
+import type { Charges } from '@batonmq/broker/internals';
 import { ORDERED, popRetryTopic } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { QueueReader } from '../read/message-reader';
@@ -17,7 +18,7 @@ interface TopicFacts {
 export interface RequestValidatorDeps {
   readonly topics: { get(name: string): TopicFacts | undefined };
   readonly groups: {
-    find(name: string): { readonly consumeEnable: boolean } | undefined;
+    find(name: string, charges: Charges): { readonly consumeEnable: boolean } | undefined;
     readonly forbidden: { requireReadable(group: string, topic: string): void };
   };
   readonly role: { readonly isMaster: boolean };
@@ -69,7 +70,7 @@ export class RequestValidator {
       );
   }
 
-  validateConsumer({ topic, consumerGroup, queueId }: ConsumeTarget): void {
+  validateConsumer({ topic, consumerGroup, queueId }: ConsumeTarget, charges: Charges): void {
     const { topics, groups } = this.deps;
     this.validateNames(topic, consumerGroup);
     if ((this.settings().brokerPermission & PERM_READ) === 0)
@@ -84,7 +85,7 @@ export class RequestValidator {
         ResponseCode.INVALID_PARAMETER,
         `queueId[${queueId}] is illegal, topic:[${topic}] has ${found.readQueueNums} read queues`,
       );
-    const group = groups.find(consumerGroup);
+    const group = groups.find(consumerGroup, charges);
     if (group === undefined)
       throw new RequestRejected(
         ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,

@@ -47,6 +47,7 @@ import { Checkpointer } from './checkpointer';
 import type { DamagedQueue } from './damaged-queue';
 import { Queues } from './queues';
 import { replicaGroupOf } from './replica-group';
+import { TableLimits } from './table-limits';
 import { Tenants } from './tenants';
 import { BrokerRole } from './role';
 import { RuntimeInfo } from './runtime-info';
@@ -86,6 +87,8 @@ export class BrokerCore implements Lifecycle {
   readonly slaveCommits: SlaveCommits;
   /** Attributes what is kept for clients to their users, and budgets its memory. */
   readonly tenants: Tenants;
+  /** Charges users for the topics, groups, offsets and LMQs that they create. */
+  readonly limits: TableLimits;
   readonly clients: ClientRegistry;
   readonly locks: QueueLocks;
   /** Requests to other nodes. */
@@ -164,7 +167,7 @@ export class BrokerCore implements Lifecycle {
     });
     this.rates = new Rates(host, this.traffic);
     this.queues = new Queues(host.timers, this.store);
-    this.tenants = new Tenants(config.maxClientStateBytes);
+    this.tenants = new Tenants(config.maxClientStateBytes, clock);
     this.clients = new ClientRegistry(clock, (group) => notifyGroup(this, group), this.config);
     this.locks = new QueueLocks(clock);
     const fallback = internalAddressFallback(host.timers, (address) => internalAddresses.lookup(address));
@@ -182,6 +185,7 @@ export class BrokerCore implements Lifecycle {
     this.topics = new TopicTable(this, builtInTopics(this.config), config.enableLmq);
     this.groups = new SubscriptionGroups(this, this.config);
     this.offsetChanges = new OffsetChanges(this);
+    this.limits = new TableLimits(this);
     this.acks = new AckWaiter({
       canAccept: () => group.canAccept(),
       whenDurable: (endOffset, done) => {

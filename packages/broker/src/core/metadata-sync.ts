@@ -1,7 +1,7 @@
 import { RequestCode } from '@batonmq/remoting';
 import type { BrokerCore } from './core';
 import { bodyOf } from './replicated-table';
-import { copyOffsets } from './sync/offset-sync';
+import { copyOffsets, type AppliedChanges } from './sync/offset-sync';
 import { SyncSession } from './sync/sync-session';
 import { TableSync, type TableSyncDeps } from './sync/table-sync';
 
@@ -116,13 +116,24 @@ export class MetadataSync {
   }
 
   private async copyOffsets(session: SyncSession, needsLog: () => void): Promise<boolean> {
-    const { offsets, offsetChanges, store } = this.deps;
+    const { offsets, offsetChanges, store, metadata } = this.deps;
     const whenLogReaches = async (logEnd: number): Promise<void> => {
       if (store.log.maxOffset() >= logEnd) return;
       needsLog();
       await session.until((done) => store.log.onAppended((end) => end >= logEnd && done()));
     };
-    const isComplete = await copyOffsets(session, offsets, () => offsetChanges.generation, whenLogReaches);
+    const changes: AppliedChanges = {
+      generation: () => offsetChanges.generation,
+      isPast: async (position) => {
+        if (metadata.position < position) {
+          needsLog();
+          await store.whenDispatched(position);
+        }
+        return metadata.position > position;
+      },
+      isChangedSince: (...offset) => offsetChanges.isChangedSince(...offset),
+    };
+    const isComplete = await copyOffsets(session, offsets, changes, whenLogReaches);
     if (isComplete) for (const listener of this.offsetListeners) listener();
     return isComplete;
   }

@@ -23,12 +23,13 @@ export function isForeignRetry(message: StoredMessage, group: string): boolean {
   if (!isPopRetryTopic && topic !== RETRY_PREFIX + group) return false;
   const owner = retryOwnerOf(message);
   if (owner !== undefined) return owner !== retryOwnerMark(group);
-  // A message revived by a Java broker has no mark, and goes to every group rather than to none.
-  return (
-    isPopRetryTopic &&
-    propertyOf(properties, 'RETRY_TOPIC') !== undefined &&
-    propertyOf(properties, FIRST_POP_TIME) === undefined
-  );
+  const isSentBack = propertyOf(properties, 'RETRY_TOPIC') !== undefined;
+  if (propertyOf(properties, FIRST_POP_TIME) === undefined) return isPopRetryTopic && isSentBack;
+  // RocketMQ 5.5 names the group of a revived message. A send-back keeps that name, so a pulling group cannot rely on it.
+  const origin = propertyOf(properties, 'ORIGIN_GROUP');
+  const isNamed = origin !== undefined && topic.startsWith(`${RETRY_PREFIX}${origin}_`);
+  // Without a name, the message goes to every group rather than to none.
+  return isNamed && origin !== group && (isPopRetryTopic || !isSentBack);
 }
 
 /** The properties of a message that is sent to a retry topic, such that no popping group takes it for its own retry. */

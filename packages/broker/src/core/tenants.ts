@@ -1,7 +1,9 @@
 import type { Principal } from '@batonmq/auth';
 import type { NodeAccess } from '@batonmq/auth/internals';
+import type { Clock } from '@batonmq/host';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import { MemoryBudget, type Payer } from '@batonmq/remoting/internals';
+import { SharedTable, type SharedTableDefinition } from './shared-table';
 
 /** Bounds how long a revoked user receives messages. RocketMQ's clients and proxy wait no longer by default. */
 const MAX_AUTHORIZED_WAIT_MS = 20_000;
@@ -13,9 +15,25 @@ export class Tenants {
   readonly memory: MemoryBudget;
   /** Set by access control, if it is enabled. */
   access: Pick<NodeAccess['authorizer'], 'principalOf' | 'originOf'> | undefined;
+  private readonly tables: SharedTable[] = [];
 
-  constructor(maxClientStateBytes: number) {
+  constructor(
+    maxClientStateBytes: number,
+    private readonly clock: Pick<Clock, 'monotonicMs'>,
+  ) {
     this.memory = new MemoryBudget(maxClientStateBytes);
+  }
+
+  /** Rejections by the memory budget and by all shared tables. */
+  get rejections(): number {
+    return this.tables.reduce((sum, table) => sum + table.rejections, this.memory.rejections);
+  }
+
+  /** Limits each user's part of a table, if access control is enabled. */
+  share(definition: SharedTableDefinition): SharedTable {
+    const table = new SharedTable(this.clock, () => this.access !== undefined, definition);
+    this.tables.push(table);
+    return table;
   }
 
   /** The sender of an admitted request. Verifies its signature again, so keep it off the path of a plain send. */

@@ -25,7 +25,8 @@ describe('a heartbeat of a consumer', () => {
     routeClientRequests(
       router,
       {
-        tenants: new Tenants(1 << 20),
+        tenants: new Tenants(1 << 20, { monotonicMs: () => 0 }),
+        limits: { of: () => ({ topics: () => {} }) } as never,
         clients,
         role,
         groups: { find: () => (known ? { retryQueueNums: 1 } : undefined) } as unknown as SubscriptionGroups,

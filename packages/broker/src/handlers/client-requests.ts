@@ -3,11 +3,15 @@ import type { ConsumerData } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import { RETRY_PREFIX } from '@batonmq/message';
 import type { BrokerCore } from '../core/core';
+import { ifRoom, type Charges } from '../core/table-limits';
 import { ensureTopic } from '../core/topics/create-topic';
 import type { ClientConnection } from '../core/clients/client-registry';
 import type { ReplicatedLocks } from '../core/locks/replicated-locks';
 
-export type ClientRequestDeps = Pick<BrokerCore, 'clients' | 'groups' | 'topics' | 'role' | 'filters' | 'tenants'>;
+export type ClientRequestDeps = Pick<
+  BrokerCore,
+  'clients' | 'groups' | 'topics' | 'role' | 'filters' | 'tenants' | 'limits'
+>;
 
 /**
  * Registers the handlers for heartbeats, connection lists and queue locks (broker.md 8, 9).
@@ -17,7 +21,7 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
   const { clients, tenants } = deps;
 
   router.handle(Requests.Heartbeat, ({ body, peer, request, reply }) => {
-    const accepts = (consumer: ConsumerData): boolean => acceptConsumer(deps, consumer);
+    const accepts = (consumer: ConsumerData): boolean => acceptConsumer(deps, consumer, deps.limits.of(request));
     const { language, version } = request;
     const [principal, payer] = [tenants.principalOf(request, peer), tenants.payerOf(request, peer)];
     clients.heartbeat(body, { peer, language, version, principal, payer }, accepts);
@@ -80,13 +84,15 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
 /**
  * Creates a consumer's group and retry topic if needed (broker.md 8.2). Returns false if the group cannot be created.
  */
-function acceptConsumer(deps: ClientRequestDeps, consumer: ConsumerData): boolean {
+function acceptConsumer(deps: ClientRequestDeps, consumer: ConsumerData, charges: Charges): boolean {
   const { groups, topics, role } = deps;
   // A slave accepts all consumers, because it may become master before the next heartbeat.
   if (!role.isMaster) return true;
-  const group = groups.find(consumer.groupName);
+  // A limit must not end the registrations of the heartbeat's other groups. A pull reports it.
+  const group = ifRoom(() => groups.find(consumer.groupName, charges));
   if (group === undefined) return false;
-  if (group.retryQueueNums > 0) ensureTopic(topics, RETRY_PREFIX + consumer.groupName, group.retryQueueNums);
+  if (group.retryQueueNums > 0)
+    ifRoom(() => ensureTopic(topics, RETRY_PREFIX + consumer.groupName, group.retryQueueNums, charges));
   return true;
 }
 

@@ -1,17 +1,23 @@
 import { groupNameProblem, topicNameProblem } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
+import {
+  RequestRejected,
+  ResponseCode,
+  type RemotingCommand,
+  type RequestRouter,
+  type Response,
+} from '@batonmq/remoting';
 import type { BrokerCore } from '../core/core';
 import { subscriptionGroup, type SubscriptionGroup } from '../core/groups/subscription-groups';
 import { MAX_RETRY_QUEUES } from '../core/topics/topic-config';
-import type { MetadataChange } from '../core/metadata/metadata-table';
+import { ifRoom } from '../core/table-limits';
 import { fullTableResponse } from '../core/replicated-table';
 import { pageResponse } from '../core/table-pages';
 import { masterOnly } from './topic-requests';
 
 export type GroupRequestDeps = Pick<
   BrokerCore,
-  'host' | 'topics' | 'groups' | 'offsetChanges' | 'role' | 'metadataLog'
+  'host' | 'topics' | 'groups' | 'offsetChanges' | 'role' | 'metadataLog' | 'limits'
 >;
 
 /** As JSON. A page of 2,000 groups must fit in a frame. */
@@ -19,13 +25,13 @@ const MAX_GROUP_BYTES = 8000;
 
 /** Consumer groups (broker.md 4). @source AdminBrokerProcessor */
 export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps): void {
-  const { host, topics, groups, offsetChanges, role, metadataLog } = deps;
+  const { host, topics, groups, offsetChanges, role, metadataLog, limits } = deps;
   /** A group from a Java broker may have any name. */
   const requireValidName = (name: string): void => {
     const problem = groups.get(name) === undefined ? groupNameProblem(name) : undefined;
     if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
   };
-  const update = (value: unknown): MetadataChange => {
+  const parse = (value: unknown): SubscriptionGroup => {
     const wanted = value as Partial<SubscriptionGroup>;
     const problem = groupNameProblem(wanted.groupName ?? '');
     if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
@@ -36,21 +42,19 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
       const remark = `a group may have at most ${MAX_RETRY_QUEUES} retry queues and ${MAX_GROUP_BYTES} B of settings`;
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
     }
-    return groups.update(group);
+    return group;
   };
-
-  router.handle(Requests.UpdateAndCreateSubscriptionGroup, async ({ body }) => {
+  const update = async (values: readonly unknown[], request: RemotingCommand): Promise<Response> => {
     masterOnly(role);
-    await metadataLog.commit([update(body)]);
+    const wanted = values.map(parse);
+    limits.of(request).groups(wanted);
+    await metadataLog.commit(wanted.map((group) => groups.update(group)));
     return { code: ResponseCode.SUCCESS };
-  });
-
-  router.handle(Requests.UpdateAndCreateSubscriptionGroupList, async ({ body }) => {
-    masterOnly(role);
-
-    await metadataLog.commit(body.groupConfigList.map(update));
-    return { code: ResponseCode.SUCCESS };
-  });
+  };
+  router.handle(Requests.UpdateAndCreateSubscriptionGroup, ({ body, request }) => update([body], request));
+  router.handle(Requests.UpdateAndCreateSubscriptionGroupList, ({ body, request }) =>
+    update(body.groupConfigList, request),
+  );
 
   const remove = async (names: readonly string[], cleanOffset: boolean): Promise<Response> => {
     masterOnly(role);
@@ -64,12 +68,16 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     remove([...new Set(body.groupNameList)], body.cleanOffset),
   );
 
-  router.handle(Requests.UpdateAndGetGroupForbidden, async ({ header: { group, topic, readable }, reply }) => {
+  router.handle(Requests.UpdateAndGetGroupForbidden, async ({ header: { group, topic, readable }, request, reply }) => {
     if (readable !== undefined) {
       masterOnly(role);
       if (!readable) requireValidName(group);
       const problem = readable || topics.get(topic) ? undefined : topicNameProblem(topic);
       if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
+      if (!readable && groups.forbidden.isReadable(group, topic)) {
+        const count = Object.keys(groups.forbidden.table.get(group) ?? {}).length;
+        limits.forbidden.charge(limits.of(request).user, [[group, count + 1]]);
+      }
       await metadataLog.commit([groups.forbidden.change(group, topic, readable)]);
     }
     return reply({}, { group, topic, readable: groups.forbidden.isReadable(group, topic) });
@@ -84,7 +92,9 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
 
   router.handle(Requests.GetSubscriptionGroupConfig, ({ header: { group }, reply }) => {
     // RocketMQ's proxy rejects a consumer unless this lookup has created its group (autoCreateSubscriptionGroup).
-    const found = groups.find(group);
+    // A proxy asks under its own name, for any user. Without room, the consumer's next request creates the group.
+    const stored = ifRoom(() => ({ group: groups.find(group, limits.of()) }));
+    const found = stored === undefined ? subscriptionGroup(group) : stored.group;
     if (found === undefined)
       throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `No group in this broker. group: ${group}`);
     return reply({}, found);

@@ -8,7 +8,18 @@ import { fullTableResponse } from '../core/replicated-table';
 
 export type OffsetRequestDeps = Pick<
   BrokerCore,
-  'host' | 'store' | 'queues' | 'topics' | 'groups' | 'offsets' | 'offsetChanges' | 'slaveCommits' | 'role'
+  | 'host'
+  | 'store'
+  | 'queues'
+  | 'topics'
+  | 'groups'
+  | 'offsets'
+  | 'offsetChanges'
+  | 'slaveCommits'
+  | 'role'
+  | 'limits'
+  | 'metadata'
+  | 'snapshots'
 >;
 
 /** RocketMQ accepts a commit for any queue id. These few are accepted for every topic, and cannot make a row large. */
@@ -41,14 +52,16 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
     );
   });
 
-  router.handle(Requests.UpdateConsumerOffset, ({ header: { consumerGroup, topic, queueId, commitOffset } }) => {
+  router.handle(Requests.UpdateConsumerOffset, ({ header, request }) => {
+    const { consumerGroup, topic, queueId, commitOffset } = header;
+    const charges = deps.limits.of(request);
     if (role.current === 'slave' && !slaveCommits.isWithoutMaster)
       throw new RequestRejected(
         ResponseCode.SYSTEM_BUSY,
         '[REJECTREQUEST]system busy: a slave syncs its offsets from the master',
       );
     // Only the master would have created the group, at the consumer's first heartbeat.
-    if ((slaveCommits.isWithoutMaster ? groups.find(consumerGroup) : groups.get(consumerGroup)) === undefined)
+    if ((slaveCommits.isWithoutMaster ? groups.find(consumerGroup, charges) : groups.get(consumerGroup)) === undefined)
       throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `Group ${consumerGroup} not exist!`);
     const config = topics.get(topic);
     if (config === undefined) throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `Topic ${topic} not exist!`);
@@ -65,6 +78,7 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
         ResponseCode.INVALID_PARAMETER,
         `offset ${commitOffset} is past the end of the recreated topic ${topic}`,
       );
+    charges.offset(topic, consumerGroup, queueId);
     slaveCommits.record(topic, consumerGroup, queueId, commitOffset);
     offsets.commit(topic, consumerGroup, queueId, commitOffset);
     return { code: ResponseCode.SUCCESS };
@@ -106,7 +120,14 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
 
   router.handle(Requests.GetAllConsumerOffset, ({ request }) => {
     const { since } = PageRequest.of(request);
-    if (since === undefined) return fullTableResponse(host.timers, offsets.content());
-    return offsetsSince(offsets, since, deps.offsetChanges.generation, store.dispatchedOffset());
+    // The pages in progress are kept for a few readers, so only replicas may ask for them.
+    if (since === undefined || !deps.snapshots.access.allows(request))
+      return fullTableResponse(host.timers, offsets.content());
+    const { generation } = deps.offsetChanges;
+    return offsetsSince(offsets, since, {
+      generation,
+      position: deps.metadata.position,
+      logEnd: store.dispatchedOffset(),
+    });
   });
 }

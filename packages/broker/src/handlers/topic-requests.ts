@@ -1,5 +1,11 @@
 import { Requests } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
+import {
+  RequestRejected,
+  ResponseCode,
+  type RemotingCommand,
+  type RequestRouter,
+  type Response,
+} from '@batonmq/remoting';
 import { RETRY_PREFIX, topicNameProblem } from '@batonmq/message';
 import { NO_VERSION } from '@batonmq/message/internals';
 import type { BrokerCore } from '../core/core';
@@ -18,11 +24,11 @@ import {
 
 export type TopicRequestDeps = Pick<
   BrokerCore,
-  'host' | 'config' | 'topics' | 'groups' | 'offsets' | 'metadataLog' | 'snapshots' | 'registration' | 'role'
+  'host' | 'config' | 'topics' | 'groups' | 'offsets' | 'metadataLog' | 'snapshots' | 'registration' | 'role' | 'limits'
 >;
 
 /** Bounded because clients enumerate all queues of a topic. */
-const MAX_QUEUES = 65_536;
+export const MAX_QUEUES = 65_536;
 
 /** As JSON. Pages and registrations have thousands of topics in one frame. */
 const MAX_TOPIC_BYTES = 1024;
@@ -36,7 +42,7 @@ export function routeTopicRequests(router: RequestRouter, deps: TopicRequestDeps
   const attributesOf = (topic: string, changes: TopicConfig['attributes']): TopicConfig['attributes'] =>
     attributesFrom(topics.attributes.changed(topic, topics.get(topic)?.attributes, changes));
 
-  router.handle(Requests.UpdateAndCreateTopic, ({ header }) => {
+  router.handle(Requests.UpdateAndCreateTopic, ({ header, request }) => {
     const wanted: TopicConfig = {
       topicName: header.topic,
       readQueueNums: header.readQueueNums,
@@ -47,13 +53,14 @@ export function routeTopicRequests(router: RequestRouter, deps: TopicRequestDeps
       order: header.order,
       attributes: attributesOf(header.topic, readAttributeChanges(header.attributes)),
     };
-    return changeTopics(deps, [wanted]);
+    return changeTopics(deps, request, [wanted]);
   });
 
-  router.handle(Requests.UpdateAndCreateTopicList, ({ body }) => {
+  router.handle(Requests.UpdateAndCreateTopicList, ({ body, request }) => {
     const wanted = body.topicConfigList.map((one) => toTopicConfig(one.topicName, one));
     return changeTopics(
       deps,
+      request,
       wanted.map((one) => ({ ...one, attributes: attributesOf(one.topicName, one.attributes) })),
     );
   });
@@ -148,6 +155,7 @@ export function masterOnly(role: BrokerRole): void {
  */
 export async function changeTopics(
   deps: TopicRequestDeps,
+  request: RemotingCommand,
   wanted: readonly TopicConfig[],
   related: readonly MetadataChange[] = [],
 ): Promise<Response> {
@@ -173,6 +181,7 @@ export async function changeTopics(
       );
     if (topic.topicName.startsWith(RETRY_PREFIX)) requirePlainRetryTopic(topic);
   }
+  deps.limits.of(request).topics(wanted);
   await deps.metadataLog.commit([...related, ...deps.topics.updates(wanted)]);
   await deps.registration.registered(REGISTER_MS);
   return { code: ResponseCode.SUCCESS };

@@ -32,6 +32,22 @@ export const brokerConsumerKeys = {
   useServerSideResetOffset: flag(true, { doc: 'resets offsets on the broker instead of in the consumers' }),
   notifyConsumerIdsChangedEnable: flag(true, { doc: 'notifies consumers when group membership changes' }),
   realTimeNotifyConsumerChange: flag(true, { doc: 'sends membership notifications immediately' }),
+  maxTopicEntries: int(600_000, {
+    min: 1,
+    doc: 'topics, one more entry per 32 queues; applies with access control, and one user gets at most half',
+  }),
+  maxGroupEntries: int(400_000, {
+    min: 1,
+    doc: 'consumer groups, one more entry per KiB of settings; applies with access control, and one user gets at most half',
+  }),
+  maxOffsetEntries: int(4_000_000, {
+    min: 1,
+    doc: 'consumer offsets, one entry per topic, group and 8 queues; applies with access control, and one user gets at most half',
+  }),
+  maxLmqEntries: int(8_000_000, {
+    min: 1,
+    doc: 'LMQs, lite topics and their cursors; applies with access control, and one user gets at most half',
+  }),
   maxClientStateBytes: long(256 * 1024 * 1024, {
     min: 65_536,
     unit: 'B',

@@ -20,13 +20,14 @@ export class OffsetResets {
   constructor(
     private readonly core: Pick<
       BrokerCore,
-      'config' | 'queues' | 'topics' | 'groups' | 'offsets' | 'offsetChanges' | 'role'
+      'config' | 'queues' | 'topics' | 'groups' | 'offsets' | 'offsetChanges' | 'role' | 'limits'
     >,
   ) {}
 
   /** INVOKE_BROKER_TO_RESET_OFFSET (222) */
   readonly reset = async ({
     header,
+    request,
     reply,
   }: Incoming<typeof Requests.InvokeBrokerToResetOffset>): Promise<Response> => {
     const { topics, groups, offsetChanges, role } = this.core;
@@ -48,10 +49,9 @@ export class OffsetResets {
     // The offsets would apply to a new topic or group of the same name, and skip its messages.
     if (deletions() !== before)
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `${topic} or ${group} was deleted during the reset`);
-    await offsetChanges.reset(
-      targets.map(([queueId, offset]) => ({ topic, group, queueId, offset })),
-      true,
-    );
+    const resets = targets.map(([queueId, offset]) => ({ topic, group, queueId, offset }));
+    this.core.limits.of(request).resets(resets);
+    await offsetChanges.reset(resets, true);
     const { brokerName } = this.core.config;
     const offsetTable = new Map(targets.map(([queueId, offset]) => [{ brokerName, queueId, topic }, offset]));
     return reply({}, { offsetTable });

@@ -1,18 +1,31 @@
 import { brokerAddresses } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
-import { decodeMessage, propertyOf } from '@batonmq/message';
+import { decodeMessage, groupNameProblem, propertyOf } from '@batonmq/message';
 import { javaHash } from '@batonmq/message/internals';
 import type { BrokerCore } from '../../core/core';
-import { MAX_REPORTED_LMQ_PAIRS } from '../../core/offsets/consumer-offsets';
+import { MAX_REPORTED_LMQ_PAIRS, type StartOffset } from '../../core/offsets/consumer-offsets';
 
 type Deps = Pick<
   BrokerCore,
-  'host' | 'config' | 'store' | 'topics' | 'offsets' | 'offsetChanges' | 'clients' | 'role' | 'traffic' | 'rates'
+  | 'host'
+  | 'config'
+  | 'store'
+  | 'topics'
+  | 'offsets'
+  | 'offsetChanges'
+  | 'clients'
+  | 'role'
+  | 'traffic'
+  | 'rates'
+  | 'groups'
+  | 'limits'
 >;
 
 /** Maximum number of queue entries per response. Each requires a commit log read. */
 const MAX_ENTRIES = 1000;
+/** The widest row of offsets. */
+const MAX_CLONED_QUEUES = 131_072;
 
 /**
  * Handlers that list producers, consumer lag and queue entries (broker.md 11).
@@ -90,13 +103,22 @@ export function overviews(router: RequestRouter, core: Deps): void {
     throw new RequestRejected(ResponseCode.SYSTEM_ERROR, why);
   });
 
-  router.handle(Requests.CloneGroupOffset, async ({ header: { srcGroup, destGroup, topic } }) => {
+  router.handle(Requests.CloneGroupOffset, async ({ header: { srcGroup, destGroup, topic }, request }) => {
     if (core.role.current !== 'master')
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'only the master can clone offsets: this broker is a slave');
-    const copied = [...offsets.all()].filter((one) => one.group === srcGroup && (!topic || one.topic === topic));
-    const targets = copied.flatMap((one) =>
-      [...one.queues].map(([queueId, offset]) => ({ topic: one.topic, group: destGroup, queueId, offset })),
-    );
+    const problem = core.groups.get(destGroup) === undefined ? groupNameProblem(destGroup) : undefined;
+    if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
+    const targets: StartOffset[] = [];
+    for (const one of offsets.all()) {
+      if (one.group !== srcGroup || (topic && one.topic !== topic)) continue;
+      for (const [queueId, offset] of one.queues) targets.push({ topic: one.topic, group: destGroup, queueId, offset });
+      if (targets.length > MAX_CLONED_QUEUES)
+        throw new RequestRejected(
+          ResponseCode.INVALID_PARAMETER,
+          `more than ${MAX_CLONED_QUEUES} queues: name a topic`,
+        );
+    }
+    core.limits.of(request).resets(targets);
     await core.offsetChanges.reset(targets, false);
     return { code: ResponseCode.SUCCESS };
   });

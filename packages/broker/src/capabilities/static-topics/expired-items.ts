@@ -1,4 +1,5 @@
 import type { Scope } from '@batonmq/host';
+import type { Charges } from '../../core/table-limits';
 import type { MappingTable } from './mapping-table';
 import type { PhysicalQueues } from './physical-queues';
 
@@ -8,7 +9,12 @@ import type { PhysicalQueues } from './physical-queues';
  * @throws Error if a broker does not respond; safe to retry
  * @source TopicQueueMappingCleanService
  */
-export async function dropExpired(table: MappingTable, physical: PhysicalQueues, scope: Scope): Promise<void> {
+export async function dropExpired(
+  table: MappingTable,
+  physical: PhysicalQueues,
+  charges: Charges,
+  scope: Scope,
+): Promise<void> {
   for (const { topic, hostedQueues } of [...table.all()])
     for (const id of Object.keys(hostedQueues)) {
       const queue = table.leaderQueue(topic, Number(id));
@@ -20,7 +26,7 @@ export async function dropExpired(table: MappingTable, physical: PhysicalQueues,
           (await physical.progress(topic, oldest, group)) !== undefined &&
           (await physical.progress(topic, next, group)) === undefined;
         scope.throwIfEnded();
-        if (isOnlyThere) await physical.commit(topic, next, group, next.startOffset);
+        if (isOnlyThere) await physical.commit(topic, next, group, next.startOffset, charges);
       }
       scope.throwIfEnded();
       await table.dropOldest(queue);

@@ -1,4 +1,5 @@
 import { Requests } from '@batonmq/protocol';
+import { ForwardingHeader } from '@batonmq/protocol/internals';
 import {
   RequestCode,
   ResponseCode,
@@ -24,10 +25,15 @@ const { SUCCESS, PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED } = R
  */
 export class LogicalPulls {
   constructor(
-    private readonly core: Pick<BrokerCore, 'role' | 'requests' | 'queues' | 'groups'>,
+    private readonly core: Pick<BrokerCore, 'role' | 'requests' | 'queues' | 'groups' | 'limits'>,
     private readonly physical: PhysicalQueues,
     /** Commits the offset included in a pull. */
-    private readonly commit: (queue: LeaderQueue, consumerGroup: string, offset: number) => void,
+    private readonly commit: (
+      request: RemotingCommand,
+      queue: LeaderQueue,
+      consumerGroup: string,
+      offset: number,
+    ) => void,
   ) {}
 
   pull(request: RemotingCommand, peer: Peer, queue: LeaderQueue): Response | undefined | Promise<Response> {
@@ -38,7 +44,7 @@ export class LogicalPulls {
     const isLast = from === queue.leader;
     // Only the last item receives new messages, so earlier items are not long-polled.
     const flags = pull.sysFlag & ~COMMIT_FLAG & (isLast ? ~0 : ~SUSPEND_FLAG);
-    if ((pull.sysFlag & COMMIT_FLAG) !== 0) this.commit(queue, pull.consumerGroup, pull.commitOffset);
+    if ((pull.sysFlag & COMMIT_FLAG) !== 0) this.commit(request, queue, pull.consumerGroup, pull.commitOffset);
     const queueOffset = toPhysical(from, pull.queueOffset);
     const fields: ExtFields = {
       ...Requests.PullMessage.header.encodeSome({ queueId: from.queueId, queueOffset, sysFlag: flags }),
@@ -48,8 +54,9 @@ export class LogicalPulls {
     if (this.physical.isHere(from)) return deliverAs(this.core.requests, request, peer, fields, back);
     // The other broker receives it with the cluster's credentials.
     const { header = {} } = relayedRequest(onlyDeclared(request, Requests.PullMessage.header), fields);
+    const sender = ForwardingHeader.encodeSome({ sentBy: this.core.limits.of(request).user });
     return this.physical
-      .invoke(queue.topic, from, RequestCode.PULL_MESSAGE, header)
+      .invoke(queue.topic, from, RequestCode.PULL_MESSAGE, { ...header, ...sender })
       .then((response) => back(relayedResponse(response)));
   }
 

@@ -33,12 +33,12 @@ export class LogicalQueues {
   private readonly translations: Readonly<Record<number, Translate>>;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'role' | 'requests' | 'groups' | 'queues'>,
+    private readonly core: Pick<BrokerCore, 'role' | 'requests' | 'groups' | 'queues' | 'limits'>,
     private readonly table: MappingTable,
     private readonly physical: PhysicalQueues,
   ) {
-    this.pulls = new LogicalPulls(core, physical, (queue, group, offset) => {
-      void this.commit(queue, group, offset).catch(() => {});
+    this.pulls = new LogicalPulls(core, physical, (request, queue, group, offset) => {
+      void this.commit(request, queue, group, offset).catch(() => {});
     });
     const pull: Translate = (request, peer, queue) => this.pulls.pull(request, peer, queue);
     this.translations = {
@@ -51,7 +51,7 @@ export class LogicalQueues {
       [RequestCode.QUERY_CONSUMER_OFFSET]: (request, peer, queue) => this.queryProgress(request, peer, queue),
       [RequestCode.UPDATE_CONSUMER_OFFSET]: (request, _, queue) => {
         const { consumerGroup, commitOffset } = Requests.UpdateConsumerOffset.header.of(request);
-        return this.commit(queue, consumerGroup, commitOffset);
+        return this.commit(request, queue, consumerGroup, commitOffset);
       },
       [RequestCode.SEARCH_OFFSET_BY_TIMESTAMP]: (request, _, queue) => this.byTime(request, queue),
       [RequestCode.GET_MAX_OFFSET]: async (_request, _peer, queue) => {
@@ -137,9 +137,20 @@ export class LogicalQueues {
     throw new RequestRejected(ResponseCode.QUERY_NOT_FOUND, remark);
   }
 
-  private async commit(queue: LeaderQueue, consumerGroup: string, offset: number): Promise<Response> {
+  private async commit(
+    request: RemotingCommand,
+    queue: LeaderQueue,
+    consumerGroup: string,
+    offset: number,
+  ): Promise<Response> {
     const at = itemAt(queue, offset);
-    await this.physical.commit(queue.topic, at, consumerGroup, Math.max(0, toPhysical(at, offset)));
+    await this.physical.commit(
+      queue.topic,
+      at,
+      consumerGroup,
+      Math.max(0, toPhysical(at, offset)),
+      this.core.limits.of(request),
+    );
     return { code: ResponseCode.SUCCESS };
   }
 

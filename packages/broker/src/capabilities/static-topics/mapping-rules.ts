@@ -1,3 +1,4 @@
+import { MAX_QUEUES } from '../../handlers/topic-requests';
 import type { Mapping, LogicQueueMappingItem } from './mapping';
 
 /**
@@ -7,6 +8,7 @@ import type { Mapping, LogicQueueMappingItem } from './mapping';
  */
 export function mappingProblem(brokerName: string, known: Mapping | undefined, wanted: Mapping): string | undefined {
   if (wanted.bname !== brokerName) return `the mapping is for the broker ${wanted.bname}, this is ${brokerName}`;
+  if (wanted.totalQueues > MAX_QUEUES) return `a topic may have at most ${MAX_QUEUES} queues`;
   for (const [queueId, items] of Object.entries(wanted.hostedQueues)) {
     const problem = orderProblem(items);
     if (problem !== undefined) return `queue ${queueId}: ${problem}`;

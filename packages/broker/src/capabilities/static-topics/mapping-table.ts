@@ -2,8 +2,12 @@ import { type DataVersion, nextVersion, NO_VERSION, toVersion } from '@batonmq/m
 import { RequestCode, RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import type { MetadataChange, MetadataTable } from '../../core/metadata/metadata-table';
+import type { SharedTable } from '../../core/shared-table';
 import { toMapping, type LeaderQueue, type Mapping, type LogicQueueMappingItem } from './mapping';
 import { mappingProblem } from './mapping-rules';
+
+/** All mappings are in each registration and each page of topics, so together they must fit in a frame. */
+const MAX_MAPPING_BYTES = 8 * 1024 * 1024;
 
 /**
  * The static topic mappings of this broker (config/topicQueueMapping.json).
@@ -12,6 +16,8 @@ import { mappingProblem } from './mapping-rules';
 export class MappingTable {
   private readonly table: MetadataTable<Mapping>;
   private readonly mappings: ReadonlyMap<string, Mapping>;
+  private readonly shares: SharedTable;
+  private readonly sizes = new WeakMap<Mapping, number>();
   private version: DataVersion = NO_VERSION;
 
   constructor(
@@ -36,6 +42,12 @@ export class MappingTable {
       },
     });
     this.mappings = this.table.confirmed;
+    this.shares = core.tenants.share({
+      limit: 'the bytes of static topic mappings',
+      maxEntries: () => MAX_MAPPING_BYTES,
+      size: () => [...this.all()].reduce((sum, mapping) => sum + this.bytesOf(mapping), 0),
+      entriesOf: (topic) => this.bytesOf(this.get(topic)),
+    });
     this.table.onChange(() => {
       this.version = nextVersion(this.version, this.version.stateVersion, host.clock);
       topics.extensionChanged();
@@ -71,16 +83,15 @@ export class MappingTable {
   /**
    * Returns the change that merges `wanted` into the topic's mapping.
    * @param force skip validation against the existing mapping
-   * @throws RequestRejected SYSTEM_ERROR if the mapping is invalid
+   * @throws RequestRejected SYSTEM_ERROR if the mapping is invalid; SYSTEM_BUSY if `user` has no room for it
    */
-  update(wanted: Mapping, force: boolean): MetadataChange {
+  update(wanted: Mapping, force: boolean, user: string | undefined): MetadataChange {
     const known = this.get(wanted.topic);
     const problem = mappingProblem(this.brokerName, force ? undefined : known, wanted);
     if (problem !== undefined) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, problem);
-    return this.table.change(wanted.topic, {
-      ...wanted,
-      hostedQueues: { ...known?.hostedQueues, ...wanted.hostedQueues },
-    });
+    const merged = { ...wanted, hostedQueues: { ...known?.hostedQueues, ...wanted.hostedQueues } };
+    this.shares.charge(user, [[wanted.topic, this.bytesOf(merged)]]);
+    return this.table.change(wanted.topic, merged);
   }
 
   /** Removes the queue's oldest item, unless the mapping has changed in the meantime. */
@@ -99,6 +110,13 @@ export class MappingTable {
   /** The queues that this broker leads, for name server registration. */
   infos(): Record<string, unknown> {
     return Object.fromEntries([...this.mappings].map(([topic, mapping]) => [topic, this.infoOf(mapping)]));
+  }
+
+  private bytesOf(mapping: Mapping | undefined): number {
+    if (mapping === undefined) return 0;
+    const bytes = this.sizes.get(mapping) ?? Buffer.byteLength(JSON.stringify([mapping.topic, mapping]));
+    this.sizes.set(mapping, bytes);
+    return bytes;
   }
 
   private infoOf({ hostedQueues, ...info }: Mapping): Record<string, unknown> {

@@ -1,21 +1,24 @@
 import type { Routes } from '@batonmq/cluster-client';
+import { groupNameProblem } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
-import { StaticTopicHeader } from '@batonmq/protocol/internals';
+import { ForwardingHeader, StaticTopicHeader } from '@batonmq/protocol/internals';
 import {
   RequestCode,
+  RequestRejected,
   ResponseCode,
   type ExtFields,
   type RemotingClient,
   type RemotingCommand,
 } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
+import type { Charges } from '../../core/table-limits';
 import type { LogicQueueMappingItem } from './mapping';
 
 /** Header field that marks a request as targeting a physical queue. */
 export const PHYSICAL = StaticTopicHeader.encode({ logical: false });
 
 type Where = Pick<LogicQueueMappingItem, 'bname' | 'queueId'>;
-type Deps = Pick<BrokerCore, 'store' | 'queues' | 'offsets' | 'offsetChanges' | 'slaveCommits'> & {
+type Deps = Pick<BrokerCore, 'store' | 'queues' | 'offsets' | 'offsetChanges' | 'slaveCommits' | 'groups'> & {
   readonly remoting: Pick<RemotingClient, 'invoke'>;
   readonly addresses: Pick<Routes, 'masterOf' | 'invalidate'>;
   readonly brokerName: string;
@@ -90,14 +93,20 @@ export class PhysicalQueues {
   }
 
   /** @throws Error if the commit fails */
-  async commit(topic: string, where: Where, consumerGroup: string, offset: number): Promise<void> {
+  async commit(topic: string, where: Where, consumerGroup: string, offset: number, charges: Charges): Promise<void> {
+    const problem = this.deps.groups.get(consumerGroup) === undefined ? groupNameProblem(consumerGroup) : undefined;
+    if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
     if (this.isHere(where)) {
       const { offsets, offsetChanges, slaveCommits } = this.deps;
       if (offsetChanges.isPending(topic, consumerGroup, where.queueId)) return;
+      charges.offset(topic, consumerGroup, where.queueId);
       slaveCommits.record(topic, consumerGroup, where.queueId, offset);
       return offsets.commit(topic, consumerGroup, where.queueId, offset);
     }
-    const header = Requests.UpdateConsumerOffset.header.encodeSome({ consumerGroup, commitOffset: offset });
+    const header = {
+      ...Requests.UpdateConsumerOffset.header.encodeSome({ consumerGroup, commitOffset: offset }),
+      ...ForwardingHeader.encodeSome({ sentBy: charges.user }),
+    };
     const { code, remark } = await this.invoke(topic, where, RequestCode.UPDATE_CONSUMER_OFFSET, header);
     if (code !== ResponseCode.SUCCESS) throw new Error(`${where.bname} returned code ${code}: ${remark ?? ''}`);
   }

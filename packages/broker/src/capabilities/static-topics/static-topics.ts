@@ -29,7 +29,7 @@ export const staticTopics = capability(declaration, (core, settings) => {
   const timeout = (): number => settings.forwardTimeout;
   const physical = new PhysicalQueues({ ...core, addresses, brokerName, timeout });
 
-  requests.handle(Requests.UpdateAndCreateStaticTopic, ({ header: { topic, force, ...header }, body }) => {
+  requests.handle(Requests.UpdateAndCreateStaticTopic, ({ header: { topic, force, ...header }, body, request }) => {
     masterOnly(role);
 
     const wanted = toMapping(body);
@@ -38,10 +38,10 @@ export const staticTopics = capability(declaration, (core, settings) => {
         ResponseCode.INVALID_PARAMETER,
         `a mapping of "${wanted.topic}" for the topic ${topic}`,
       );
-    const mapping = table.update(wanted, force === true);
+    const mapping = table.update(wanted, force === true, core.limits.of(request).user);
     const attributes = { ...topics.get(topic)?.attributes };
     const topicFilterType = header.topicFilterType ?? 'SINGLE_TAG';
-    return changeTopics(core, [{ ...header, topicName: topic, topicFilterType, attributes }], [mapping]);
+    return changeTopics(core, request, [{ ...header, topicName: topic, topicFilterType, attributes }], [mapping]);
   });
   requests.handleMatching(new LogicalQueues(core, table, physical).find);
   topics.extensions.push({
@@ -54,7 +54,7 @@ export const staticTopics = capability(declaration, (core, settings) => {
   return {
     lead: (_epoch, scope) => {
       scope.timers.every(CLEAN_MS, () =>
-        scope.spawn('clean up queue mappings', () => dropExpired(table, physical, scope)),
+        scope.spawn('clean up queue mappings', () => dropExpired(table, physical, core.limits.of(), scope)),
       );
     },
   };

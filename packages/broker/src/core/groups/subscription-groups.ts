@@ -1,4 +1,4 @@
-import { isLmqTopic } from '@batonmq/broker-store/internals';
+import { isImplicitLmq } from '@batonmq/broker-store/internals';
 import { RequestCode } from '@batonmq/remoting';
 import type { JsonContent } from '@batonmq/remoting/internals';
 import { groupNameProblem } from '@batonmq/message';
@@ -8,6 +8,7 @@ import type { MetadataChange, MetadataTable } from '../metadata/metadata-table';
 import { tableOf } from '../metadata/patch';
 import { TableVersion } from '../metadata/table-version';
 import { Tombstones, type DeletionListener } from '../metadata/tombstones';
+import type { Charges } from '../table-limits';
 import type { TableDeps } from '../topics/topic-table';
 import { ForbiddenTopics } from './forbidden-topics';
 import { GroupAttributes } from './group-attributes';
@@ -121,20 +122,22 @@ export class SubscriptionGroups {
   }
 
   get(name: string): SubscriptionGroup | undefined {
-    if (this.options.enableLmq && isLmqTopic(name)) return subscriptionGroup(name);
+    if (this.options.enableLmq && isImplicitLmq(name)) return subscriptionGroup(name);
     return this.table.get(name);
   }
 
   /**
    * Returns the group, auto-creating it if allowed; otherwise undefined (response code 26). A slave returns the default
    * configuration without storing it.
+   * @throws RequestRejected SYSTEM_BUSY
    */
-  find(name: string): SubscriptionGroup | undefined {
+  find(name: string, charges: Charges): SubscriptionGroup | undefined {
     const known = this.get(name);
     if (known !== undefined) return known;
     const allowed = this.options.autoCreateSubscriptionGroup || name.startsWith('CID_RMQ_SYS_');
     if (!allowed || groupNameProblem(name) !== undefined) return undefined;
     const made = subscriptionGroup(name);
+    charges.groups([made]);
     this.deps.metadataLog.append([this.update(made)]);
     return made;
   }

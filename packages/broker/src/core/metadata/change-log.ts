@@ -13,6 +13,12 @@ export interface Changes {
   readonly more: boolean;
 }
 
+export interface Pages {
+  readonly pages: (readonly string[])[];
+  /** The position to resume from, after all pages. */
+  readonly position: number;
+}
+
 const BATCH_KEYS = 256;
 const MAX_TOMBSTONES = 10_000;
 
@@ -83,6 +89,18 @@ export class ChangeLog {
     }
     const more = at < this.batches.length;
     return { keys, position: more ? reached : this.number, more };
+  }
+
+  /**
+   * Lists all keys that changed after `position`, in pages of about `limit`. A reader that calls {@link after} page by page
+   * never reaches a key that changes more often than the reader gets through the keys before it.
+   */
+  pagesAfter(position: number, limit: number): Pages {
+    const pages: (readonly string[])[] = [];
+    for (let page = this.after(position, limit); ; page = this.after(page.position, limit)) {
+      if (page.keys.length > 0) pages.push(page.keys);
+      if (!page.more) return { pages, position: page.position };
+    }
   }
 
   private move(key: string, weight = 1): void {

@@ -31,7 +31,7 @@ export function lagMetrics({ offsets, store, queues: reader, topics, host, traff
         const pulled = traffic.given.get(topic, group)?.next;
         let value = 0;
         for (const [queueId, committed] of queues) {
-          const given = Math.max(committed, pulled?.[queueId] ?? 0);
+          const given = Math.max(committed, pulled?.get(queueId) ?? 0);
           const end = Math.max(given, store.maxOffsetInQueue(topic, queueId));
           const one = of({ topic, queueId, committed, given, end });
           value = isTime ? Math.max(value, one) : value + one;

@@ -2,10 +2,15 @@ import type { Metric } from '@batonmq/metrics';
 import type { BrokerCore } from '../core';
 
 /** The use of `maxClientStateBytes`. */
-export const memoryMetrics = ({ tenants: { memory } }: BrokerCore): Metric[] => [
-  { name: 'batonmq_client_state_bytes', kind: 'gauge', help: 'memory kept for clients', read: () => memory.usedBytes },
+export const memoryMetrics = ({ tenants }: BrokerCore): Metric[] => [
   {
-    ...{ name: 'batonmq_client_state_rejections_total', kind: 'counter', help: 'rejections by maxClientStateBytes' },
-    read: () => memory.rejections,
+    name: 'batonmq_client_state_bytes',
+    kind: 'gauge',
+    help: 'memory kept for clients',
+    read: () => tenants.memory.usedBytes,
+  },
+  {
+    ...{ name: 'batonmq_client_state_rejections_total', kind: 'counter', help: 'rejections by limits per user' },
+    read: () => tenants.rejections,
   },
 ];

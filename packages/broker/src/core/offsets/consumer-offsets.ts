@@ -2,6 +2,7 @@ import { isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
 import type { JsonContent } from '@batonmq/remoting/internals';
 import { type DataVersion, nextVersion, NO_VERSION, toVersion } from '@batonmq/message/internals';
+import type { Pages } from '../metadata/change-log';
 import { tableOf } from '../metadata/patch';
 import { OffsetSyncState } from './offset-sync-state';
 import type { TableFile } from '../metadata/tables';
@@ -48,8 +49,8 @@ export class ConsumerOffsets {
   private readonly groups = new Map<string, number>();
   private readonly check: OffsetCheck;
   private version: DataVersion = NO_VERSION;
-  /** The position in `share.order` up to which changes are journaled. */
-  private saved = 0;
+  /** The changes that are being journaled, and the position in `share.order` that they reach. */
+  private unsaved: Pages = { pages: [], position: 0 };
   private stateVersion = 0;
   /** Keys changed by a metadata record. They are journaled with it, because it is not replayed afterwards. */
   private readonly confirmed = new Set<string>();
@@ -74,7 +75,17 @@ export class ConsumerOffsets {
     this.version = toVersion(saved['dataVersion']);
     // Journal all migrated offsets in one atomic entry.
     if (own === undefined && this.table.size > 0) this.file.change(this.page([...this.table.keys()]));
-    this.saved = this.share.order.position;
+    this.unsaved = { pages: [], position: this.share.order.position };
+  }
+
+  /** The number of topic and group pairs. */
+  get size(): number {
+    return this.table.size;
+  }
+
+  /** The number of queues with an offset. @param key `topic@group` */
+  width(key: string): number {
+    return this.table.width(key);
   }
 
   query(topic: string, group: string, queueId: number): number | undefined {
@@ -243,20 +254,25 @@ export class ConsumerOffsets {
     if (this.saveBatch()) this.host.timers.after(0, () => this.saveMore());
   }
 
-  /** Resolves when all changes are journaled, one batch per event-loop tick. @throws HostError */
+  /** Resolves when all changes so far are journaled, one batch per event-loop tick. @throws HostError */
   async saveAll(): Promise<void> {
-    while (this.saveBatch()) await new Promise<void>((resolve) => this.host.timers.after(0, resolve));
+    const { position } = this.share.order;
+    while (this.saveBatch() && (this.unsaved.position < position || this.unsaved.pages.length > 0))
+      await new Promise<void>((resolve) => this.host.timers.after(0, resolve));
   }
 
   /** @returns whether more changes remain */
   private saveBatch(): boolean {
-    const { keys, position, more } = this.share.order.after(this.saved, SAVED_AT_ONCE);
-    if (keys.length === 0) return false;
+    const { order } = this.share;
+    if (this.unsaved.pages.length === 0) this.unsaved = order.pagesAfter(this.unsaved.position, SAVED_AT_ONCE);
+    const { pages, position } = this.unsaved;
+    const [keys] = pages;
+    if (keys === undefined) return false;
     const version = nextVersion(this.version, this.stateVersion, this.host.clock);
     this.file.change({ ...this.page(keys), dataVersion: version });
     this.version = version;
-    this.saved = position;
-    return more;
+    pages.shift();
+    return pages.length > 0 || position < order.position;
   }
 
   /** Journals resets and removals. @returns a function to call once the journal has them */

@@ -61,6 +61,13 @@ export class OffsetChanges {
     return [this.deps.topics.tombstones.table, this.removals.table, this.resets].map(({ digest }) => digest).join('.');
   }
 
+  /** Whether a deletion or reset at or after the commit log offset `position` has changed an offset. */
+  isChangedSince(position: number, topic: string, group: string, queueId: number): boolean {
+    const deletedAt = this.deps.topics.tombstones.table.confirmed.get(topic) ?? 0;
+    const resetAt = this.resets.confirmed.get(resetKey(topic, group, queueId))?.logOffset ?? 0;
+    return Math.max(deletedAt, resetAt, this.removals.table.confirmed.get(group) ?? 0) > position;
+  }
+
   get hasResets(): boolean {
     return this.resets.confirmed.size > 0;
   }

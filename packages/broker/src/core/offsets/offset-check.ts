@@ -18,7 +18,7 @@ export class OffsetCheck {
 
   constructor(
     private readonly order: ChangeLog,
-    private readonly table: Pick<OffsetTable, 'queues'>,
+    private readonly table: Pick<OffsetTable, 'queues' | 'width'>,
   ) {}
 
   restart(): void {
@@ -28,9 +28,10 @@ export class OffsetCheck {
   /** Checks one batch and returns whether more remain. */
   some(maxOffsetOf: MaxOffset): boolean {
     const { keys, position, more } = this.order.after(this.position, AT_ONCE);
-    for (const key of [...keys, ...this.doubtful]) {
+    for (const key of [...keys, ...this.someDoubtful()]) {
+      // Adding it again moves it behind the others.
+      this.doubtful.delete(key);
       if (this.aboveIn(key, maxOffsetOf).length > 0) this.doubtful.add(key);
-      else this.doubtful.delete(key);
     }
     this.position = position;
     return more;
@@ -40,6 +41,16 @@ export class OffsetCheck {
   above(maxOffsetOf: MaxOffset): [key: string, queueId: number, max: number][] {
     while (this.some(maxOffsetOf));
     return [...this.doubtful].flatMap((key) => this.aboveIn(key, maxOffsetOf));
+  }
+
+  /** A client can keep any number of its offsets out of range, so only the next few are checked again. */
+  private someDoubtful(): string[] {
+    const keys: string[] = [];
+    let queues = 0;
+    for (const key of this.doubtful) {
+      if (keys.push(key) >= AT_ONCE || (queues += this.table.width(key)) >= 16 * AT_ONCE) break;
+    }
+    return keys;
   }
 
   private aboveIn(key: string, maxOffsetOf: MaxOffset): [string, number, number][] {

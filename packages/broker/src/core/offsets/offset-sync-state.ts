@@ -1,5 +1,5 @@
 import type { Random } from '@batonmq/host';
-import { ChangeLog } from '../metadata/change-log';
+import { ChangeLog, type Pages } from '../metadata/change-log';
 
 /** The changes to a table since a token. */
 export interface TableDelta {
@@ -19,6 +19,8 @@ interface SyncPoint {
 
 const MAX_SYNC_POINTS = 1000;
 const MAX_TERMS = 100;
+/** A reader whose round was evicted begins a new one. */
+const MAX_ROUNDS = 8;
 
 /**
  * Incremental sync state of the consumer offsets. A slave maps its master's positions to its own. After a failover it can
@@ -37,6 +39,9 @@ export class OffsetSyncState {
   private copied: string | undefined;
   /** Keys that a slave changed locally, unknown to its master. */
   private readonly own = new Set<string>();
+  /** The remaining pages of the copies in progress, by the token for the next page. */
+  private readonly rounds = new Map<string, Pages>();
+  private pageNumber = 0;
 
   constructor(private readonly random: Pick<Random, 'bytes'>) {
     this.term = random.bytes(6).toString('hex');
@@ -84,14 +89,24 @@ export class OffsetSyncState {
     if (this.terms.size > MAX_TERMS && oldest !== undefined) this.terms.delete(oldest);
     this.term = this.random.bytes(6).toString('hex');
     this.copied = undefined;
+    this.rounds.clear();
     for (const key of this.own) this.order.repeat(key);
     this.own.clear();
   }
 
+  /** The keys of a round of pages are fixed at its first page, so it ends however fast they change. */
   deltaSince(token: string, limit: number): TableDelta {
-    const known = this.positionOf(token);
-    const { keys, position, more } = this.order.after(known ?? 0, limit);
-    return { keys, token: this.tokenOf(position), more };
+    const [since = ''] = token.split('/', 1);
+    const known = this.positionOf(since);
+    const round = this.rounds.get(token) ?? this.order.pagesAfter(known ?? 0, limit);
+    this.rounds.delete(token);
+    const keys = round.pages.shift() ?? [];
+    if (round.pages.length === 0) return { keys, token: this.tokenOf(round.position), more: false };
+    const [oldest = ''] = this.rounds.keys();
+    if (this.rounds.size >= MAX_ROUNDS) this.rounds.delete(oldest);
+    const next = `${known === undefined ? 'none' : since}/${this.term}.${(this.pageNumber += 1)}`;
+    this.rounds.set(next, round);
+    return { keys, token: next, more: true };
   }
 
   private positionOf(token: string): number | undefined {

@@ -11,16 +11,27 @@ function replica(): ConsumerOffsets {
 }
 
 /** @returns the number of rows sent; undefined if the copy was discarded */
-async function copy(master: ConsumerOffsets, slave: ConsumerOffsets, slaveGeneration = '1') {
+async function copy(master: ConsumerOffsets, slave: ConsumerOffsets, slaveGeneration = '1', afterPage = () => {}) {
   let rows = 0;
   const fetch = async (_code: number, fields: ExtFields = {}): Promise<RemotingCommand> => {
-    const { header, body } = offsetsSince(master, PageRequest.decode(fields).since ?? '', '1', 0);
+    const { header, body } = offsetsSince(master, PageRequest.decode(fields).since ?? '', {
+      generation: '1',
+      position: 0,
+      logEnd: 0,
+    });
+    afterPage();
     const response = { extFields: header, body } as RemotingCommand;
     rows += rowsOf(bodyOf(response), 'offsetTable').length;
     return response;
   };
   const [session, whenLogReaches] = [{ fetch, checkOpen() {} }, () => Promise.resolve()];
-  return (await copyOffsets(session, slave, () => slaveGeneration, whenLogReaches)) ? rows : undefined;
+  const changes = {
+    generation: () => slaveGeneration,
+    isPast: () => Promise.resolve(slaveGeneration === 'reset'),
+    isChangedSince: (_position: number, topic: string, _group: string, queueId: number) =>
+      topic === 'Reset' && queueId === 0,
+  };
+  return (await copyOffsets(session, slave, changes, whenLogReaches)) ? rows : undefined;
 }
 
 it('copies all offsets once, then only changes, also after a failover', async () => {
@@ -46,4 +57,30 @@ it('limits rows and pages, however many queues there are', () => {
     for (let queueId = 0; queueId <= 131_072; queueId += 1) master.commit(topic, 'billing', queueId, 1);
   expect([master.query('a', 'billing', 131_071), master.query('a', 'billing', 131_072)]).toEqual([1, undefined]);
   expect(master.share.deltaSince(slave.share.token, 500)).toMatchObject({ keys: ['a@billing'], more: true });
+});
+
+it('drops only the offsets that a later reset has changed', async () => {
+  const [master, slave] = [replica(), replica()];
+  const queues = [
+    ['Reset', 0],
+    ['Reset', 1],
+    ['Orders', 0],
+  ] as const;
+  for (const [topic, queueId] of queues) master.commit(topic, 'billing', queueId, 20);
+  await copy(master, slave, 'reset');
+  expect(queues.map(([topic, queueId]) => slave.query(topic, 'billing', queueId))).toEqual([undefined, 20, 20]);
+});
+
+it('completes a copy, with all busy offsets, while wide rows change faster than they are copied', async () => {
+  const [master, slave] = [replica(), replica()];
+  const wide = Array.from({ length: 300 }, (_, at) => `wide-${at}`);
+  for (const topic of wide) for (let queueId = 0; queueId < 257; queueId += 1) master.commit(topic, 'g', queueId, 0);
+  let pages = 0;
+  const change = (): void => {
+    if ((pages += 1) > 10) throw new Error('the copy does not end');
+    for (const topic of [...wide, 'Orders']) master.commit(topic, 'g', 0, pages);
+  };
+  change();
+  await copy(master, slave, '1', change);
+  expect(slave.query('Orders', 'g', 0)).toBeGreaterThan(0);
 });

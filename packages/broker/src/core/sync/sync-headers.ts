@@ -10,6 +10,8 @@ export const PageResponse = header('PageResponse', {
   more: sentAs('batonMore', optional(flag(false))),
   /** Identifies the deletions and resets that the offsets reflect. */
   generation: sentAs('batonGeneration', optional(text())),
+  /** The commit log offset up to which those were applied. */
+  position: sentAs('batonPosition', optional(int64())),
   /** The offsets are true only of a commit log that reaches this offset. */
   logEnd: sentAs('batonLogEnd', optional(int64())),
 });

@@ -1,5 +1,6 @@
 import { RETRY_PREFIX } from '@batonmq/message';
 import { DEFAULT_TOPIC } from '@batonmq/message/internals';
+import type { Charges } from '../table-limits';
 import { MAX_RETRY_QUEUES, PERM_INHERIT, PERM_READ, PERM_WRITE, topicConfig, type TopicConfig } from './topic-config';
 import type { TopicTable } from './topic-table';
 
@@ -13,9 +14,15 @@ export interface WantedTopic {
 /**
  * Returns the topic for a send, auto-creating it from the producer's template topic if allowed.
  * @returns undefined if it does not exist and cannot be created
+ * @throws RequestRejected SYSTEM_BUSY
  * @source TopicConfigManager.createTopicInSendMessageMethod
  */
-export function topicForSend(table: TopicTable, wanted: WantedTopic, autoCreate: boolean): TopicConfig | undefined {
+export function topicForSend(
+  table: TopicTable,
+  wanted: WantedTopic,
+  autoCreate: boolean,
+  charges: Charges,
+): TopicConfig | undefined {
   const known = table.get(wanted.topic);
   if (known !== undefined) return known;
   // Queue offsets restart only once the deletion is confirmed.
@@ -32,21 +39,25 @@ export function topicForSend(table: TopicTable, wanted: WantedTopic, autoCreate:
       ...topicConfig(wanted.topic, queues, template.perm & ~PERM_INHERIT),
       topicFilterType: template.topicFilterType,
     };
+    charges.topics([made]);
     table.put(made);
     return made;
   }
-  return wanted.topic.startsWith(RETRY_PREFIX) ? ensureTopic(table, wanted.topic, 1) : undefined;
+  return wanted.topic.startsWith(RETRY_PREFIX) ? ensureTopic(table, wanted.topic, 1, charges) : undefined;
 }
 
 /**
  * Returns a topic, creating it read-write with `queues` queues if it is missing. For internal topics such as retry and
  * dead-letter topics; ignores `autoCreateTopicEnable`.
  * On a slave, it returns the configuration without storing it.
+ * @param charges needed if a client chooses the name
+ * @throws RequestRejected SYSTEM_BUSY
  */
-export function ensureTopic(table: TopicTable, topic: string, queues: number): TopicConfig {
+export function ensureTopic(table: TopicTable, topic: string, queues: number, charges?: Charges): TopicConfig {
   const known = table.get(topic);
   if (known !== undefined) return known;
   const made = topicConfig(topic, queues, PERM_READ | PERM_WRITE);
+  charges?.topics([made]);
   table.put(made);
   return made;
 }

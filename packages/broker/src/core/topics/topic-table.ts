@@ -1,4 +1,4 @@
-import { isLmqTopic } from '@batonmq/broker-store/internals';
+import { isImplicitLmq } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
 import { RequestCode } from '@batonmq/remoting';
 import type { JsonContent } from '@batonmq/remoting/internals';
@@ -222,7 +222,7 @@ export class TopicTable {
   }
 
   private isImplicit(name: string): boolean {
-    return this.enableLmq && isLmqTopic(name);
+    return this.enableLmq && isImplicitLmq(name);
   }
 
   private defaults(): TopicConfig[] {

@@ -7,7 +7,7 @@ export class Count {
   bytes = 0;
   requests = 0;
   /** For consumer traffic: the next pull offset, by queue id. */
-  next: number[] | undefined;
+  next: Map<number, number> | undefined;
   /** Sample history, owned by `Rates`. */
   history: Float64Array | undefined;
 

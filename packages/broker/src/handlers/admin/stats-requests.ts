@@ -9,6 +9,9 @@ export type StatsRequestDeps = Pick<
   'host' | 'store' | 'queues' | 'topics' | 'offsets' | 'clients' | 'config' | 'traffic' | 'rates'
 >;
 
+/** More cannot fit in a frame, and would only take memory. */
+const MAX_REPORTED_QUEUES = 150_000;
+
 /**
  * Registers the handlers for topic and consumer group statistics (broker.md 11).
  * @source AdminBrokerProcessor
@@ -40,6 +43,12 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
   router.handle(Requests.GetConsumeStats, ({ header, reply }) => {
     const named = header.topicList ? header.topicList.split(';') : header.topic ? [header.topic] : undefined;
     const wanted = new Set(named ?? offsets.topicsOf(header.consumerGroup));
+    const queues = [...wanted].reduce((sum, topic) => sum + (topics.get(topic)?.readQueueNums ?? 0), 0);
+    if (queues > MAX_REPORTED_QUEUES)
+      throw new RequestRejected(
+        ResponseCode.INVALID_PARAMETER,
+        `${queues} queues do not fit in a response: name fewer topics`,
+      );
     const offsetTable = new Map();
     let consumeTps = 0;
     for (const topic of wanted) {
@@ -53,7 +62,7 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
         const brokerOffset = store.maxOffsetInQueue(topic, queueId);
         const consumerOffset = Math.max(none, offsets.query(topic, header.consumerGroup, queueId) ?? none);
         const lastTimestamp = timeBefore(topic, queueId, consumerOffset);
-        const pullOffset = Math.max(consumerOffset, pulled?.[queueId] ?? none);
+        const pullOffset = Math.max(consumerOffset, pulled?.get(queueId) ?? none);
         offsetTable.set({ brokerName, queueId, topic }, { brokerOffset, consumerOffset, lastTimestamp, pullOffset });
       }
     }

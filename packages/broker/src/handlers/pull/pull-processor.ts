@@ -42,11 +42,14 @@ export type PullDeps = Pick<
   | 'filters'
   | 'traffic'
   | 'tenants'
+  | 'limits'
   | 'metadataLog'
 >;
 
 /** How long a pull waits for the repair of a damaged message. After an error, a Java consumer pauses for seconds. */
 const REPAIR_WAIT_MS = 300;
+
+const UNCHARGED_POSITIONS = 16;
 
 type Pull = HeaderOf<typeof Requests.PullMessage.header>;
 
@@ -110,6 +113,7 @@ export class PullProcessor {
     // Only on arrival: after a wait, the commit could overwrite an offset reset.
     const commits = stage === 'new' && (pull.sysFlag & COMMIT_FLAG) !== 0 && pull.commitOffset >= 0;
     if (commits && !this.deps.offsetChanges.isOfDeletedTopic(pull.topic, pull.queueId, pull.commitOffset)) {
+      this.deps.limits.of(request).offset(pull.topic, pull.consumerGroup, pull.queueId);
       this.deps.slaveCommits.record(pull.topic, pull.consumerGroup, pull.queueId, pull.commitOffset);
       this.deps.offsets.commit(pull.topic, pull.consumerGroup, pull.queueId, pull.commitOffset);
     }
@@ -151,7 +155,11 @@ export class PullProcessor {
     if (code === ResponseCode.SYSTEM_ERROR) throw new RequestRejected(code, damagedRemark(pull));
     if (code === ResponseCode.SUCCESS) {
       const { topic, consumerGroup, queueId } = pull;
-      this.deps.traffic.pulled(topic, consumerGroup, result.count, result.bytes, queueId, result.nextBeginOffset);
+      const { traffic, offsets } = this.deps;
+      // A position is kept for each queue. Only those with an offset have been charged to a user.
+      if (queueId < UNCHARGED_POSITIONS || offsets.query(topic, consumerGroup, queueId) !== undefined)
+        traffic.pulled(topic, consumerGroup, result.count, result.bytes, queueId, result.nextBeginOffset);
+      else traffic.out(topic, consumerGroup, result.count, result.bytes);
     }
     const response = {
       code,
@@ -190,7 +198,7 @@ export class PullProcessor {
     if (request.code === RequestCode.LITE_PULL_MESSAGE && !this.deps.config.litePullMessageEnable) {
       throw readForbidden('broker', 'the broker for lite pull message is forbidden');
     }
-    const group = groups.find(pull.consumerGroup);
+    const group = groups.find(pull.consumerGroup, this.deps.limits.of(request));
     if (group === undefined)
       throw new RequestRejected(
         ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,

@@ -15,6 +15,7 @@ import { readThrough } from '../../core/archive';
 import { bornHost } from '../../core/born-host';
 import type { BrokerCore } from '../../core/core';
 import { FIRST_POP_TIME } from '../../core/retry-owner';
+import type { Charges } from '../../core/table-limits';
 import { ensureTopic } from '../../core/topics/create-topic';
 import { PERM_WRITE } from '../../core/topics/topic-config';
 import { findFailedMessages } from './failed-messages';
@@ -34,7 +35,17 @@ export class SendBack {
   constructor(
     private readonly deps: Pick<
       BrokerCore,
-      'host' | 'queues' | 'config' | 'store' | 'role' | 'topics' | 'groups' | 'internalProducer' | 'traffic' | 'tenants'
+      | 'host'
+      | 'queues'
+      | 'config'
+      | 'store'
+      | 'role'
+      | 'topics'
+      | 'groups'
+      | 'internalProducer'
+      | 'traffic'
+      | 'tenants'
+      | 'limits'
     >,
   ) {}
 
@@ -67,7 +78,8 @@ export class SendBack {
   /** @returns nothing if the group has retries disabled */
   private build(header: Header, request: RemotingCommand): MessageInput[] {
     const { topics, groups } = this.deps;
-    const group = groups.find(header.group);
+    const charges = this.deps.limits.of(request);
+    const group = groups.find(header.group, charges);
     if (group === undefined)
       throw new RequestRejected(
         ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
@@ -75,18 +87,18 @@ export class SendBack {
       );
     if (header.delayLevel >= 0) {
       if (group.retryQueueNums <= 0) return [];
-      const retryTopic = ensureTopic(topics, RETRY_PREFIX + header.group, group.retryQueueNums);
+      const retryTopic = ensureTopic(topics, RETRY_PREFIX + header.group, group.retryQueueNums, charges);
       if ((retryTopic.perm & PERM_WRITE) === 0)
         throw new RequestRejected(ResponseCode.NO_PERMISSION, `the topic ${retryTopic.topicName} is not writable`);
     }
     const max = header.maxReconsumeTimes ?? group.retryMaxTimes;
     const failed = findFailedMessages(this.deps, header, request);
-    return failed.flatMap(decodeMessages).map((original) => this.copy(original, header, max));
+    return failed.flatMap(decodeMessages).map((original) => this.copy(original, header, max, charges));
   }
 
-  private copy(original: ReceivedMessage, header: Header, max: number): MessageInput {
+  private copy(original: ReceivedMessage, header: Header, max: number, charges: Charges): MessageInput {
     const dead = original.reconsumeTimes >= max || header.delayLevel < 0;
-    const topic = ensureTopic(this.deps.topics, (dead ? DLQ_PREFIX : RETRY_PREFIX) + header.group, 1);
+    const topic = ensureTopic(this.deps.topics, (dead ? DLQ_PREFIX : RETRY_PREFIX) + header.group, 1, charges);
     const properties = new Map(original.properties);
     if (!properties.has('RETRY_TOPIC')) properties.set('RETRY_TOPIC', original.topic);
     if (!properties.has('ORIGIN_MESSAGE_ID'))

@@ -1,4 +1,6 @@
+import { lmqNamesOf } from '@batonmq/auth/internals';
 import type { BatchInput, MessageInput, PutResult } from '@batonmq/broker-store';
+import { isImplicitLmq } from '@batonmq/broker-store/internals';
 import type { Requests } from '@batonmq/protocol';
 import {
   ResponseCode,
@@ -26,6 +28,7 @@ import { findEarlierAttempt, withSendId } from '../../core/send-id';
 import { isUndecided } from '../../core/put-hooks';
 import { rejectionOf } from '../../core/put-rejection';
 import { asPullRetry } from '../../core/retry-owner';
+import type { Charges } from '../../core/table-limits';
 import { ensureTopic, topicForSend } from '../../core/topics/create-topic';
 import { PERM_WRITE, hasBatchQueues } from '../../core/topics/topic-config';
 import { withoutPopHandles } from './batch-properties';
@@ -35,6 +38,7 @@ export type SendDeps = Pick<
   | 'host'
   | 'config'
   | 'tenants'
+  | 'limits'
   | 'store'
   | 'role'
   | 'topics'
@@ -64,6 +68,7 @@ interface Rejection {
 }
 const reject = (code: number, remark: string): Rejection => ({ code, remark });
 
+const DAY_MS = 86_400_000;
 const COMPRESSED_FLAG = 0x1;
 const MULTI_TAG_FLAG = 0x2;
 /** Marks an inner batch, which the consumer unpacks. */
@@ -78,7 +83,7 @@ export class SendProcessor {
       return this.rejected(reject(ResponseCode.SYSTEM_BUSY, '[REJECTREQUEST]system busy: this broker is a slave'));
     }
 
-    const target = this.target(send);
+    const target = this.target(send, request);
     if ('code' in target) return this.rejected(target);
     const unready = this.deps.acks.rejection();
     if (unready !== undefined && propertyOf(send.properties, 'WAIT') !== 'false') return this.rejected(unready);
@@ -96,7 +101,7 @@ export class SendProcessor {
   }
 
   /** Validates a send in RocketMQ's order and resolves its target queue (broker.md 2.3). */
-  private target(send: Send): Target | Rejection {
+  private target(send: Send, request: RemotingCommand): Target | Rejection {
     const { topics, role, config } = this.deps;
     const known = topics.get(send.topic);
     if (known === undefined || !role.isMaster) {
@@ -111,7 +116,7 @@ export class SendProcessor {
     if (known?.order === true && (config.brokerPermission & PERM_WRITE) === 0) {
       return reject(ResponseCode.NO_PERMISSION, `the broker ${config.brokerName} is not writable`);
     }
-    const topic = known ?? topicForSend(topics, send, config.autoCreateTopicEnable);
+    const topic = known ?? topicForSend(topics, send, config.autoCreateTopicEnable, this.deps.limits.of(request));
     if (topic === undefined) {
       return reject(ResponseCode.TOPIC_NOT_EXIST, `topic ${send.topic} not exist, apply first please!`);
     }
@@ -124,22 +129,23 @@ export class SendProcessor {
     }
     const queueId = send.queueId < 0 ? Math.floor(this.deps.host.random.next() * topic.writeQueueNums) : send.queueId;
     const multiTag = topic.topicFilterType === 'MULTI_TAG';
-    if (send.topic.startsWith(RETRY_PREFIX)) return this.retryTarget(send, queueId, multiTag);
+    if (send.topic.startsWith(RETRY_PREFIX))
+      return this.retryTarget(send, this.deps.limits.of(request), queueId, multiTag);
     return { topic: send.topic, queueId, multiTag, properties: send.properties };
   }
 
   /** A consumer sends directly to its retry topic if CONSUMER_SEND_MSG_BACK failed (broker.md 5.3). */
-  private retryTarget(send: Send, queueId: number, multiTag: boolean): Target | Rejection {
+  private retryTarget(send: Send, charges: Charges, queueId: number, multiTag: boolean): Target | Rejection {
     if (send.batch) return reject(ResponseCode.MESSAGE_ILLEGAL, 'a batch to a retry topic is not supported');
     const name = send.topic.slice(RETRY_PREFIX.length);
-    const group = this.deps.groups.find(name);
+    const group = this.deps.groups.find(name, charges);
     if (group === undefined)
       return reject(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `subscription group not exist, ${name}`);
     const max = send.maxReconsumeTimes ?? group.retryMaxTimes;
     if (send.reconsumeTimes <= max && !this.deps.locks.anyHeld(name)) {
       return { topic: send.topic, queueId, multiTag, properties: asPullRetry(send.topic, send.properties) };
     }
-    const dead = ensureTopic(this.deps.topics, DLQ_PREFIX + name, 1);
+    const dead = ensureTopic(this.deps.topics, DLQ_PREFIX + name, 1, charges);
     return {
       topic: dead.topicName,
       queueId: 0,
@@ -179,6 +185,7 @@ export class SendProcessor {
       );
     const earlier = findEarlierAttempt(this.deps, request, placed);
     if (earlier !== undefined) return this.respondAgain(request, peer, earlier, target);
+    this.chargeLmqs(request, target.topic, placed !== message);
     if (placed === message) return this.respond(request, peer, store.put(message), target, message.properties);
     // For a message redirected to a system topic, report its final queue.
     const reported = placed.topic === target.topic ? { ...target, queueId: placed.queueId } : target;
@@ -190,6 +197,14 @@ export class SendProcessor {
       message.properties,
       putHooks.responseFieldsFor(placed),
     );
+  }
+
+  /** @param isDeferred the message reaches its LMQs only after a delay or a commit */
+  private chargeLmqs(request: RemotingCommand, topic: string, isDeferred: boolean): void {
+    const { config, tenants, limits } = this.deps;
+    if (!config.enableLmq || tenants.access === undefined) return;
+    const names = [topic, ...(lmqNamesOf(request) ?? [])].filter(isImplicitLmq);
+    limits.of(request).lmqs(names, isDeferred ? config.timerMaxDelaySec * 1000 + DAY_MS : 0);
   }
 
   private putBatch(request: RemotingCommand, peer: Peer, send: Send, target: Target): Response | undefined {
@@ -220,6 +235,7 @@ export class SendProcessor {
     const sysFlag = isInner ? batch.sysFlag | INNER_BATCH_FLAGS : batch.sysFlag;
     const rejection = putHooks.rejectionOf({ ...requested, sysFlag }, !isInner);
     if (rejection !== undefined) return this.rejected(rejection);
+    this.chargeLmqs(request, target.topic, false);
     if (!isInner) return this.respond(request, peer, store.putBatch(batch), target, send.properties);
     const count = countBatch(batch.body);
     if (count === undefined)

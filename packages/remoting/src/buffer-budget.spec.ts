@@ -1,14 +1,14 @@
-import { InputBudget, type FrameHolder } from './input-budget';
+import { BufferBudget, type FrameHolder } from './buffer-budget';
 
 const gatherer = (name: string, gone: string[], user?: string): FrameHolder => ({
   user,
   abort: () => void gone.push(name),
 });
 
-describe('InputBudget', () => {
+describe('BufferBudget', () => {
   it('aborts the oldest frames first', () => {
     const gone: string[] = [];
-    const budget = new InputBudget(100);
+    const budget = new BufferBudget(100);
     const [old, busy, late] = ['old', 'busy', 'late'].map((name) => gatherer(name, gone)) as [
       FrameHolder,
       FrameHolder,
@@ -27,7 +27,7 @@ describe('InputBudget', () => {
 
   it.each([undefined, 'hostile'])('spares the older frames of others when %s fills it', (user) => {
     const gone: string[] = [];
-    const budget = new InputBudget(100);
+    const budget = new BufferBudget(100);
     budget.hold(gatherer('first request', gone), 1);
     budget.hold(gatherer('honest', gone, 'honest'), 30);
     for (const name of ['a', 'b', 'c']) budget.hold(gatherer(name, gone, user), 30);
@@ -35,7 +35,7 @@ describe('InputBudget', () => {
   });
 
   it('allocates little in advance for anonymous connections', () => {
-    const budget = new InputBudget(100);
+    const budget = new BufferBudget(100);
     const [anonymous, known] = [gatherer('a', []), gatherer('b', [], 'user')];
     expect(budget.mayPreallocate(anonymous)).toBe(true);
     budget.hold(gatherer('c', []), 13);
@@ -44,7 +44,7 @@ describe('InputBudget', () => {
 
   it('aborts a single frame that exceeds the budget', () => {
     const gone: string[] = [];
-    const budget = new InputBudget(100);
+    const budget = new BufferBudget(100);
     budget.hold(gatherer('huge', gone), 101);
     expect([budget.usedBytes, gone]).toEqual([0, ['huge']]);
   });

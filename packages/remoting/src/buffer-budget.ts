@@ -1,13 +1,13 @@
 import { RemotingError } from './errors';
 
-/** A connection that buffers a partial frame. It can be aborted when the budget is exceeded. */
+/** A connection that buffers a partial frame, or unread output. It can be aborted when the budget is exceeded. */
 export interface FrameHolder {
   /** Undefined until the connection has sent an authenticated request. */
   readonly user?: string | undefined;
   abort(reason: RemotingError): void;
 }
 
-/** The partial frames of one user, or of all anonymous connections. */
+/** The buffers of one user, or of all anonymous connections. */
 interface Share {
   readonly user: string | undefined;
   /** Oldest first. */
@@ -21,15 +21,19 @@ const ANONYMOUS_SHARE = 1 / 8;
 const SMALL_FRAME = 1 / 16;
 
 /**
- * Limits the total bytes of partial frames across connections. When the limit is exceeded, frames of anonymous connections
+ * Limits the total bytes of partial frames, or of unread output, across connections. When the limit is exceeded, frames of anonymous connections
  * or of the user that holds most are aborted with FRAME_UNFINISHED, oldest first: a well-behaved peer completes a frame quickly.
  */
-export class InputBudget {
+export class BufferBudget {
   private readonly shares = new Map<string | undefined, Share>();
   private readonly shareOf = new Map<FrameHolder, Share>();
   private total = 0;
 
-  constructor(private readonly maxBytes: number) {}
+  constructor(
+    private readonly maxBytes: number,
+    /** What the holders buffer, for the error. */
+    private readonly what = 'unfinished frames',
+  ) {}
 
   /** Bytes currently charged to all holders. */
   get usedBytes(): number {
@@ -39,6 +43,11 @@ export class InputBudget {
   /** Whether a holder may allocate a whole frame before its bytes arrive. Without access control, all are anonymous. */
   mayPreallocate({ user }: FrameHolder): boolean {
     return user !== undefined || this.anonymousExcess() === undefined;
+  }
+
+  /** Whether the holder's user has so much that it should stop adding to it. */
+  isLarge({ user }: FrameHolder): boolean {
+    return this.total > 0 && (this.shares.get(user)?.bytes ?? 0) > this.maxBytes * ANONYMOUS_SHARE;
   }
 
   /** Sets a holder's usage to `bytes`. May abort any holder, including this one. */
@@ -56,7 +65,7 @@ export class InputBudget {
       const evicted = this.nextToAbort();
       this.release(evicted);
       evicted.abort(
-        new RemotingError('FRAME_UNFINISHED', `unfinished frames of all connections hold more than ${this.maxBytes} B`),
+        new RemotingError('FRAME_UNFINISHED', `${this.what} of all connections hold more than ${this.maxBytes} B`),
       );
     }
   }

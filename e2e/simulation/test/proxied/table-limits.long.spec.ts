@@ -1,0 +1,159 @@
+import { pair } from '@batonmq/message';
+import { RequestCode, ResponseCode, writeJson, type OutgoingRequest } from '@batonmq/remoting';
+import { SecuredProxy } from './secured-proxy';
+
+const { SUCCESS, SYSTEM_BUSY, INVALID_PARAMETER, TOPIC_NOT_EXIST } = ResponseCode;
+const LMQ = { enableLmq: 'true', enableMultiDispatch: 'true' };
+const QUEUES = { defaultTopic: 'TBW102', readQueueNums: 1, writeQueueNums: 1, perm: 6 };
+
+/** Each user has a topic and a group of its own name, and may do everything with names that begin with it. */
+async function startTenants(keys: Record<string, string>, isLite = false) {
+  const at = await new SecuredProxy(keys).start();
+  const invoke = (user: string, request: OutgoingRequest) => at.invoke(user, request, at.cluster.master?.address);
+  for (const user of ['honest', 'hostile']) {
+    const resources = [`Topic:${user}*`, `Topic:%LMQ%${user}*`, `Group:${user}*`, `Group:%LMQ%${user}*`];
+    await at.user(user, ...resources.map((resource) => ({ resource, actions: ['All'], decision: 'Allow' })));
+    await invoke(user, createTopic(user, isLite ? { attributes: '+message.type=LITE' } : {}));
+    await invoke(user, createGroup(user, isLite ? { '+lite.bind.topic': user, '+lite.sub.model': 'Exclusive' } : {}));
+  }
+  return { at, invoke, core: at.cluster.master!.service!.core };
+}
+
+const createTopic = (topic: string, more = {}): OutgoingRequest => ({
+  code: RequestCode.UPDATE_AND_CREATE_TOPIC,
+  header: { topic, ...QUEUES, ...more },
+});
+const createGroup = (groupName: string, attributes = {}): OutgoingRequest => ({
+  code: RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
+  body: writeJson({ groupName, attributes }),
+});
+const send = (topic: string, properties = ''): OutgoingRequest => ({
+  code: RequestCode.SEND_MESSAGE_V2,
+  header: { a: 'p', b: topic, c: 'TBW102', d: 1, e: 0, f: 0, g: 1, h: 0, i: properties },
+  body: Buffer.alloc(1),
+});
+const commit = (topic: string, consumerGroup: string, commitOffset = 0): OutgoingRequest => ({
+  code: RequestCode.UPDATE_CONSUMER_OFFSET,
+  header: { topic, consumerGroup, queueId: 0, commitOffset },
+});
+const pull = (topic: string, consumerGroup: string): OutgoingRequest => ({
+  code: RequestCode.PULL_MESSAGE,
+  header: {
+    ...{ topic, consumerGroup, queueId: 0, queueOffset: 0, maxMsgNums: 1, sysFlag: 5, commitOffset: 0 },
+    ...{ subscription: '*', subVersion: 0, suspendTimeoutMillis: 0 },
+  },
+});
+const pop = (topic: string, consumerGroup: string): OutgoingRequest => ({
+  code: RequestCode.POP_MESSAGE,
+  header: {
+    topic,
+    consumerGroup,
+    queueId: -1,
+    maxMsgNums: 1,
+    invisibleTime: 5000,
+    pollTime: 0,
+    bornTime: 0,
+    initMode: 0,
+  },
+});
+const clone = (srcGroup: string, destGroup: string): OutgoingRequest => ({
+  code: RequestCode.CLONE_GROUP_OFFSET,
+  header: { srcGroup, destGroup },
+});
+const subscribe = (user: string, name: string): OutgoingRequest => ({
+  code: RequestCode.LITE_SUBSCRIPTION_CTL,
+  body: writeJson({
+    subscriptionSet: [{ action: 'PARTIAL_ADD', clientId: 'c', topic: user, group: user, liteTopicSet: [name] }],
+  }),
+});
+const staticTopic = (topic: string, bname: string, scope = ''): OutgoingRequest => ({
+  code: RequestCode.UPDATE_AND_CREATE_STATIC_TOPIC,
+  header: { topic, ...QUEUES },
+  body: writeJson({ topic, bname, scope, totalQueues: 1, hostedQueues: { 0: [{ bname }] } }),
+});
+
+const [TOPICS, GROUPS] = [{ maxTopicEntries: '40' }, { maxGroupEntries: '30' }];
+const [OFFSETS, LMQS] = [{ maxOffsetEntries: '24' }, { maxLmqEntries: '16', ...LMQ }];
+
+/** @param name a new one that begins with `user` */
+type Create = (user: string, name: string) => OutgoingRequest;
+
+it.each<[string, Record<string, string>, Create]>([
+  ['created topics', TOPICS, (_, name) => createTopic(name)],
+  ['auto-created topics', TOPICS, (_, name) => send(name)],
+  ['retry topics', TOPICS, (_, name) => send(`%RETRY%${name}`)],
+  ['created groups', GROUPS, (_, name) => createGroup(name)],
+  ['groups of pulls', GROUPS, pull],
+  ['groups of pops', GROUPS, pop],
+  ['committed offsets', { ...OFFSETS, ...LMQ }, (user, name) => commit(`%LMQ%${name}`, user)],
+  ['offsets of pulls', OFFSETS, pull],
+  ['offsets of pops', OFFSETS, pop],
+  ['cloned offsets', OFFSETS, clone],
+  ['LMQs', LMQS, (user, name) => send(user, pair('INNER_MULTI_DISPATCH', `%LMQ%${name}`))],
+  ['LMQs as topics', LMQS, (_, name) => send(`%LMQ%${name}`)],
+  ['delayed LMQs', LMQS, (user, name) => send(user, pair('INNER_MULTI_DISPATCH', `%LMQ%${name}`) + pair('DELAY', '9'))],
+  ['lite topics', LMQS, (user, name) => send(user, pair('__LITE_TOPIC', name))],
+  [
+    'lite topics, with a quota',
+    { enableLmqQuota: 'true', maxLmqConsumeQueueNum: '16' },
+    (user, name) => send(user, pair('__LITE_TOPIC', name)),
+  ],
+  ['lite cursors', LMQS, subscribe],
+])('a tenant leaves room for the %s of others', async (what, keys, create) => {
+  const { invoke } = await startTenants(keys, what.startsWith('lite'));
+  for (const user of ['honest', 'hostile']) await invoke(user, commit(user, user));
+  let count = 0;
+  while (count < 40 && (await invoke('hostile', create('hostile', `hostile${count}`))) !== SYSTEM_BUSY) count += 1;
+  expect(count).toBeGreaterThan(2);
+  expect(count).toBeLessThan(16);
+  expect(await invoke('honest', create('honest', 'honest0'))).not.toBe(SYSTEM_BUSY);
+  expect(await invoke('hostile', commit('hostile', 'hostile'))).not.toBe(SYSTEM_BUSY);
+});
+
+it('keeps heartbeats and pop retries within the limits, and frees the share of deleted topics', async () => {
+  const { at, invoke, core } = await startTenants({ maxTopicEntries: '64' });
+  const groups = Array.from({ length: 32 }, (_, index) => `hostile${index}`);
+  for (const user of ['honest', 'hostile']) await invoke(user, send(user));
+  const body = writeJson({ clientID: 'c', consumerDataSet: groups.map((groupName) => ({ groupName })) });
+  expect(await invoke('hostile', { code: RequestCode.HEART_BEAT, body })).toBe(SUCCESS);
+  for (const group of groups) expect(await invoke('hostile', pop('hostile', group))).toBe(SUCCESS);
+  await at.cluster.world.run(10_000);
+  expect(core.topics.size).toBeLessThan(60);
+  expect(await invoke('honest', pop('honest', 'honest'))).toBe(SUCCESS);
+  await at.cluster.world.run(30_000);
+  expect(await invoke('honest', pop('honest', 'honest'))).toBe(SUCCESS);
+
+  expect(await invoke('hostile', createTopic('hostile-new'))).toBe(SYSTEM_BUSY);
+  const topicList = groups.map((group) => `%RETRY%${group}`);
+  await invoke('hostile', { code: RequestCode.DELETE_TOPIC_IN_BROKER_LIST, body: writeJson({ topicList }) });
+  await at.cluster.world.run(1000);
+  expect(await invoke('hostile', createTopic('hostile-new'))).toBe(SUCCESS);
+});
+
+it('keeps static topic mappings and the names in offsets small enough for a frame', async () => {
+  const { invoke, core } = await startTenants({
+    ...LMQ,
+    mappedFileSizeCommitLog: String(32 << 20),
+    maxMessageSize: String(4 << 20),
+  });
+  const { brokerName } = core.config;
+  const long = 'x'.repeat(1000);
+  expect(await invoke('hostile', staticTopic('hostile-s', brokerName))).toBe(SUCCESS);
+  expect(await invoke('hostile', commit('hostile-s', `hostile${long}`))).toBe(INVALID_PARAMETER);
+  expect(await invoke('hostile', clone('hostile', `hostile${long}`))).toBe(INVALID_PARAMETER);
+  expect(await invoke('hostile', commit(`%LMQ%hostile${long}`, 'hostile'))).toBe(TOPIC_NOT_EXIST);
+  expect(await invoke('hostile', commit('hostile', `%LMQ%hostile${long}`))).not.toBe(SUCCESS);
+
+  const large = (topic: string) => invoke('hostile', staticTopic(topic, brokerName, 'x'.repeat(900_000)));
+  for (const index of [1, 2, 3, 4]) expect(await large(`hostile${index}`)).toBe(SUCCESS);
+  expect(await large('hostile5')).toBe(SYSTEM_BUSY);
+  expect(await invoke('honest', staticTopic('honest1', brokerName))).toBe(SUCCESS);
+});
+
+it('rejects statistics of more queues than a response can hold', async () => {
+  const { invoke } = await startTenants({});
+  const topics = ['hostile1', 'hostile2', 'hostile3'];
+  for (const topic of topics) await invoke('hostile', createTopic(topic, { readQueueNums: 65_536 }));
+  const header = { consumerGroup: 'hostile', topicList: topics.join(';') };
+  expect(await invoke('hostile', { code: RequestCode.GET_CONSUME_STATS, header })).toBe(INVALID_PARAMETER);
+});

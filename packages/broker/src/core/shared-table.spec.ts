@@ -1,0 +1,34 @@
+import { SharedTable } from './shared-table';
+
+function tableOf(max: number, inherited: readonly string[] = []) {
+  const rows = new Map(inherited.map((key) => [key, 1]));
+  const clock = { nowMs: 0, monotonicMs: () => clock.nowMs };
+  const definition = { limit: 'rows', maxEntries: () => max, size: () => rows.size };
+  const table = new SharedTable(clock, () => true, { ...definition, entriesOf: (key) => rows.get(key) ?? 0 });
+  const put = (user: string, key: string, entries = 1): boolean =>
+    table.tryCharge(user, [[key, entries]]) && rows.set(key, entries).has(key);
+  const fill = (user: string): number => {
+    let count = 0;
+    while (put(user, `${user} ${clock.nowMs} ${count}`)) count += 1;
+    return count;
+  };
+  return { rows, clock, table, put, fill };
+}
+
+it('gives each user half of what is free, also next to rows that nobody is charged for', () => {
+  const { fill, put } = tableOf(18, ['x', 'y']);
+  expect([fill('a'), fill('b')]).toEqual([8, 4]);
+  expect([put('a', 'x'), put('a', 'x', 2)]).toEqual([true, false]);
+});
+
+it('frees the share of deleted rows, but not of those that are still due', () => {
+  const { rows, clock, table, fill } = tableOf(16);
+  table.charge('a', [['later', 3]], 100_000);
+  expect(fill('a')).toBe(5);
+  rows.clear();
+  clock.nowMs = 60_000;
+  expect(fill('a')).toBe(5);
+  rows.clear();
+  clock.nowMs = 200_000;
+  expect(fill('a')).toBe(8);
+});

@@ -1,0 +1,119 @@
+import type { Clock } from '@batonmq/host';
+import { RequestRejected, ResponseCode } from '@batonmq/remoting';
+import { SharedCount } from '@batonmq/remoting/internals';
+
+/** A table whose rows outlive the requests that create them. A large row counts as several entries. */
+export interface SharedTableDefinition {
+  /** Names the limit in a rejection. */
+  readonly limit: string;
+  maxEntries(): number;
+  /** The entries of the whole table, or a lower bound. Rows that nobody is charged for still take room. */
+  size(): number;
+  /** 0 if there is no such row. */
+  entriesOf(key: string): number;
+}
+
+interface Charge {
+  readonly user: string;
+  entries: number;
+  /** Monotonic. Until then the row may still be created. */
+  keepUntilMs: number;
+}
+
+/** Longer than a change takes to be confirmed and dispatched. */
+const KEEP_MS = 30_000;
+/** More than one, so that the charges of deleted rows cannot accumulate. */
+const CHECKED_PER_CHARGE = 4;
+/** Before a rejection, at most once per second. */
+const CHECKED_WHEN_FULL = 10_000;
+
+/**
+ * Applies a `SharedCount` to a table. A row is charged to the user who last made it grow. Charges are compared with
+ * the table in passing, so no way of deleting a row has to release one. Create it with `core.tenants.share`.
+ */
+export class SharedTable {
+  rejections = 0;
+  private readonly count = new SharedCount();
+  private readonly charges = new Map<string, Charge>();
+  private unchecked = this.charges.entries();
+  private checkedMs = -Infinity;
+
+  constructor(
+    private readonly clock: Pick<Clock, 'monotonicMs'>,
+    private readonly isEnabled: () => boolean,
+    private readonly table: SharedTableDefinition,
+  ) {}
+
+  /**
+   * Call before rows are created or changed. Charges for all of them or none, and always succeeds if none grows.
+   * @param user all callers without one count as one user
+   * @param rows each with the entries that it will have
+   * @param dueInMs how much later the rows may be created
+   */
+  tryCharge(user = '', rows: readonly (readonly [key: string, entries: number])[], dueInMs = 0): boolean {
+    if (!this.isEnabled()) return true;
+    const grown = rows.filter(([key, entries]) => entries > this.table.entriesOf(key));
+    if (grown.length === 0) return true;
+    const nowMs = this.clock.monotonicMs();
+    if (!this.hasRoom(user, grown) && !(this.checkMany(nowMs) && this.hasRoom(user, grown))) {
+      this.rejections += 1;
+      return false;
+    }
+    for (const [key, entries] of grown) {
+      const earlier = this.charges.get(key);
+      if (earlier !== undefined) this.count.add(earlier.user, -earlier.entries);
+      this.count.add(user, entries);
+      const keepUntilMs = Math.max(earlier?.keepUntilMs ?? 0, nowMs + dueInMs + KEEP_MS);
+      // A slice of a string would keep the whole request in memory.
+      this.charges.set(earlier === undefined ? Buffer.from(key).toString() : key, { user, entries, keepUntilMs });
+    }
+    this.check(CHECKED_PER_CHARGE * grown.length, nowMs);
+    return true;
+  }
+
+  /** Like `tryCharge`. @throws RequestRejected SYSTEM_BUSY */
+  charge(...wanted: Parameters<SharedTable['tryCharge']>): void {
+    if (this.tryCharge(...wanted)) return;
+    const limit = `${this.table.limit} (${this.table.maxEntries()})`;
+    const remark = `[MEMORY]system busy: a user may hold no more of ${limit} than remains free; delete what is unused`;
+    throw new RequestRejected(ResponseCode.SYSTEM_BUSY, remark);
+  }
+
+  /** Whether somebody has been charged for a row, which may not exist yet. */
+  isCharged(key: string): boolean {
+    return this.charges.has(key);
+  }
+
+  private hasRoom(user: string, rows: Parameters<SharedTable['tryCharge']>[1]): boolean {
+    let growth = 0;
+    for (const [key, entries] of rows) {
+      const earlier = this.charges.get(key);
+      growth += earlier?.user === user ? Math.max(0, entries - earlier.entries) : entries;
+    }
+    if (growth === 0) return true;
+    const uncharged = Math.max(0, this.table.size() - this.count.total);
+    return this.count.allows(user, this.table.maxEntries() - uncharged, growth);
+  }
+
+  /** @returns false if it is too early */
+  private checkMany(nowMs: number): boolean {
+    if (nowMs - this.checkedMs < 1000) return false;
+    this.checkedMs = nowMs;
+    this.check(CHECKED_WHEN_FULL, nowMs);
+    return true;
+  }
+
+  /** Lowers the next charges to what their rows have now. */
+  private check(count: number, nowMs: number): void {
+    for (let left = Math.min(count, this.charges.size); left > 0; left -= 1) {
+      const next = this.unchecked.next().value ?? (this.unchecked = this.charges.entries()).next().value;
+      if (next === undefined) return;
+      const [key, charge] = next;
+      if (nowMs < charge.keepUntilMs) continue;
+      const entries = Math.min(charge.entries, this.table.entriesOf(key));
+      this.count.add(charge.user, entries - charge.entries);
+      charge.entries = entries;
+      if (entries === 0) this.charges.delete(key);
+    }
+  }
+}

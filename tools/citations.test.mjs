@@ -27,7 +27,7 @@ function pageOf(page, file) {
 test('every cited page and section exists', () => {
   const dead = [];
   for (const { file, text } of files) {
-    if (/^(CHANGELOG|docs\/decisions)/.test(file)) continue; // historical records
+    if (file.startsWith('docs/decisions')) continue; // historical records
     for (const { whole, page, places: cited } of citations(text)) {
       const path = pageOf(page, file);
       const missing = path === undefined || cited.some((place) => !places.get(path).has(place));

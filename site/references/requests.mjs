@@ -9,7 +9,7 @@ const SERVERS = {
   master: ['Master', 'Slaves, and the supervisor of a restarting broker, forward these requests to the master.'],
   replica: ['Any replica', 'The supervisor of a restarting broker forwards these requests.'],
   broker: ['The addressed broker', 'These requests are never forwarded, and a slave may reject them.'],
-  'all-brokers': ['All broker groups', 'A proxy sends these requests to every broker group.'],
+  'all-brokers': ['All replica groups', 'A proxy sends these requests to every replica group.'],
   namesrv: ['Name server'],
   controller: ['Controller'],
   container: [
@@ -28,7 +28,7 @@ export function requestReference() {
   if (unknown) throw new Error(`${unknown.name}: SERVERS has no section for "${unknown.servedBy}"`);
   return page(
     '# Remoting requests',
-    'Generated from the declarations of [@batonmq/protocol](/packages/protocol/index.html#declaring-a-request), and grouped by the node that serves them. Fields have their wire names. A request to a broker may also name its broker group in `bname`.',
+    'Generated from the declarations of [@batonmq/protocol](/packages/protocol/index.html#declaring-a-request), and grouped by the node that serves them. Fields have their wire names. A request to a broker may also name its replica group in `bname`.',
     "The retry rule says whether a request may be repeated after an unknown outcome. Permissions apply with [access control](/access-control.html). [RocketMQ's protocols](/protocol/index.html) describes the behaviour and the bodies.",
     Object.entries(SERVERS).map(([server, [title, introduction]]) => [
       `## ${title}`,

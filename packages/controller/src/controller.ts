@@ -57,7 +57,7 @@ interface Leadership {
 }
 
 /**
- * A RocketMQ controller: replicates the members, master, epochs and SyncStateSet of each broker set, and elects
+ * A RocketMQ controller: replicates the members, master, epochs and SyncStateSet of each replica group, and elects
  * masters. Consensus traffic and requests share one port.
  * @source ControllerManager
  * @example

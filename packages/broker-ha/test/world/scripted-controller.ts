@@ -32,7 +32,7 @@ interface Live {
   readonly maxOffset: number;
 }
 
-/** One controller for one broker set, following RocketMQ's rules. Tests can drop or delay its responses. */
+/** One controller for one replica group, following RocketMQ's rules. Tests can drop or delay its responses. */
 export class ScriptedController {
   readonly state: ControllerState;
   timeoutMs = 3000;

@@ -3,12 +3,12 @@ export const chinese = {
   // Shell and shared components
   Overview: '概览',
   Topology: '拓扑',
-  Failovers: '故障切换',
+  Failovers: '主从切换',
   Topics: '主题',
   'Consumer groups': '消费者组',
   Messages: '消息',
   'Dead letters': '死信',
-  'Access control': '访问控制',
+  'Access control': '权限控制',
   'Skip to content': '跳到正文',
   Menu: '菜单',
   'Read-only': '只读',
@@ -406,7 +406,7 @@ export const chinese = {
 
   // Access control
   'Users and policies apply only if the brokers have access control enabled':
-    '用户和策略仅在 Broker 开启访问控制时生效',
+    '用户和策略仅在 Broker 开启权限控制时生效',
   'These brokers do not manage users': '这些 Broker 不支持用户管理',
   User: '用户',
   Users: '用户',

@@ -9,7 +9,7 @@ const MAX_SETS = 10_000;
 
 /**
  * Assigns a permanent broker id. Idempotent for the same check code (controller.md 4.5).
- * @param setCount number of existing broker sets
+ * @param setCount number of existing replica groups
  */
 export function applyBrokerId(set: BrokerSet | undefined, command: ApplyBrokerIdCommand, setCount = 0): Decision {
   const { clusterName, brokerName, appliedBrokerId: brokerId, registerCheckCode } = command;

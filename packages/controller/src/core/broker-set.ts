@@ -59,12 +59,12 @@ export interface BrokerSet {
   readonly untaken?: boolean | undefined;
 }
 
-/** The JSON form of a broker set. */
+/** The JSON form of a replica group. */
 export interface StoredSet extends Omit<BrokerSet, 'members'> {
   readonly members: readonly Member[];
 }
 
-/** Broker sets by brokerName. */
+/** Replica groups by brokerName. */
 export type BrokerSets = ReadonlyMap<string, BrokerSet>;
 
 /** The address of the recorded master; undefined without one. */

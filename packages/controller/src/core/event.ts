@@ -1,6 +1,6 @@
 import { candidatesOf, type BrokerSet, type Member, type StoredSet } from './broker-set';
 
-/** What an accepted request changes in one broker set (controller.md 4.2). */
+/** What an accepted request changes in one replica group (controller.md 4.2). */
 export type Event =
   | {
       readonly kind: 'memberAdded';

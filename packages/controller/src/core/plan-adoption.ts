@@ -28,7 +28,7 @@ export type AdoptionPlan =
   | { readonly wait: string };
 
 /**
- * Plans the adoption of a broker set with unknown history. Two choices are safe: a serving master, unless another
+ * Plans the adoption of a replica group with unknown history. Two choices are safe: a serving master, unless another
  * broker has a later epoch; or the best log, once all members are present. Ids are sequential, so all are present if
  * there is no gap and no evidence of an unknown last master.
  * @param chosen the master designated by an operator

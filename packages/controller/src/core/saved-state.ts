@@ -16,7 +16,7 @@ export function readState(bytes: Buffer): StoredSet[] {
   const { sets } = decodeSnapshot(bytes);
   const stored = [...sets.values()].map((set) => ({ ...set, members: [...set.members.values()] }));
   if (stored.every(({ brokerName, clusterName }) => typeof (brokerName ?? clusterName) === 'string')) return stored;
-  throw new ControllerError('SNAPSHOT_UNREADABLE', 'a broker set without a name', { hint: 'was the file changed?' });
+  throw new ControllerError('SNAPSHOT_UNREADABLE', 'a replica group without a name', { hint: 'was the file changed?' });
 }
 
 /**

@@ -51,7 +51,7 @@ export class OperatorRequests {
   private preview(brokerName: string): Outcome {
     const { machine, liveness } = this.deps;
     const set = machine.sets.get(brokerName);
-    if (set === undefined) return invalidRequest(`there is no broker set ${brokerName}`);
+    if (set === undefined) return invalidRequest(`there is no replica group ${brokerName}`);
     const keyOf = (brokerId: number) => ({ clusterName: set.clusterName, brokerName, brokerId });
     const lastHeartbeatOf = (id: number) => liveness.lastHeartbeatOf(keyOf(id));
     return {

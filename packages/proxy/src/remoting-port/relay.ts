@@ -119,7 +119,7 @@ export class Relay {
     const rule = mergeRuleOf(request);
     if (rule === undefined) {
       const remark =
-        `request ${request.code} does not name its broker, and there are ${names.length} broker groups: ` +
+        `request ${request.code} does not name its broker, and there are ${names.length} replica groups: ` +
         'connect this client or tool to the name servers, or use a client that sends the broker name (Java since 4.9.5)';
       return { code: ResponseCode.VERSION_NOT_SUPPORTED, remark };
     }
@@ -190,5 +190,5 @@ export class Relay {
 
 const unreachable = (brokerName: string | undefined, error: unknown): Response => ({
   code: ResponseCode.SYSTEM_ERROR,
-  remark: `${brokerName ?? 'every broker group'} is unreachable: ${textOf(error)}`,
+  remark: `${brokerName ?? 'every replica group'} is unreachable: ${textOf(error)}`,
 });

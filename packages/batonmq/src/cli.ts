@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import type { RunningConsole } from '@batonmq/console';
 import { textOf } from '@batonmq/host';
+import { ignoreClosedPipes } from '@batonmq/host/internals';
 import { version } from '@batonmq/launcher/internals';
 import { Demo, isSuccessful } from './demo/demo';
 import { printTable } from './demo/view';
@@ -156,6 +157,7 @@ common(program.command('up'))
   .option('--json', 'the addresses as one JSON line on standard output')
   .action(async (options) => process.exit(await up(options)));
 
+ignoreClosedPipes();
 program.parseAsync().catch((error: unknown) => {
   process.stderr.write(`batonmq: ${textOf(error)}\n`);
   process.exit(1);

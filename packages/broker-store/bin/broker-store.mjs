@@ -4,6 +4,7 @@
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import host from '@batonmq/host';
+import { ignoreClosedPipes } from '@batonmq/host/internals';
 import store from '../dist/index.js';
 
 const USAGE = `usage: broker-store inspect DIR [--json]
@@ -21,6 +22,7 @@ function fail(text) {
   process.exit(2);
 }
 
+ignoreClosedPipes();
 let parsed;
 try {
   parsed = parseArgs({

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import { readFileSync } from 'node:fs';
 import { textOf } from '@batonmq/host';
+import { ignoreClosedPipes } from '@batonmq/host/internals';
 import { pinoLog } from '@batonmq/launcher';
 import { version } from '@batonmq/launcher/internals';
 import { accessOf, environmentOf, type AccessFlags } from '@batonmq/admin-node';
@@ -53,6 +54,7 @@ async function run(flags: Flags): Promise<void> {
     process.once(signal, () => void running.stop().finally(() => process.exit(0)));
 }
 
+ignoreClosedPipes();
 new Command('mqconsole')
   .version(version())
   .description('A web console for BatonMQ and RocketMQ clusters')

@@ -20,6 +20,7 @@ export { missingPeer } from './missing-peer';
 export { Admission } from './node/admission';
 export { nodeCipher } from './node/cipher';
 export { nodeScheduler } from './node/clock';
+export { ignoreClosedPipes } from './node/closed-pipes';
 export { withChildLoggers } from './node/log';
 export { nodeChecksums, nodeCompression } from './node/machine';
 export { NodeNetwork } from './node/network';

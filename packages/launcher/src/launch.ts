@@ -1,7 +1,7 @@
 import { formatProperties, readConfig, readEnvironment, type AnySchema } from '@batonmq/config';
 import type { Defaults } from '@batonmq/config/internals';
 import { codeOf, nodeHost, silentLog, startAll, textOf, type Host, type Lifecycle } from '@batonmq/host';
-import { checkClientTls, nodeWatchdog, type PassedSockets } from '@batonmq/host/internals';
+import { checkClientTls, ignoreClosedPipes, nodeWatchdog, type PassedSockets } from '@batonmq/host/internals';
 import { surviveHangup } from './hangup';
 import { keepHeapHeadroom } from './heap-headroom';
 import { supervise, type SupervisedProgram } from './supervisor/supervise';
@@ -77,6 +77,7 @@ const STOP_LIMIT_MS = 10_000;
  * process.exit(await launch(program));
  */
 export async function launch(program: Program, argv: readonly string[] = process.argv): Promise<number> {
+  ignoreClosedPipes();
   const outcome = readFlags(program.name, program.description, argv, program);
   if (outcome.kind === 'exit') return outcome.code;
   return run(program, outcome.flags);

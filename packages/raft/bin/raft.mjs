@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { nodeHost, silentLog } from '@batonmq/host';
+import { ignoreClosedPipes } from '@batonmq/host/internals';
 import raft from '../dist/index.js';
 
 const USAGE = `batonmq-raft inspect <directory>
@@ -38,6 +39,7 @@ const commands = {
 };
 const needed = { inspect: [1], restore: [2, 'group'], 'force-new-cluster': [1, 'id', 'address'] };
 
+ignoreClosedPipes();
 try {
   const { values, positionals } = parseArgs({
     allowPositionals: true,

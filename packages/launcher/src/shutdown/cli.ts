@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import { ignoreClosedPipes } from '@batonmq/host/internals';
 import { Command, Option } from 'commander';
 import { version } from '../version';
 import { shutDown } from './shutdown';
@@ -20,4 +21,5 @@ const command = new Command('mqshutdown')
     process.exitCode = await shutDown(`mq${program.toLowerCase()}`, options, (line) => console.log(line));
   });
 
+ignoreClosedPipes();
 void command.parseAsync();

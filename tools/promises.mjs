@@ -59,18 +59,10 @@ export function testsByName() {
   return found;
 }
 
-const cell = (text) =>
-  text
-    .replaceAll('|', '\\|')
-    .replaceAll('`', "'")
-    .replace(/\$\{[^}]*\}/g, '…');
 const testsCell = (tests = []) =>
   tests.length === 0
     ? '**none yet**'
-    : tests
-        .slice(0, 3)
-        .map(({ file, title }) => `[${file.split('/').at(-1)}](../${file}): ${cell(title)}`)
-        .join('<br>') + (tests.length > 3 ? `<br>and ${tests.length - 3} more` : '');
+    : [...new Set(tests.map(({ file }) => `[${file.split('/').at(-1)}](../${file})`))].join(', ');
 
 /** @returns the page and the guarantees that have no test */
 export async function promisesPage() {

@@ -143,10 +143,14 @@ it(
     }
     expect(wrong).toEqual([]);
 
-    const rows = codes
-      .map(([name, code]) => ({ name, code, row: cells.get(code) ?? [] }))
-      .filter(({ row }) => row.some((cell) => cell !== ''))
-      .map(({ name, code, row }) => `| ${code} | ${name} | ${row.join(' | ')} |`);
+    const namesByRow = new Map<string, string[]>();
+    for (const [name, code] of codes) {
+      const row = cells.get(code) ?? [];
+      if (row.every((cell) => cell === '')) continue;
+      const text = row.join(' | ');
+      namesByRow.set(text, [...(namesByRow.get(text) ?? []), name]);
+    }
+    const rows = [...namesByRow].map(([text, names]) => `| ${text} | ${names.join(', ')} |`);
     const page = `<!-- Generated: REWRITE=1 npx jest security/request-permissions in e2e -->
 
 # Required permissions by service
@@ -155,8 +159,8 @@ With \`authenticationEnabled\` and \`authorizationEnabled\`. Every request needs
 service does not handle the request. See [the permission definitions](access-control.md#what-each-request-needs).
 
 <!-- prettier-ignore-start -->
-| code | request | ${services.map(([service]) => service).join(' | ')} |
-|${' --- |'.repeat(2 + services.length)}
+| ${services.map(([service]) => service).join(' | ')} | requests |
+|${' --- |'.repeat(1 + services.length)}
 ${rows.join('\n')}
 <!-- prettier-ignore-end -->
 

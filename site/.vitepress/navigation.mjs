@@ -93,7 +93,6 @@ export const english = {
         durability: 'Durability',
         limits: 'Limits',
         compatibility: 'Compatibility',
-        clients: 'Tested client behaviour',
         benchmarks: 'Benchmarks',
         capacity: 'Capacity planning',
       }),
@@ -108,7 +107,6 @@ export const english = {
       }),
     },
     { text: 'Packages', collapsed: true, items: matching(/^packages\/(?!client\/)[^/]+\/index$/) },
-    { text: "RocketMQ's protocols", collapsed: true, items: matching(/^protocol\//) },
     { text: 'Design decisions', collapsed: true, items: matching(/^decisions\//) },
     {
       text: 'Project',
@@ -122,6 +120,7 @@ export const english = {
         changelog: 'Changelog',
       }),
     },
+    { text: "Developers' appendix: RocketMQ's protocols", collapsed: true, items: matching(/^protocol\//) },
   ]),
 };
 

@@ -53,14 +53,14 @@ it('denies each request to exactly the unauthorized users', async () => {
       typeof needs === 'string'
         ? { authenticated: 'a signature', super: 'a Super' }[needs]
         : needs.map(needText).join('; ');
-    rows.push(`| ${code} | ${name} | ${text} | ${found.join(' | ')} |`);
+    rows.push(`| ${code} | ${name} | ${text} |`);
   }
   await client.stop();
   await server.stop();
   expect(wrong).toEqual([]);
 
-  const head = '| code | request | needs | anonymous | wrong signature | user without | user with | Super |';
-  const table = `${START}<!-- prettier-ignore-start -->\n${head}\n|${' --- |'.repeat(8)}\n${rows.join('\n')}\n<!-- prettier-ignore-end -->\n`;
+  const head = '| code | request | needs |';
+  const table = `${START}<!-- prettier-ignore-start -->\n${head}\n|${' --- |'.repeat(3)}\n${rows.join('\n')}\n<!-- prettier-ignore-end -->\n`;
   const written = readFileSync(PATH, 'utf8');
   const current = `${written.slice(0, written.indexOf(START))}${table}`;
   if (process.env['REWRITE'] === '1') writeFileSync(PATH, current);

@@ -1,12 +1,19 @@
 import { type KeySpec } from './key-spec';
 import { type AnySchema } from './schema';
 
-/** Renders a schema as a Markdown table: key, default, type and unit, description. */
+/** Renders a schema as a Markdown table (key, default, type and unit, description), then its keys without effect by reason. */
 export function configTable({ keys }: AnySchema): string {
-  const rows = Object.entries(keys).map(
-    ([key, spec]) => `| ${key} | ${shownDefault(spec)} | ${kindOf(spec)} | ${meaning(spec)} |`,
-  );
-  return ['| key | default | kind | meaning |', '|---|---|---|---|', ...rows].join('\n');
+  const rows: string[] = [];
+  const withoutEffect = new Map<string, string[]>();
+  for (const [key, spec] of Object.entries(keys)) {
+    const { accepted, remedy, reason = '' } = spec;
+    if (accepted === undefined || remedy !== undefined)
+      rows.push(`| ${key} | ${shownDefault(spec)} | ${kindOf(spec)} | ${meaning(spec)} |`);
+    else withoutEffect.set(reason, [...(withoutEffect.get(reason) ?? []), key]);
+  }
+  const table = ['| key | default | kind | meaning |', '|---|---|---|---|', ...rows].join('\n');
+  const lists = [...withoutEffect].map(([reason, names]) => `*No effect* (${cell(reason)}): ${names.join(', ')}`);
+  return (rows.length === 0 ? lists : [table, ...lists]).join('\n\n');
 }
 
 function shownDefault(spec: KeySpec<unknown>): string {
@@ -19,9 +26,8 @@ function kindOf({ kind, unit }: KeySpec<unknown>): string {
   return cell(unit === undefined ? kind : `${kind}, ${unit}`);
 }
 
-function meaning({ doc, accepted, reason, remedy }: KeySpec<unknown>): string {
-  if (remedy !== undefined) return cell(`${doc}. *Only the default:* ${remedy}`);
-  return cell(accepted === undefined ? doc : `${doc}. *No effect:* ${reason ?? ''}`);
+function meaning({ doc, remedy }: KeySpec<unknown>): string {
+  return cell(remedy === undefined ? doc : `${doc}. *Only the default:* ${remedy}`);
 }
 
 function cell(text: string): string {

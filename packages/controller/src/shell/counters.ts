@@ -35,7 +35,7 @@ export class ControllerCounters {
   readonly requests = new Map<string, Record<RequestStatus, number>>();
   /** request_latency, by request_type. */
   readonly latencies = new Map<string, LatencyHistogram>();
-  /** election_total, by replica group. Entries of removed sets are kept. */
+  /** election_total, by replica group. Entries of removed groups are kept. */
   readonly elections = new Map<string, Record<ElectionResult, number>>();
 
   /** Counts a request by type and status. Only successful requests are added to the latency histogram. */

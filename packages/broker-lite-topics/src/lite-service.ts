@@ -22,6 +22,24 @@ interface Leadership {
   readonly lag: LagMeter;
 }
 
+export type Core = Pick<
+  BrokerCore,
+  | 'host'
+  | 'store'
+  | 'topics'
+  | 'groups'
+  | 'offsets'
+  | 'tenants'
+  | 'remoting'
+  | 'acks'
+  | 'traffic'
+  | 'requests'
+  | 'putHooks'
+  | 'queues'
+  | 'state'
+  | 'metrics'
+>;
+
 /** Connects the parts of the capability with each other, and with the broker's events. */
 export class LiteService implements LifecycleHooks {
   readonly catalog: Catalog;
@@ -33,7 +51,7 @@ export class LiteService implements LifecycleHooks {
   private startedMs = 0;
 
   constructor(
-    readonly core: BrokerCore,
+    readonly core: Core,
     readonly settings: LiteSettings,
   ) {
     const { store, topics, groups } = core;

@@ -1,4 +1,4 @@
-import { capability } from '@batonmq/broker';
+import { standardCapability } from '@batonmq/broker/internals';
 import { Requests } from '@batonmq/protocol';
 import {
   decodeRequest,
@@ -7,7 +7,7 @@ import {
   type RequestType,
   type TypedHandler,
 } from '@batonmq/remoting';
-import { LiteService } from './lite-service';
+import { LiteService, type Core } from './lite-service';
 import { liteMetrics } from './metrics';
 import { AckRequests } from './requests/ack-requests';
 import { adminRequests, routeAdminRequests } from './requests/admin-requests';
@@ -29,7 +29,7 @@ const declaration = { keys, requests: [Requests.PopLiteMessage, Requests.LiteSub
  * @example
  * const broker = new Broker(host, config, [liteTopics]);
  */
-export const liteTopics = capability(declaration, (core, settings) => {
+export const liteTopics = standardCapability(declaration, (core: Core, settings) => {
   const service = new LiteService(core, settings);
   const pops = new PopRequests(service);
   const acks = new AckRequests(service);

@@ -1,5 +1,4 @@
-import { capability } from '@batonmq/broker';
-import { ensureTopic, readThrough, type BrokerCore } from '@batonmq/broker/internals';
+import { ensureTopic, readThrough, standardCapability, type BrokerCore } from '@batonmq/broker/internals';
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { NameServers, Routes } from '@batonmq/cluster-client';
 import { readableQueues } from '@batonmq/cluster-client/internals';
@@ -63,6 +62,37 @@ const declaration = {
   requires: ['timers'],
 };
 
+type Core = Pick<
+  BrokerCore,
+  | 'host'
+  | 'config'
+  | 'store'
+  | 'role'
+  | 'metadata'
+  | 'metadataLog'
+  | 'topics'
+  | 'groups'
+  | 'offsets'
+  | 'offsetChanges'
+  | 'tenants'
+  | 'remoting'
+  | 'acks'
+  | 'traffic'
+  | 'clients'
+  | 'requests'
+  | 'oldestPendingTimer'
+  | 'timersPendingFrom'
+  | 'putHooks'
+  | 'metadataSync'
+  | 'queues'
+  | 'state'
+  | 'filters'
+  | 'metrics'
+  | 'runtimeInfo'
+  | 'file'
+  | 'sealedFile'
+>;
+
 /**
  * Adds pop consumption (broker.md 14) and server-side queue assignment (9.2). A popped message stays invisible to its
  * group and is redelivered unless it is acked in time. Requires the `timers` capability.
@@ -70,7 +100,7 @@ const declaration = {
  * @example
  * const broker = new Broker(host, config, [timers, pop]);
  */
-export const pop = capability(declaration, (core, settings) => {
+export const pop = standardCapability(declaration, (core: Core, settings) => {
   const deps = partsOf(core);
   const service = new PopService(deps, () => settings);
   const { pops, acks, notifications, reviveTopic } = service;
@@ -122,7 +152,7 @@ export const pop = capability(declaration, (core, settings) => {
   };
 });
 
-function partsOf(core: BrokerCore): PopDeps {
+function partsOf(core: Core): PopDeps {
   const { host, store, queues, role, topics, groups, offsets, acks, putHooks, filters, traffic, tenants } = core;
   return {
     ...{ host, store, queues, role, topics, groups, offsets, traffic, tenants },
@@ -169,7 +199,7 @@ function partsOf(core: BrokerCore): PopDeps {
   };
 }
 
-function clientsOf({ clients }: BrokerCore, group: string): string[] | undefined {
+function clientsOf({ clients }: Core, group: string): string[] | undefined {
   const connections = clients.consumerGroup(group)?.connections.values();
   return connections === undefined ? undefined : [...connections].map(({ clientId }) => clientId);
 }

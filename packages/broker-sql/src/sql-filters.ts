@@ -15,8 +15,8 @@ const keys = part(brokerConfig, 'sqlFilters', ['enablePropertyFilter']);
  * @example
  * const broker = new Broker(host, { ...config, enablePropertyFilter: true }, [sqlFilters]);
  */
-export const sqlFilters = capability(keys, (core, settings) => {
-  core.filters.add('SQL92', (expression) => {
+export const sqlFilters = capability(keys, ({ filters }, settings) => {
+  filters.add('SQL92', (expression) => {
     if (!settings.enablePropertyFilter) {
       const remark = 'the broker does not support consumer to filter message by SQL92 (enablePropertyFilter is false)';
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, remark);

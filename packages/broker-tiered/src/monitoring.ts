@@ -14,7 +14,10 @@ interface Monitored {
 }
 
 /** Adds the metrics of tiered storage, and its entries of `mqadmin brokerStatus`. */
-export function monitor(core: BrokerCore, { bucket, catalog, cache, health }: Monitored): void {
+export function monitor(
+  core: Pick<BrokerCore, 'host' | 'store' | 'metrics' | 'runtimeInfo'>,
+  { bucket, catalog, cache, health }: Monitored,
+): void {
   const { host, store } = core;
   const behindBytes = (): number => {
     const next = nextUpload(core, catalog);

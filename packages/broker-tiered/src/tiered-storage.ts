@@ -1,5 +1,5 @@
-import { BrokerError, capability, type Capability, type LifecycleHooks } from '@batonmq/broker';
-import type { BrokerCore } from '@batonmq/broker/internals';
+import { BrokerError, type Capability, type LifecycleHooks } from '@batonmq/broker';
+import { standardCapability, type BrokerCore } from '@batonmq/broker/internals';
 import { ExpiryClock } from '@batonmq/broker-store/internals';
 import type { Cancel } from '@batonmq/host';
 import { Bucket } from './bucket';
@@ -20,6 +20,11 @@ import { Uploader } from './upload/uploader';
 const PROBE_MS = 30_000;
 const MIN_SECRET_LENGTH = 16;
 
+type Core = Pick<
+  BrokerCore,
+  'host' | 'config' | 'store' | 'metadata' | 'metadataLog' | 'topics' | 'offsets' | 'queues' | 'metrics' | 'runtimeInfo'
+>;
+
 /**
  * Creates the capability that keeps the commit log in an object store beyond its local retention
  * (docs/tiered-storage.md). It registers nothing unless `tieredStorageLevel` enables it.
@@ -28,14 +33,14 @@ const MIN_SECRET_LENGTH = 16;
  * const broker = new Broker(host, config, [...capabilities, tieredStorage(openS3)]);
  */
 export const tieredStorage = (openObjectStore: OpenObjectStore): Capability =>
-  capability(tieredKeys, (core, settings) => {
+  standardCapability(tieredKeys, (core: Core, settings) => {
     if (settings.tieredStorageLevel !== 'DISABLE') return enable(core, settings, openObjectStore);
     if (settings.objectStoreBucket !== undefined)
       core.host.log.warn({}, 'objectStoreBucket has no effect without tieredStorageLevel=NOT_IN_DISK');
     return {};
   });
 
-function enable(core: BrokerCore, settings: TieredSettings, openObjectStore: OpenObjectStore): LifecycleHooks {
+function enable(core: Core, settings: TieredSettings, openObjectStore: OpenObjectStore): LifecycleHooks {
   const { host, config } = core;
   validate(config, settings);
   const catalog = new Catalog(core);

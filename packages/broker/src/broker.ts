@@ -19,7 +19,10 @@ import { requireAccessControl } from './core/require-access-control';
  * await broker.start();
  */
 export class Broker implements Lifecycle {
-  /** Shared state and extension points, exposed for tests and embedding applications. */
+  /**
+   * Shared state and extension points, for BatonMQ's programs and tests.
+   * @internal
+   */
   readonly core: BrokerCore;
   private readonly listeners: ClientListeners;
   private readonly components: readonly Lifecycle[];

@@ -1,6 +1,7 @@
 import { brokerConfig, remotingServerConfig, type AnySchema, type ConfigSchema } from '@batonmq/config';
 import type { Scope } from '@batonmq/host';
 import { requestCatalog, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
+import { contextOf, type CapabilityContext } from './capability-context';
 import type { BrokerCore } from './core/core';
 import { BrokerError } from './errors';
 
@@ -31,9 +32,12 @@ export interface CapabilityDeclaration<Keys extends AnySchema = AnySchema> {
   readonly requires?: readonly string[];
 }
 
-/** An optional broker feature. */
+/** An optional broker feature. Create it with {@link capability}. */
 export interface Capability extends CapabilityDeclaration {
-  /** Registers request handlers, put hooks and replicated tables with the core. */
+  /**
+   * Registers request handlers, put hooks and replicated tables with the core.
+   * @internal
+   */
   build(core: BrokerCore): LifecycleHooks;
 }
 
@@ -42,13 +46,26 @@ export interface Capability extends CapabilityDeclaration {
  * @param declared its declaration, or only its keys
  * @param build receives a live view of the settings; read them on use, because they can change at runtime
  * @example
- * const audit = capability(part(brokerConfig, 'audit', []), (core) => {
- *   core.topics.reserve({ topicName: 'AUDIT', queues: 1 });
+ * const audit = capability(part(brokerConfig, 'audit', []), ({ topics }) => {
+ *   topics.reserve({ topicName: 'AUDIT', queues: 1 });
  * });
  */
 export function capability<T, Name extends string>(
   declared: CapabilityDeclaration<ConfigSchema<T, Name>> | ConfigSchema<T, Name>,
-  build: (core: BrokerCore, settings: Readonly<T>) => LifecycleHooks | void,
+  build: (context: CapabilityContext, settings: Readonly<T>) => LifecycleHooks | void,
+): Capability {
+  return standardCapability<T, Name, keyof CapabilityContext>(declared, (core, settings) =>
+    build(contextOf(core), settings),
+  );
+}
+
+/**
+ * Like {@link capability}, for RocketMQ's features that need more of the broker than the stable context. `build` names
+ * the components that it uses by the type of its parameter, `Pick<BrokerCore, ...>`; without that type it sees none.
+ */
+export function standardCapability<T, Name extends string, Used extends keyof BrokerCore = never>(
+  declared: CapabilityDeclaration<ConfigSchema<T, Name>> | ConfigSchema<T, Name>,
+  build: (core: Pick<BrokerCore, Used>, settings: Readonly<T>) => LifecycleHooks | void,
 ): Capability {
   const declaration = 'name' in declared ? { keys: declared } : declared;
   return {

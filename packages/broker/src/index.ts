@@ -7,6 +7,7 @@ export {
   type Capability,
   type LifecycleHooks,
 } from './capability';
+export type { CapabilityContext, CapabilityTable } from './capability-context';
 export type { BrokerSettings } from './core/core';
 export { type PutMessageHook } from './core/put-hooks';
 export type { StateHandle } from './state/derived-state';

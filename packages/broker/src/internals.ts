@@ -23,6 +23,7 @@ export { traceTopic } from './capabilities/trace-topic/trace-topic';
 export { EndTransaction } from './capabilities/transaction/end-transaction';
 export { TransactionLeader } from './capabilities/transaction/transaction-leader';
 export { transactions } from './capabilities/transaction/transactions';
+export { standardCapability } from './capability';
 export { NotLoaded, readThrough, resume, type Archive, type ArchivedQueue, type KeyQuery } from './core/archive';
 export { BrokerCore } from './core/core';
 export { LockJournal } from './core/locks/lock-journal';

@@ -1,4 +1,4 @@
-import { Broker, capability, type Capability } from '@batonmq/broker';
+import { Broker, capability, type Capability, type CapabilityContext } from '@batonmq/broker';
 import { brokerConfig, readConfig, remotingServerConfig, schema } from '@batonmq/config';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { defineRequest } from '@batonmq/protocol';
@@ -35,4 +35,13 @@ it('a request must be both declared and handled', () => {
   expect(() => codesWith([capability({ keys, requests: [Ping] }, () => {})])).toThrow(
     'declares PING but has no handler',
   );
+});
+
+it('a capability is handed its context, without the rest of the core', () => {
+  const build = jest.fn<void, [CapabilityContext]>();
+  const { core } = new Broker(nodeHost(silentLog), values, [capability(schema('probe', {}), build)]);
+  const [context] = build.mock.calls[0]!;
+  expect(context.topics).toBe(core.topics);
+  for (const name of ['tables', 'registration', 'acks', 'stop'])
+    expect([name in core, name in context]).toEqual([true, false]);
 });

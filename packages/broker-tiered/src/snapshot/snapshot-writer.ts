@@ -13,7 +13,7 @@ import { encodePart, encodeSnapshot, type GroupOffsets, type SnapshotPart } from
 const ITEMS_PER_STEP = 250;
 
 export interface SnapshotWriterDeps {
-  readonly core: BrokerCore;
+  readonly core: Pick<BrokerCore, 'host' | 'store' | 'metadata' | 'offsets'>;
   readonly settings: TieredSettings;
   readonly bucket: Bucket;
   readonly catalog: Catalog;

@@ -18,7 +18,7 @@ const MAX_RETRY_MS = 10_000;
 const HOUR_MS = 3_600_000;
 
 export interface UploaderDeps {
-  readonly core: BrokerCore;
+  readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'offsets' | 'metadata' | 'metadataLog'>;
   readonly settings: TieredSettings;
   readonly bucket: Bucket;
   readonly catalog: Catalog;

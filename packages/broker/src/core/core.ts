@@ -64,7 +64,8 @@ export type BrokerSettings = BrokerConfig &
 
 /**
  * The state that capabilities share (store, role, metadata tables, clients, replication) and the extension points that
- * they register with. A component belongs here if at least two capabilities need it.
+ * they register with. A component belongs here if at least two capabilities need it. Capabilities outside this project
+ * see only `CapabilityContext`.
  */
 export class BrokerCore implements Lifecycle {
   readonly host: Host;

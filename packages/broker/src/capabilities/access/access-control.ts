@@ -3,7 +3,8 @@ import { NodeAccess, readAclFiles, trustedAddresses } from '@batonmq/auth/intern
 import { brokerAddresses, brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
-import { capability } from '../../capability';
+import { standardCapability } from '../../capability';
+import type { BrokerCore } from '../../core/core';
 import { UserChanges, userChanges, userQueries } from './user-changes';
 import { UserTable } from './user-table';
 
@@ -29,11 +30,30 @@ const declaration = { keys, requests: [...userQueries, ...userChanges, Requests.
 const hasHad = (table: { get(name: string): unknown; deletedAt(name: string): unknown }, name: string): boolean =>
   (table.get(name) ?? table.deletedAt(name)) !== undefined;
 
+type Core = Pick<
+  BrokerCore,
+  | 'host'
+  | 'config'
+  | 'role'
+  | 'metadata'
+  | 'metadataLog'
+  | 'snapshots'
+  | 'topics'
+  | 'groups'
+  | 'tenants'
+  | 'remoting'
+  | 'group'
+  | 'registration'
+  | 'requests'
+  | 'publishers'
+  | 'catalog'
+>;
+
 /**
  * Adds users, ACLs and the interceptor that checks every request (broker.md 17). The user table is replicated through
  * the commit log: a change takes effect once the in-sync replicas have it.
  */
-export const accessControl = capability(declaration, (core, settings) => {
+export const accessControl = standardCapability(declaration, (core: Core, settings) => {
   const { host, requests, metadataLog, registration, group } = core;
   const path = settings.authConfigPath;
   const table = new UserTable(core);

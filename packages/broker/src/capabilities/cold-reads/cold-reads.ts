@@ -2,7 +2,8 @@ import { brokerConfig, part } from '@batonmq/config';
 import { Requests, pullRequests } from '@batonmq/protocol';
 import { variantOf } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type RequestInterceptor } from '@batonmq/remoting';
-import { capability } from '../../capability';
+import { standardCapability } from '../../capability';
+import type { BrokerCore } from '../../core/core';
 import { ColdReadLimiter } from './cold-read-limiter';
 
 const keys = part(brokerConfig, 'cold reads', [
@@ -30,13 +31,15 @@ const declaration = {
   ],
 };
 
+type Core = Pick<BrokerCore, 'host' | 'store' | 'requests' | 'queues'>;
+
 /**
  * Throttles reads of old messages from disk, so that they do not slow down other clients. With
  * `coldDataFlowControlEnable`, each group has a byte quota per five seconds, and further pulls wait for the next round.
  * Reads of recent messages are not throttled.
  * @source ColdDataCgCtrService, ColdDataPullRequestHoldService
  */
-export const coldReads = capability(declaration, (core, settings) => {
+export const coldReads = standardCapability(declaration, (core: Core, settings) => {
   const { host, requests, queues, store } = core;
   const meter = new ColdReadLimiter(() => settings);
   /** The group and queue pairs whose last read was cold. */

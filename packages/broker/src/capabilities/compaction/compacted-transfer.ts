@@ -51,13 +51,15 @@ export async function transferCompacted(
   marks.write(Object.fromEntries(remaining.map(([{ name }, offset]) => [name, offset])));
 }
 
+type Core = Pick<BrokerCore, 'role' | 'topics' | 'queues' | 'snapshots' | 'store' | 'admission'>;
+
 /**
  * Serves a replica's pull regardless of `perm`, `brokerPermission` and `readQueueNums`: pausing consumers must not keep
  * a new replica out of the SyncStateSet. A slave serves it too, for the repair of other replicas.
  * @returns undefined for any other request
  */
 export function serveCompacted(
-  { role, topics, queues, snapshots, store, admission }: BrokerCore,
+  { role, topics, queues, snapshots, store, admission }: Core,
   copier: QueueCopier,
   request: RemotingCommand,
 ): Response | undefined {

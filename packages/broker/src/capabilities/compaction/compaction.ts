@@ -1,7 +1,8 @@
 import { CompactedQueues } from './files/compacted-queues';
 import { brokerConfig, part, storePaths } from '@batonmq/config';
 import { ResponseCode } from '@batonmq/remoting';
-import { capability } from '../../capability';
+import { standardCapability } from '../../capability';
+import type { BrokerCore } from '../../core/core';
 import { SealedFile } from '../../core/metadata/sealed-file';
 import { Compactor } from './compactor';
 import { QueueCopier } from './queue-copier';
@@ -20,12 +21,32 @@ const keys = part(brokerConfig, 'compaction', [
 
 const COPY_MS = 1000;
 
+type Core = Pick<
+  BrokerCore,
+  | 'host'
+  | 'config'
+  | 'store'
+  | 'topics'
+  | 'replication'
+  | 'role'
+  | 'remoting'
+  | 'snapshots'
+  | 'requests'
+  | 'damagedQueues'
+  | 'putHooks'
+  | 'admission'
+  | 'queues'
+  | 'checkpointer'
+  | 'state'
+  | 'runtimeInfo'
+>;
+
 /**
  * Adds `cleanup.policy=COMPACTION`: the last message of each key is retained after the commit log has expired. Each
  * replica copies messages from its own log, and fetches older ones from the master.
  * @source CompactionStore
  */
-export const compaction = capability(keys, (core, settings) => {
+export const compaction = standardCapability(keys, (core: Core, settings) => {
   if (!settings.enableCompaction) return {};
   const { host, store, topics, queues, putHooks, checkpointer } = core;
   const { compaction: directory } = storePaths(core.config);

@@ -3,7 +3,8 @@ import { brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, writeJson } from '@batonmq/remoting';
 import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
-import { capability } from '../../capability';
+import { standardCapability } from '../../capability';
+import type { BrokerCore } from '../../core/core';
 import { delayHook } from './delay-hook';
 import { DelayJava } from './delay-java';
 import { DelayLeader, type DelayOffsets } from './delay-leader';
@@ -13,8 +14,10 @@ const declaration = {
   requests: [Requests.GetAllDelayOffset],
 };
 
+type Core = Pick<BrokerCore, 'host' | 'store' | 'topics' | 'requests' | 'putHooks' | 'state' | 'runtimeInfo' | 'file'>;
+
 /** Adds delay levels (`messageDelayLevel`), which also provide the backoff for consumer retries (broker.md 12.2). */
-export const delayLevels = capability(declaration, (core, settings) => {
+export const delayLevels = standardCapability(declaration, (core: Core, settings) => {
   const { store } = core;
   const levels = parseDelayLevels(settings.messageDelayLevel);
   const java = new DelayJava(core.host.clock, store, core.file('delayOffset.json'));

@@ -9,7 +9,8 @@ import {
   type Response,
 } from '@batonmq/remoting';
 import { PROTOCOL_LANGUAGE, commandOf } from '@batonmq/remoting/internals';
-import { capability } from '../../capability';
+import { standardCapability } from '../../capability';
+import type { BrokerCore } from '../../core/core';
 import { Forwarder, type Origin } from './forwarder';
 import { hopRule } from './hop-rule';
 import { Drain } from './drain';
@@ -40,12 +41,26 @@ const notMaster: Response = {
   header: ForwardingHeader.encode({ notMaster: true }),
 };
 
+type Core = Pick<
+  BrokerCore,
+  | 'host'
+  | 'config'
+  | 'role'
+  | 'slaveCommits'
+  | 'clients'
+  | 'remoting'
+  | 'group'
+  | 'registration'
+  | 'requests'
+  | 'catalog'
+>;
+
 /**
  * Keeps stale routes working (known loss `clients-wait-30s`). Clients refresh their routes every 30 s and use the
  * previous master until then. A broker that is not master forwards master-only requests, and holds them during an
  * election.
  */
-export const forwarding = capability(keys, (core, settings) => {
+export const forwarding = standardCapability(keys, (core: Core, settings) => {
   const { host, remoting, role, requests, clients, group } = core;
   const serves = (): boolean => group.canAccept() !== 'not-master';
   const watch = new RoleWatch(role, serves);

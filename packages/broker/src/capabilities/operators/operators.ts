@@ -1,6 +1,7 @@
 import { brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
-import { capability } from '../../capability';
+import { standardCapability } from '../../capability';
+import type { BrokerCore } from '../../core/core';
 import { clientCalls } from './client-calls';
 import { cleaning } from './cleaning';
 import { OffsetResets } from './offset-resets';
@@ -24,11 +25,28 @@ const declaration = {
   ],
 };
 
+type Core = Pick<
+  BrokerCore,
+  | 'host'
+  | 'config'
+  | 'store'
+  | 'role'
+  | 'topics'
+  | 'groups'
+  | 'offsets'
+  | 'offsetChanges'
+  | 'clients'
+  | 'traffic'
+  | 'rates'
+  | 'requests'
+  | 'queues'
+>;
+
 /**
  * Adds admin requests: offset resets, consumer diagnostics, producer and lag reports, and disk cleanup (broker.md 7.6,
  * 10, 11).
  */
-export const operators = capability(declaration, (core) => {
+export const operators = standardCapability(declaration, (core: Core) => {
   const resets = new OffsetResets(core);
   core.requests.handleMatching(resets.find);
   core.requests.handle(Requests.InvokeBrokerToResetOffset, resets.reset);

@@ -1,13 +1,18 @@
 import { brokerConfig, part } from '@batonmq/config';
 import { PROPERTY, SYS_FLAG, numberOf, propertyOf } from '@batonmq/message';
-import { capability } from '../../capability';
+import { standardCapability } from '../../capability';
+import type { BrokerCore } from '../../core/core';
+
+const keys = part(brokerConfig, 'priorities', []);
+
+type Core = Pick<BrokerCore, 'topics' | 'groups' | 'putHooks'>;
 
 /**
  * Adds priority topics (news-5.5.md 6): a message goes to the queue of its priority, regardless of the queue that the
  * producer chose, and pop reads the highest first. Unlike in RocketMQ, only topics with `message.type=PRIORITY` are
  * affected, because changing the queue would break ordered and static topics.
  */
-export const priorities = capability(part(brokerConfig, 'priorities', []), ({ topics, groups, putHooks }) => {
+export const priorities = standardCapability(keys, ({ topics, groups, putHooks }: Core) => {
   topics.attributes.allow('message.type', 'PRIORITY');
   groups.attributes.allow('priority.factor', { min: 0, max: 100 });
   putHooks.add({

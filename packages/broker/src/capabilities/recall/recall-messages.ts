@@ -1,6 +1,7 @@
 import { brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
-import { capability } from '../../capability';
+import { standardCapability } from '../../capability';
+import type { BrokerCore } from '../../core/core';
 import { Recall, recallHandleOf } from './recall';
 
 const keys = part(brokerConfig, 'recall', [
@@ -14,8 +15,10 @@ const keys = part(brokerConfig, 'recall', [
 
 const declaration = { keys, requests: [Requests.RecallMessage], requires: ['timers'] };
 
+type Core = Pick<BrokerCore, 'host' | 'role' | 'topics' | 'tenants' | 'internalProducer' | 'requests' | 'putHooks'>;
+
 /** Adds RECALL_MESSAGE, which cancels a timer message by the handle from its send response. Requires `timers`. */
-export const recall = capability(declaration, (core, settings) => {
+export const recall = standardCapability(declaration, (core: Core, settings) => {
   core.putHooks.annotate((placed) => {
     const recallHandle = recallHandleOf(placed, settings.brokerName, core.host.checksums);
     return recallHandle === undefined ? undefined : { recallHandle };

@@ -1,9 +1,14 @@
 import { brokerConfig, part } from '@batonmq/config';
-import { capability } from '../../capability';
+import { standardCapability } from '../../capability';
+import type { BrokerCore } from '../../core/core';
 import { ReplicaRepair } from './replica-repair';
 
+const keys = part(brokerConfig, 'repair', []);
+
+type Core = Pick<BrokerCore, 'host' | 'store' | 'role' | 'remoting' | 'replication'>;
+
 /** Repairs corrupt commit log ranges from other replicas. Without a controller, only a slave can, from its master. */
-export const repair = capability(part(brokerConfig, 'repair', []), ({ host, remoting, store, replication, role }) => {
+export const repair = standardCapability(keys, ({ host, remoting, store, replication, role }: Core) => {
   const peers = (end: number): Promise<string[]> =>
     replication?.replicasWith(end) ??
     Promise.resolve(role.isMaster || role.masterAddress === '' ? [] : [role.masterAddress]);

@@ -11,7 +11,8 @@ import {
 } from '@batonmq/remoting';
 import { entryBytes, type RequestHeader } from '@batonmq/remoting/internals';
 import { PROPERTY, SYS_FLAG, propertyOf, withProperty, withoutProperty } from '@batonmq/message';
-import { capability } from '../../capability';
+import { standardCapability } from '../../capability';
+import type { BrokerCore } from '../../core/core';
 import { bornHostOf } from '../../core/born-host';
 import { withUser } from './reply-address';
 import { ReplyDelivery } from './reply-delivery';
@@ -27,11 +28,26 @@ const keys = part(brokerConfig, 'replies', [
 
 const declaration = { keys, requests: [...replyRequests, Requests.PushReplyMessageToClient] };
 
+type Core = Pick<
+  BrokerCore,
+  | 'host'
+  | 'config'
+  | 'role'
+  | 'topics'
+  | 'tenants'
+  | 'clients'
+  | 'remoting'
+  | 'acks'
+  | 'internalProducer'
+  | 'requests'
+  | 'putHooks'
+>;
+
 /**
  * Adds request-reply messaging (broker.md 2.7): pushes a consumer's reply to the waiting producer.
  * @source ReplyMessageProcessor
  */
-export const replies = capability(declaration, (core, settings) => {
+export const replies = standardCapability(declaration, (core: Core, settings) => {
   const { host, clients, topics, requests, role, acks, internalProducer } = core;
   const hasTenants = core.config.authorizationEnabled || core.config.aclEnable;
   const replyTopic = `${settings.brokerClusterName}_REPLY_TOPIC`;

@@ -2,7 +2,8 @@ import { NameServers, Routes } from '@batonmq/cluster-client';
 import { brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
-import { capability } from '../../capability';
+import { standardCapability } from '../../capability';
+import type { BrokerCore } from '../../core/core';
 import { changeTopics, masterOnly } from '../../handlers/topic-requests';
 import { dropExpired } from './expired-items';
 import { LogicalQueues } from './logical-queues';
@@ -16,12 +17,33 @@ const CLEAN_MS = 300_000;
 
 const declaration = { keys, requests: [Requests.UpdateAndCreateStaticTopic] };
 
+type Core = Pick<
+  BrokerCore,
+  | 'host'
+  | 'store'
+  | 'role'
+  | 'metadata'
+  | 'metadataLog'
+  | 'topics'
+  | 'groups'
+  | 'offsets'
+  | 'offsetChanges'
+  | 'slaveCommits'
+  | 'remoting'
+  | 'config'
+  | 'snapshots'
+  | 'registration'
+  | 'requests'
+  | 'queues'
+  | 'sealedFile'
+>;
+
 /**
  * Adds static topics (broker.md 3.9): a fixed number of logical queues that keep their offsets when they migrate
  * between brokers. A queue's leader serves all requests and reads older ranges from the previous brokers.
  * @source TopicQueueMappingManager
  */
-export const staticTopics = capability(declaration, (core, settings) => {
+export const staticTopics = standardCapability(declaration, (core: Core, settings) => {
   const { host, requests, topics, role, remoting } = core;
   const { brokerName } = settings;
   const table = new MappingTable(core, brokerName);

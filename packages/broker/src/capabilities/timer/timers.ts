@@ -3,7 +3,8 @@ import { numberOf, propertyOf } from '@batonmq/message';
 import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
-import { capability } from '../../capability';
+import { standardCapability } from '../../capability';
+import type { BrokerCore } from '../../core/core';
 import { TIMED_BY } from '../../core/timed-properties';
 import { wheelShape } from './files/slot-assignment';
 import { encodeTimerCheckpoint } from './files/timer-checkpoint';
@@ -30,8 +31,25 @@ const keys = part(brokerConfig, 'timers', [
 
 const declaration = { keys, requests: [Requests.GetTimerCheckPoint, Requests.GetTimerMetrics] };
 
+type Core = Pick<
+  BrokerCore,
+  | 'host'
+  | 'config'
+  | 'store'
+  | 'role'
+  | 'topics'
+  | 'requests'
+  | 'oldestPendingTimer'
+  | 'timersPendingFrom'
+  | 'putHooks'
+  | 'state'
+  | 'metrics'
+  | 'runtimeInfo'
+  | 'file'
+>;
+
 /** Adds timer messages, delivered at an arbitrary time (broker.md 12.3). Rejects them if `timerWheelEnable=false`. */
-export const timers = capability(declaration, (core, settings) => {
+export const timers = standardCapability(declaration, (core: Core, settings) => {
   const { host, store, role, topics, putHooks, requests } = core;
   if (!settings.timerWheelEnable) {
     putHooks.add({

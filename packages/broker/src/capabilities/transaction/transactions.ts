@@ -1,7 +1,8 @@
 import { brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { TRANS_CHECK_MAX_TIME_TOPIC, HALF_TOPIC, OP_TOPIC } from '@batonmq/message/internals';
-import { capability } from '../../capability';
+import { standardCapability } from '../../capability';
+import type { BrokerCore } from '../../core/core';
 import { EndTransaction } from './end-transaction';
 import { HalfMessages } from './half-messages';
 import { resumeCheck } from './resume-check';
@@ -21,8 +22,27 @@ const keys = part(brokerConfig, 'transactions', [
 
 const declaration = { keys, requests: [Requests.EndTransaction, Requests.ResumeCheckHalfMessage] };
 
+type Core = Pick<
+  BrokerCore,
+  | 'host'
+  | 'store'
+  | 'role'
+  | 'topics'
+  | 'offsets'
+  | 'tenants'
+  | 'clients'
+  | 'acks'
+  | 'internalProducer'
+  | 'requests'
+  | 'publishers'
+  | 'putHooks'
+  | 'queues'
+  | 'state'
+  | 'metrics'
+>;
+
 /** Adds transactional messages, which are delivered only after the producer commits them (broker.md 13). */
-export const transactions = capability(declaration, (core, settings) => {
+export const transactions = standardCapability(declaration, (core: Core, settings) => {
   const service = new TransactionService(core);
   const counts = new TransactionCounts();
   if (settings.enableTransactionMetrics) core.metrics.add(...transactionMetrics(service, counts));

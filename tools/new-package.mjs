@@ -93,3 +93,4 @@ export const ${name} = capability(keys, ({ host }) => ({
 }
 write('README.md', `# @batonmq/${folder}\n`);
 write('LICENSE', readFileSync('LICENSE', 'utf8'));
+console.log('Run `npm install`, and `npm run api` to record the API of the package.');

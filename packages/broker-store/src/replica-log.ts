@@ -44,6 +44,7 @@ export class ReplicaLog {
   private readonly appendCheck: AppendCheck;
   private readonly reads: VerifiedReads;
 
+  /** @internal */
   constructor(
     private readonly deps: StoreComponents,
     private readonly hooks: ReplicaLogHooks,

@@ -6,7 +6,10 @@ import type { StoreServices } from './store/store-services';
 
 /** The methods of `MessageStore` that read messages and the bounds of queues. */
 export class StoreReader {
-  protected constructor(protected readonly services: StoreServices) {}
+  protected constructor(
+    /** @internal */
+    protected readonly services: StoreServices,
+  ) {}
 
   /**
    * Reads visible messages of a queue for a consumer, starting at queue offset `offset`. The `maxTransfer*` options also limit the

@@ -78,7 +78,10 @@ export class Proxy implements Lifecycle {
     return this.messaging.notReady();
   }
 
-  /** The use of `maxClientStateBytes`. */
+  /**
+   * The use of `maxClientStateBytes`.
+   * @internal
+   */
   get memory(): Messaging['memory'] {
     return this.messaging.memory;
   }

@@ -1,0 +1,105 @@
+// Compares each package's public API with its api.txt: node tools/api-report.mjs [--write] [package directories...]
+// Reads the build output. The reports are API Extractor's; they are not Markdown files, because they are no documentation.
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { CompilerState, Extractor, ExtractorConfig, ExtractorLogLevel } from '@microsoft/api-extractor';
+
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { write: { type: 'boolean' } } });
+const directories = positionals.length > 0 ? positionals : readdirSync('packages').map((name) => `packages/${name}`);
+const compilerOptions = { module: 'nodenext', lib: ['es2023'], strict: true, skipLibCheck: true };
+const scratch = mkdtempSync(join(tmpdir(), 'batonmq-api-'));
+process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
+
+/** Returns API Extractor's configuration for each entry point of a package, except `internals`. */
+function entriesOf(directory) {
+  const manifest = resolve(directory, 'package.json');
+  const { name, exports } = JSON.parse(readFileSync(manifest, 'utf8'));
+  const silent = { default: { logLevel: ExtractorLogLevel.None } };
+  return Object.entries(exports)
+    .filter(([path, { types }]) => types !== undefined && path !== './internals')
+    .map(([path, { types }]) => ({
+      specifier: name + path.slice(1),
+      config: ExtractorConfig.prepare({
+        configObjectFullPath: undefined,
+        packageJsonFullPath: manifest,
+        configObject: {
+          projectFolder: resolve(directory),
+          mainEntryPointFilePath: resolve(directory, types),
+          newlineKind: 'lf',
+          compiler: { overrideTsconfig: { compilerOptions }, skipLibCheck: true },
+          apiReport: {
+            enabled: true,
+            reportFileName: 'report',
+            reportVariants: ['public'],
+            reportFolder: scratch,
+            reportTempFolder: join(scratch, 'new'),
+            // Types that are reachable but not exported, such as that of `admin.topics`, are part of the API too.
+            includeForgottenExports: true,
+          },
+          messages: { extractorMessageReporting: silent, tsdocMessageReporting: silent },
+        },
+      }),
+    }));
+}
+
+const packages = directories.map((directory) => ({ directory, entries: entriesOf(directory) }));
+const configs = packages.flatMap(({ entries }) => entries.map(({ config }) => config));
+// One program for all packages is much faster than one for each.
+const compilerState = CompilerState.create(configs[0], {
+  additionalEntryPoints: configs.map(({ mainEntryPointFilePath }) => mainEntryPointFilePath),
+});
+
+const DECLARATION = /^(?=(?:import|export|declare|abstract|class|interface|type|const|function) )/m;
+const nameOf = (block) =>
+  block.match(block.startsWith('import ') ? /(\w+)(?: \})? from / : /^(?:declare |abstract )?\w+ (\w+)/)?.[1];
+
+/**
+ * Keeps the exports and what they refer to. API Extractor also lists what is referred to only by `@internal` members, or
+ * by the constructors of classes that are not exported: most of the store and of the broker.
+ */
+function reachableIn(declarations) {
+  const isHiddenClass = (block) => /^class /.test(block) && !declarations.includes(`export { ${nameOf(block)} `);
+  const blocks = declarations
+    .split(DECLARATION)
+    .map((block) => (isHiddenClass(block) ? block.replace(/^ +(protected )?constructor\([^]*?\);\n/m, '') : block));
+  // `export * as Name` is reported as `declare namespace Name`.
+  const kept = new Set(blocks.filter((block) => /^(export|declare namespace) /.test(block)));
+  for (const block of kept) {
+    // Not the names of members and parameters.
+    const words = new Set(block.match(/\b\w+\b(?!\??[:(])/g));
+    if (!block.startsWith('import ')) for (const other of blocks) if (words.has(nameOf(other))) kept.add(other);
+  }
+  return blocks.filter((block) => kept.has(block)).join('');
+}
+
+function reportOf({ specifier, config }) {
+  const { succeeded } = Extractor.invoke(config, {
+    compilerState,
+    localBuild: true,
+    messageCallback: (message) => (message.handled = message.logLevel !== ExtractorLogLevel.Error),
+  });
+  if (!succeeded) throw new Error(`API Extractor failed for ${specifier}; see its errors above`);
+  const markdown = readFileSync(join(scratch, 'new/report.public.api.md'), 'utf8');
+  const declarations = markdown
+    .slice(markdown.indexOf('```ts') + '```ts'.length, markdown.lastIndexOf('```'))
+    // Without these notes, a change of comments alone does not change the report.
+    .replace(/^ *\/\/ (@public|\(undocumented\)|\(No @packageDocumentation).*\n/gm, '');
+  return `// The public API of ${specifier}. Written by \`npm run api\`.\n\n${reachableIn(declarations).trim()}\n`;
+}
+
+for (const { directory, entries } of packages) {
+  const file = join(directory, 'api.txt');
+  const report = entries.map(reportOf).join('\n');
+  if (existsSync(file) && readFileSync(file, 'utf8').replaceAll('\r\n', '\n') === report) continue;
+  if (values.write) {
+    writeFileSync(file, report);
+    continue;
+  }
+  writeFileSync(join(scratch, 'api.txt'), report);
+  spawnSync('git', ['--no-pager', 'diff', '--no-index', file, join(scratch, 'api.txt')], { stdio: 'inherit' });
+  console.error(`${file} does not match the package's API. If the change is intended, run: npm run api`);
+  process.exitCode = 1;
+}

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { it } from 'node:test';
+import { fileURLToPath } from 'node:url';
+
+const TOOL = fileURLToPath(new URL('api-report.mjs', import.meta.url));
+const PUBLIC = `interface Receipt { id: string }
+/** Sends. */
+export declare function send(): Receipt;
+interface Core { size: number }
+/** @internal */
+export declare const core: Core;
+export * as Codes from './codes';`;
+
+it('fails for a changed public API, but not for changed comments or internals', (t) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'api-report-'));
+  t.after(() => rmSync(cwd, { recursive: true, force: true }));
+  const changes = {
+    comment: ['index', PUBLIC.replace('/** Sends. */', '')],
+    internals: ['internals', 'export declare const more: number;'],
+    marked: ['index', PUBLIC.replace('size: number', 'size: string')],
+    added: ['index', `${PUBLIC}\nexport declare const more: number;`],
+    namespace: ['codes', 'export declare const OK: 1;'],
+    reachable: ['index', PUBLIC.replace('id: string', 'id: number')],
+  };
+  const names = Object.keys(changes);
+  const run = (...flags) => spawnSync(process.execPath, [TOOL, ...flags, ...names], { cwd, encoding: 'utf8' });
+  for (const name of names) {
+    const exports = { '.': { types: './index.d.ts' }, './internals': { types: './internals.d.ts' } };
+    mkdirSync(join(cwd, name));
+    writeFileSync(join(cwd, name, 'package.json'), JSON.stringify({ name, version: '1.0.0', exports }));
+    writeFileSync(join(cwd, name, 'index.d.ts'), PUBLIC);
+    writeFileSync(join(cwd, name, 'codes.d.ts'), 'export declare const OK: 0;');
+    writeFileSync(join(cwd, name, 'internals.d.ts'), 'export {};');
+  }
+  assert.equal(run('--write').status, 0);
+
+  for (const [name, [entry, text]] of Object.entries(changes)) writeFileSync(join(cwd, name, `${entry}.d.ts`), text);
+  const { status, stderr } = run();
+  assert.deepEqual(
+    [status, stderr.match(/^\w+(?=.api\.txt .* npm run api$)/gm)],
+    [1, ['added', 'namespace', 'reachable']],
+  );
+});

@@ -36,6 +36,7 @@ export type Core = Pick<
   | 'requests'
   | 'putHooks'
   | 'queues'
+  | 'limits'
   | 'state'
   | 'metrics'
 >;

@@ -85,6 +85,7 @@ type Core = Pick<
   | 'putHooks'
   | 'metadataSync'
   | 'queues'
+  | 'limits'
   | 'state'
   | 'filters'
   | 'metrics'

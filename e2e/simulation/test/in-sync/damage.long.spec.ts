@@ -198,7 +198,10 @@ it('a former master whose disk brings back the tail that it truncated rejoins', 
   onDisk(master, (files) => files.replace(FIRST_SEGMENT, older));
   master.start();
   await group.inSync(3);
-  expect(master.service!.store.log.read(0, end)).toEqual(group.store.log.read(0, end));
+  const [rejoined, current] = [master, group.master].map((node) =>
+    node.service!.core.host.files.readAll(FIRST_SEGMENT),
+  );
+  expect(rejoined!.subarray(0, end)).toEqual(current!.subarray(0, end));
 });
 
 describe('a replica stays out of the SyncStateSet, untruncated,', () => {

@@ -26,7 +26,7 @@ export class MasterState {
   private readonly inheritedEnd: number;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'groups' | 'offsets' | 'acks'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'groups' | 'offsets' | 'acks' | 'limits'>,
     private readonly settings: LiteSettings,
     readonly catalog: Catalog,
     deletions: DeletionLog,

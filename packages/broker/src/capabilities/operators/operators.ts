@@ -40,6 +40,7 @@ type Core = Pick<
   | 'rates'
   | 'requests'
   | 'queues'
+  | 'limits'
 >;
 
 /**

@@ -21,7 +21,7 @@ export class MappingTable {
   private version: DataVersion = NO_VERSION;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'metadata' | 'metadataLog' | 'topics' | 'sealedFile'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'metadata' | 'metadataLog' | 'topics' | 'sealedFile' | 'tenants'>,
     private readonly brokerName: string,
   ) {
     const { host, metadata, topics } = core;

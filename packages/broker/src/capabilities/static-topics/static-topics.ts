@@ -35,6 +35,8 @@ type Core = Pick<
   | 'registration'
   | 'requests'
   | 'queues'
+  | 'limits'
+  | 'tenants'
   | 'sealedFile'
 >;
 

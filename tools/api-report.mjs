@@ -9,7 +9,6 @@ import { CompilerState, Extractor, ExtractorConfig, ExtractorLogLevel } from '@m
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { write: { type: 'boolean' } } });
 const directories = positionals.length > 0 ? positionals : readdirSync('packages').map((name) => `packages/${name}`);
-const REPORT = 'report';
 const compilerOptions = { module: 'nodenext', lib: ['es2023'], strict: true, skipLibCheck: true };
 const scratch = mkdtempSync(join(tmpdir(), 'batonmq-api-'));
 process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
@@ -33,7 +32,7 @@ function entriesOf(directory) {
           compiler: { overrideTsconfig: { compilerOptions }, skipLibCheck: true },
           apiReport: {
             enabled: true,
-            reportFileName: REPORT,
+            reportFileName: 'report',
             reportVariants: ['public'],
             reportFolder: scratch,
             reportTempFolder: join(scratch, 'new'),
@@ -83,7 +82,8 @@ function reportOf({ specifier, config }) {
     messageCallback: (message) => (message.handled = message.logLevel !== ExtractorLogLevel.Error),
   });
   if (!succeeded) throw new Error(`API Extractor failed for ${specifier}; see its errors above`);
-  const markdown = readFileSync(join(scratch, `new/${REPORT}.public.api.md`), 'utf8');
+  const [report] = readdirSync(join(scratch, 'new'));
+  const markdown = readFileSync(join(scratch, 'new', report), 'utf8');
   const declarations = markdown
     .slice(markdown.indexOf('```ts') + '```ts'.length, markdown.lastIndexOf('```'))
     // Without these notes, a change of comments alone does not change the report.

@@ -252,6 +252,11 @@ export default [
     rules: { 'no-restricted-syntax': ['error', rawHeaderFields] },
   },
   {
+    // They only carry jobs to a worker thread and back. Simulations run the same jobs on their own thread.
+    files: ['packages/broker-tiered/src/jobs/{job-thread,thread-runner}.ts'],
+    rules: { 'no-restricted-imports': 'off', 'no-restricted-syntax': ['error', rawHeaderFields] },
+  },
+  {
     files: ['packages/broker/src/**/*.ts'],
     // The entry points re-export the capabilities for the `capabilities` package.
     ignores: ['packages/broker/src/{index,internals}.ts', '**/*.spec.ts'],

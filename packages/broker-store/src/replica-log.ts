@@ -124,6 +124,25 @@ export class ReplicaLog {
   }
 
   /**
+   * Reads written bytes of one file without blocking, for a caller that verifies them elsewhere: with `RecordCheck`, and
+   * then with `matchesChecksum`.
+   * @returns a new buffer @throws HostError
+   * @internal
+   */
+  async readUnverified(offset: number, length: number): Promise<Buffer> {
+    const bytes = Buffer.allocUnsafeSlow(length);
+    return bytes.subarray(0, await this.commitLog.readAsync([bytes], offset));
+  }
+
+  /**
+   * Whether the CRC-32 of all bytes of the record at `offset` is the stored one, or none is stored.
+   * @internal
+   */
+  matchesChecksum(offset: number, crc: number): boolean {
+    return this.deps.checksums.allows(offset, crc);
+  }
+
+  /**
    * Validates replicated bytes and writes them immediately, without syncing. `offset` must be the log end unless the log
    * is empty.
    * @throws StoreError OFFSET_MISMATCH, INVALID_RECORD, STORE_FAILED; HostError

@@ -1,7 +1,10 @@
 import type { Host } from '@batonmq/host';
 import { TieredError, corruptObject } from './errors';
+import type { Chunk, ChunkInput } from './jobs/build-chunk';
+import { localRunner, type JobInput, type JobName, type JobOutput, type JobRunner } from './jobs/jobs';
+import { ThreadRunner } from './jobs/thread-runner';
 import type { TieredSettings } from './keys';
-import type { Extent, ObjectStore, OpenObjectStore } from './object-store';
+import type { Extent, OpenObjectStore } from './object-store';
 
 /** A replica group's folder in the object store. Every request has a time limit. Paths are relative to the folder. */
 export class Bucket {
@@ -9,7 +12,7 @@ export class Bucket {
   private readonly aborts = new Set<(error: Error) => void>();
   readonly folder: string;
   /** Undefined before `open` and after `close`. */
-  private store: ObjectStore | undefined;
+  private runner: JobRunner | undefined;
 
   constructor(
     private readonly host: Host,
@@ -20,29 +23,45 @@ export class Bucket {
   }
 
   async open(openObjectStore: OpenObjectStore): Promise<void> {
-    this.store = await openObjectStore(this.settings, this.host);
+    const { host, settings } = this;
+    const { source } = openObjectStore;
+    this.runner =
+      source === undefined
+        ? localRunner(host.checksums, await openObjectStore(settings, host))
+        : await ThreadRunner.start({ source, settings });
   }
 
-  /** Uploads an object, and resolves when it has been read back unchanged. @throws TieredError */
-  async putVerified(path: string, bytes: Buffer): Promise<void> {
-    await this.request(`PUT ${path}`, (store, signal) => store.put(this.folder + path, bytes, signal));
+  /** Takes ownership of `input.bytes`. @throws TieredError */
+  async buildChunk(input: ChunkInput): Promise<Chunk> {
+    if (this.runner === undefined) throw stopped();
+    return this.runner.run('buildChunk', input, new AbortController().signal);
+  }
+
+  /** Uploads an object, and resolves when it has been read back unchanged. Takes ownership of it. @throws TieredError */
+  async putVerified(path: string, object: Buffer): Promise<void> {
+    const key = this.folder + path;
+    const { bytes } = await this.request(`PUT ${path}`, 'put', { key, bytes: object });
     this.counts.uploadedBytes += bytes.length;
-    if ((await this.find(path))?.equals(bytes) === true) return;
+    const { isEqual, size } = await this.request(`GET ${path}`, 'matches', { key, bytes });
+    this.counts.downloadedBytes += size;
+    if (isEqual) return;
     throw new TieredError('TIERED_CORRUPT', `object ${this.folder}${path} did not read back as it was uploaded`, {
       hint: 'check the object store; the upload is repeated',
     });
   }
 
-  /** @throws TieredError, also if the object is missing */
-  async get(path: string, extent?: Extent): Promise<Buffer> {
-    const bytes = await this.find(path, extent);
-    if (bytes === undefined) throw corruptObject(this.folder + path, 'is missing');
+  /** Downloads whole frames, and verifies them. @throws TieredError, also if the object is missing */
+  async getFrames(path: string, extent?: Extent): Promise<Buffer> {
+    const key = this.folder + path;
+    const { bytes } = await this.request(`GET ${path}`, 'getFrames', { key, extent, path });
+    if (bytes === undefined) throw corruptObject(key, 'is missing');
+    this.counts.downloadedBytes += bytes.length;
     return bytes;
   }
 
   /** @returns undefined if the object is missing @throws TieredError */
   async find(path: string, extent?: Extent): Promise<Buffer | undefined> {
-    const bytes = await this.request(`GET ${path}`, (store, signal) => store.get(this.folder + path, extent, signal));
+    const { bytes } = await this.request(`GET ${path}`, 'get', { key: this.folder + path, extent });
     this.counts.downloadedBytes += bytes?.length ?? 0;
     return bytes;
   }
@@ -52,9 +71,7 @@ export class Bucket {
     const names: string[] = [];
     let page: string | undefined;
     do {
-      const listing = await this.request(`LIST ${folder}`, (store, signal) =>
-        store.list(this.folder + folder, page, signal),
-      );
+      const listing = await this.request(`LIST ${folder}`, 'list', { key: this.folder + folder, page });
       names.push(...listing.names);
       page = listing.next;
     } while (page !== undefined);
@@ -62,21 +79,25 @@ export class Bucket {
   }
 
   /** @throws TieredError */
-  delete(path: string): Promise<void> {
-    return this.request(`DELETE ${path}`, (store, signal) => store.delete(this.folder + path, signal));
+  async delete(path: string): Promise<void> {
+    await this.request(`DELETE ${path}`, 'delete', { key: this.folder + path });
   }
 
   /** Fails the requests in progress and all later ones. */
   close(): void {
     for (const abort of this.aborts) abort(stopped());
-    this.store?.close();
-    this.store = undefined;
+    this.runner?.close();
+    this.runner = undefined;
   }
 
-  private async request<T>(what: string, send: (store: ObjectStore, signal: AbortSignal) => Promise<T>): Promise<T> {
-    const { store } = this;
+  private async request<Name extends JobName>(
+    what: string,
+    job: Name,
+    input: JobInput<Name>,
+  ): Promise<JobOutput<Name>> {
+    const { runner } = this;
     const { objectStoreTimeout: timeoutMs } = this.settings;
-    if (store === undefined) throw stopped();
+    if (runner === undefined) throw stopped();
     const controller = new AbortController();
     let abort: (error: Error) => void = () => {};
     const aborted = new Promise<never>((_, reject) => (abort = reject));
@@ -86,7 +107,7 @@ export class Bucket {
     this.aborts.add(abort);
     this.counts.requests++;
     try {
-      return await Promise.race([send(store, controller.signal), aborted]);
+      return await Promise.race([runner.run(job, input, controller.signal), aborted]);
     } catch (error) {
       this.counts.failures++;
       controller.abort();

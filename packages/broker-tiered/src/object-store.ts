@@ -29,4 +29,11 @@ export interface ObjectStore {
 }
 
 /** Creates the client of an object store, without contacting it. Called only if tiered storage is enabled. */
-export type OpenObjectStore = (settings: TieredSettings, host: Host) => Promise<ObjectStore>;
+export interface OpenObjectStore {
+  (settings: TieredSettings, host: Host): Promise<ObjectStore>;
+  /**
+   * The file that exports this function, and its name there. If given, the client runs on a worker thread, together with
+   * the encoding and the checksums of objects.
+   */
+  readonly source?: readonly [path: string, name: string];
+}

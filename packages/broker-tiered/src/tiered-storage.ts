@@ -47,7 +47,7 @@ function enable(core: Core, settings: TieredSettings, openObjectStore: OpenObjec
   const health = new Health(host);
   const cache = new ReadCache(settings.tieredReadCacheSize);
   const bucket = new Bucket(host, settings, config);
-  const reader = new SegmentReader(host.checksums, bucket, cache);
+  const reader = new SegmentReader(bucket, cache);
   const finder = new RunFinder(catalog, reader);
   const expiryClock = new ExpiryClock(host.clock);
   // Not even a full disk overrides this hold: sends are rejected instead.

@@ -126,11 +126,13 @@ describe('uploads', () => {
     bucket.fault = 'down';
     await group.fill();
     const { log } = group.store;
-    const read = log.read.bind(log);
+    const [read, readUnverified] = [log.read.bind(log), log.readUnverified.bind(log)];
+    const corrupt = (bytes: Buffer) => Buffer.from(bytes.toString('latin1').replace('xxxx', 'xx?x'), 'latin1');
     log.read = (offset, maxBytes) => {
       const bytes = read(offset, maxBytes);
-      return bytes && Buffer.from(bytes.toString('latin1').replace('xxxx', 'xx?x'), 'latin1');
+      return bytes && corrupt(bytes);
     };
+    log.readUnverified = (offset, length) => readUnverified(offset, length).then(corrupt);
     bucket.fault = undefined;
     await cluster.world.run(15_000);
     expect(tiered.status()).toMatchObject({
@@ -139,6 +141,41 @@ describe('uploads', () => {
     });
     await switchMaster(cluster);
     await expectEachFileOnce(tiered);
+  });
+
+  it.each(['the tail cache', 'another replica'])(
+    "take a record from %s if it is damaged where RocketMQ's CRC does not reach",
+    async (source) => {
+      allowErrorLogs(/corrupt|no valid record/);
+      const { tiered, group, bucket, cluster } = await withOrders();
+      await group.send('Orders', 1, { colour: 'green' });
+      bucket.fault = 'down';
+      await group.fill();
+      const { master } = group;
+      if (source === 'another replica') {
+        await settle(cluster, master.stop());
+        master.start();
+        await group.inSync(2);
+      }
+      const path = `/store/commitlog/${'0'.repeat(20)}`;
+      const { files } = master.service!.core.host;
+      const file = files.open(path, 'write');
+      file.writeSync(Buffer.from('G'), 0, 1, files.readAll(path)!.indexOf('green'));
+      file.close();
+      if (group.master !== master) await switchMaster(cluster);
+      bucket.fault = undefined;
+      await tiered.uploaded();
+      const uploaded = Buffer.concat([...bucket.objects.values()]);
+      expect([uploaded.includes('green'), uploaded.includes('Green')]).toEqual([true, false]);
+    },
+  );
+
+  it('give a record that is larger than a chunk an object of its own', async () => {
+    const { tiered, group } = await withOrders({ tieredStoreGroupCommitSize: '1024' });
+    await group.send('Orders', 1, {}, { body: 'y'.repeat(6000) });
+    await group.expireLog();
+    await tiered.uploaded();
+    expect(bodies(await tiered.readAll('Orders'))).toEqual([...numbered(5), 'y'.repeat(6000)]);
   });
 });
 

@@ -67,6 +67,12 @@ export class RecordChecksums extends RecordCheck {
     return isKnown(this.slotAt(offset));
   }
 
+  /** Whether the record at `offset` can have this CRC-32: true also if its checksum is unknown. */
+  allows(offset: number, crc: number): boolean {
+    const slot = this.slotAt(offset);
+    return !isKnown(slot) || slot === slotOfCrc(crc);
+  }
+
   /** Stores the checksum of the valid record at `buffer[at]`, replacing any other. */
   set({ physicalOffset, size }: RecordHeader, buffer: Buffer, at: number): void {
     const page = this.pageOf(physicalOffset);
@@ -139,8 +145,7 @@ export class RecordChecksums extends RecordCheck {
   }
 
   private slotOf(buffer: Buffer, at: number, size: number): number {
-    const sum = this.crc(buffer, at, at + size) << 8;
-    return sum | checkByteOf(sum);
+    return slotOfCrc(this.crc(buffer, at, at + size));
   }
 
   private slotAt(offset: number): number {
@@ -217,6 +222,10 @@ export class RecordChecksums extends RecordCheck {
 
 function positionIn(page: Page, offset: number): number {
   return Math.floor((offset - page.from) / LOG_BYTES_PER_SLOT) * SLOT_BYTES;
+}
+
+function slotOfCrc(crc: number): number {
+  return (crc << 8) | checkByteOf(crc << 8);
 }
 
 function checkByteOf(slot: number): number {

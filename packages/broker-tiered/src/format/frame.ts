@@ -29,6 +29,10 @@ export function encodeFrame(checksums: Checksums, path: string, position: number
   return Buffer.concat([header, payload]);
 }
 
+/** The payload of the first frame, without copying or verifying it. */
+export const payloadOf = (frames: Buffer): Buffer =>
+  frames.subarray(FRAME_HEADER_BYTES, FRAME_HEADER_BYTES + frames.readUInt32BE(0));
+
 /**
  * @param bytes the content of the object from `position` on
  * @returns the payload of the first frame, without copying
@@ -37,7 +41,7 @@ export function encodeFrame(checksums: Checksums, path: string, position: number
 export function decodeFrame(checksums: Checksums, path: string, position: number, bytes: Buffer): Buffer {
   const end = bytes.length < FRAME_HEADER_BYTES ? Infinity : FRAME_HEADER_BYTES + bytes.readUInt32BE(0);
   if (end > bytes.length) throw corruptObject(path, `has an incomplete frame at byte ${position}`);
-  const payload = bytes.subarray(FRAME_HEADER_BYTES, end);
+  const payload = payloadOf(bytes);
   if (crcOf(checksums, path, position, payload) !== bytes.readUInt32BE(4))
     throw corruptObject(path, `fails its checksum at byte ${position}`);
   return payload;

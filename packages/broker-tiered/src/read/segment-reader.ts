@@ -1,9 +1,8 @@
-import type { Checksums } from '@batonmq/host';
 import type { Bucket } from '../bucket';
 import type { RemoteSegment } from '../catalog';
 import { corruptObject } from '../errors';
 import { Block } from '../format/block';
-import { FRAME_HEADER_BYTES, decodeFrame } from '../format/frame';
+import { FRAME_HEADER_BYTES, payloadOf } from '../format/frame';
 import { chunkName } from '../format/paths';
 import {
   blocksWithKey,
@@ -32,7 +31,6 @@ const chunkOf = ({ chunkStarts }: IndexHeader, logOffset: number): number =>
 /** Downloads, verifies and caches the parts of remote segments. Its promises reject with TieredError. */
 export class SegmentReader {
   constructor(
-    private readonly checksums: Checksums,
     private readonly bucket: Bucket,
     readonly cache: ReadCache,
   ) {}
@@ -90,11 +88,11 @@ export class SegmentReader {
     const path = segment.folder + chunkName(chunk);
     const bytes = (await this.header(segment)).chunkBytes[chunk] as number;
     return this.cache.load(path, bytes, async () => {
-      const object = await this.bucket.get(path);
+      const object = await this.bucket.getFrames(path);
       if (object.length !== bytes) throw corruptObject(path, `has ${object.length} bytes, expected ${bytes}`);
       const blocks: Block[] = [];
       for (let at = 0; at < bytes;) {
-        const payload = decodeFrame(this.checksums, path, at, object.subarray(at));
+        const payload = payloadOf(object.subarray(at));
         blocks.push(new Block(payload));
         at += FRAME_HEADER_BYTES + payload.length;
       }
@@ -109,6 +107,6 @@ export class SegmentReader {
   }
 
   private async frame(path: string, extent: Extent): Promise<Buffer> {
-    return decodeFrame(this.checksums, path, extent[0], await this.bucket.get(path, extent));
+    return payloadOf(await this.bucket.getFrames(path, extent));
   }
 }

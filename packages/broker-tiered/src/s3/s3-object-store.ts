@@ -29,7 +29,7 @@ export class S3ObjectStore implements ObjectStore {
       region: settings.objectStoreRegion,
       ...(endpoint !== undefined && { endpoint, forcePathStyle: settings.objectStorePathStyle }),
       ...(accessKeyId && secretAccessKey && { credentials: { accessKeyId, secretAccessKey } }),
-      // Every upload is read back and every frame has a CRC. More checksums would only block the event loop.
+      // Every upload is read back and every frame has a CRC. More checksums would only cost time.
       requestChecksumCalculation: 'WHEN_REQUIRED',
       responseChecksumValidation: 'WHEN_REQUIRED',
       expectContinueHeader: false,

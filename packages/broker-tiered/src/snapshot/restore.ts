@@ -83,7 +83,7 @@ async function restore(core: BrokerCore, bucket: Bucket, options: RestoreOptions
   const { host, store } = core;
   const { config } = options;
   const load: LoadSnapshot = async (path) =>
-    decodeSnapshot(host, path, await bucket.get(path), config.tieredSnapshotSecret);
+    decodeSnapshot(host, path, await bucket.getFrames(path), config.tieredSnapshotSecret);
   const point = await findRestorePoint(bucket, load, options.history);
   const { history, snapshot, segments, last } = point;
   const { fileSize, takenMs, logEnd } = snapshot.header;
@@ -110,12 +110,7 @@ async function restore(core: BrokerCore, bucket: Bucket, options: RestoreOptions
   await core.start();
   try {
     installTables(core, point);
-    await copyLog(
-      core,
-      new SegmentReader(host.checksums, bucket, new ReadCache(config.tieredReadCacheSize)),
-      local,
-      options,
-    );
+    await copyLog(core, new SegmentReader(bucket, new ReadCache(config.tieredReadCacheSize)), local, options);
     await store.restoreQueueEnds(snapshot.queueEnds);
     for (const [topic, group, queues] of restoredOffsets(snapshot.offsets, covered?.offsets ?? []))
       for (const [queueId, offset] of queues) core.offsets.commit(topic, group, queueId, offset);

@@ -2,7 +2,7 @@ import type { MetadataChange } from '@batonmq/broker';
 import type { QueueEnd } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
 import { TieredError } from '../errors';
-import { decodeFrame, encodeFrame } from '../format/frame';
+import { payloadOf, encodeFrame } from '../format/frame';
 
 const [PLAIN, ENCRYPTED] = [1, 2];
 const NONCE_BYTES = 12;
@@ -43,9 +43,9 @@ export function encodeSnapshot(host: SnapshotHost, path: string, lines: Buffer[]
   return frame([Buffer.of(ENCRYPTED), nonce, host.cipher.encrypt(keyOf(host, secret), nonce, Buffer.concat(lines))]);
 }
 
-/** @throws TieredError TIERED_CORRUPT, TIERED_RESTORE */
+/** @param object a verified frame @throws TieredError TIERED_RESTORE */
 export function decodeSnapshot(host: SnapshotHost, path: string, object: Buffer, secret: string | undefined): Snapshot {
-  const payload = decodeFrame(host.checksums, path, 0, object);
+  const payload = payloadOf(object);
   const [nonce, sealed] = [payload.subarray(1, 1 + NONCE_BYTES), payload.subarray(1 + NONCE_BYTES)];
   const lines =
     payload[0] === PLAIN ? payload.subarray(1) : host.cipher.decrypt(keyOf(host, secret ?? ''), nonce, sealed);

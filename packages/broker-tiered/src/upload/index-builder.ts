@@ -14,6 +14,7 @@ import {
   type IndexHeader,
   type Run,
 } from '../format/segment-index';
+import type { EncodedChunk } from '../jobs/chunk-builder';
 import type { Extent } from '../object-store';
 
 /** A segment ends early once its index has this many entries, which bounds the memory of an upload. */
@@ -44,14 +45,19 @@ export class IndexBuilder {
     return this.runCount >= MAX_RUNS || this.keyCount >= MAX_KEYS;
   }
 
-  /** @returns the chunk's number */
-  addChunk(start: number, bytes: number): number {
-    this.chunkBytes.push(bytes);
-    return this.chunkStarts.push(start) - 1;
+  /** Call in log order. @param start the commit log offset of the chunk's first record */
+  addChunk(start: number, { bytes: object, runs, blocks }: EncodedChunk): void {
+    const chunk = this.chunkStarts.push(start) - 1;
+    this.chunkBytes.push(object.length);
+    for (const { topic, queueId, run } of runs) this.addRun(topic, queueId, { ...run, chunk });
+    for (const { topic, position, bytes, keyHashes: hashes } of blocks) {
+      if (hashes.length === 0 || this.topics.isClosed(topic)) continue;
+      this.keys.push({ hashes, block: { chunk, position, bytes } });
+      this.keyCount += hashes.length;
+    }
   }
 
-  /** Call in log order for each queue. */
-  addRun(topic: string, queueId: number, run: Run): void {
+  private addRun(topic: string, queueId: number, run: Run): void {
     if (run.logOffset < (this.topics.deletedAt(topic) ?? 0)) return;
     const queues = this.runs.get(topic) ?? new Map<number, Run[]>();
     this.runs.set(topic, queues);
@@ -61,12 +67,6 @@ export class IndexBuilder {
     // A Java master can assign an offset twice (`shared-queue-offset`). As in the local queue, the first record counts.
     else if (endOf(run) > endOf(runs.at(-1) as Run)) runs.push(run);
     this.runCount++;
-  }
-
-  addKeys(topic: string, hashes: readonly number[], block: BlockLocation): void {
-    if (hashes.length === 0 || this.topics.isClosed(topic)) return;
-    this.keys.push({ hashes: Int32Array.from(hashes), block });
-    this.keyCount += hashes.length;
   }
 
   /** What the segment has of each queue, by topic. */

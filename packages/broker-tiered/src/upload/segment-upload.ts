@@ -3,14 +3,12 @@ import type { BrokerCore } from '@batonmq/broker/internals';
 import type { Bucket } from '../bucket';
 import type { Catalog, RemoteQueue, RemoteSegment } from '../catalog';
 import { chunkName, nonce, segmentFolder } from '../format/paths';
-import { ChunkBuilder } from './chunk-builder';
+import type { EncodedChunk } from '../jobs/chunk-builder';
+import { readChunk } from './chunk-reader';
 import { IndexBuilder } from './index-builder';
-import { LogReader } from './log-reader';
 import type { UploadSession } from './upload-session';
 
 const CHUNKS_IN_FLIGHT = 4;
-/** Log bytes per event-loop tick: about a millisecond of work. */
-const STEP_BYTES = 512 << 10;
 
 export interface SegmentUploadDeps extends Pick<BrokerCore, 'host' | 'store' | 'topics'> {
   readonly bucket: Bucket;
@@ -23,6 +21,8 @@ export class SegmentUpload {
   private readonly folder: string;
   /** The fingerprints of the chunks that earlier attempts have verified, by path. */
   private readonly verified = new Map<string, number>();
+  /** Where each chunk ends. A request of an earlier attempt may still take effect, so a chunk must not change. */
+  private readonly ends: number[] = [];
 
   constructor(
     private readonly deps: SegmentUploadDeps,
@@ -62,41 +62,37 @@ export class SegmentUpload {
   }
 
   private async uploadChunks(index: IndexBuilder): Promise<{ end: number; firstMs: number; lastMs: number }> {
-    const { host, store, topics, session } = this.deps;
-    const reader = new LogReader(store.log, host.checksums, this.start, this.fileEnd);
+    const { store, topics, bucket, session } = this.deps;
+    const { fileEnd, ends } = this;
+    const deletions = topics.deletionsAfter(this.start);
     const inFlight: Promise<void>[] = [];
-    let [firstMs, lastMs, pauseAt] = [Number.MAX_SAFE_INTEGER, 0, this.start + STEP_BYTES];
+    let [start, firstMs, lastMs] = [this.start, Number.MAX_SAFE_INTEGER, 0];
     try {
-      let hasMore = reader.read();
-      while (hasMore && !index.isFull) {
-        const chunk = new ChunkBuilder(topics, reader.position);
-        for (; hasMore && chunk.bytes < this.chunkBytes; hasMore = reader.read()) {
-          chunk.add(reader.window, reader.at, reader.header);
-          firstMs = Math.min(firstMs, reader.header.storeTimestamp);
-          lastMs = Math.max(lastMs, reader.header.storeTimestamp);
-          reader.advance();
-          if (reader.position < pauseAt) continue;
-          pauseAt = reader.position + STEP_BYTES;
-          await session.pause();
+      while (start < fileEnd && !index.isFull) {
+        const number = index.chunks;
+        const [path, limit] = [this.folder + chunkName(number), ends[number] ?? start + this.chunkBytes];
+        const chunk = await readChunk(store.log, bucket, { start, limit, fileEnd, path, deletions }, ends[number]);
+        session.check();
+        ends[number] = chunk.end;
+        if (chunk.blocks.length > 0) {
+          index.addChunk(start, chunk);
+          const upload = this.uploadChunk(path, chunk);
+          upload.catch(() => {}); // awaited below
+          if (inFlight.push(upload) >= CHUNKS_IN_FLIGHT) await inFlight.shift();
         }
-        const upload = this.uploadChunk(chunk, index);
-        upload.catch(() => {}); // awaited below
-        if (inFlight.push(upload) >= CHUNKS_IN_FLIGHT) await inFlight.shift();
-        await session.pause();
+        [start, firstMs, lastMs] = [chunk.end, Math.min(firstMs, chunk.firstMs), Math.max(lastMs, chunk.lastMs)];
       }
       await Promise.all(inFlight);
-      return { end: hasMore ? reader.position : this.fileEnd, firstMs, lastMs };
+      return { end: start, firstMs, lastMs };
     } finally {
       await Promise.allSettled(inFlight);
     }
   }
 
-  private async uploadChunk(chunk: ChunkBuilder, index: IndexBuilder): Promise<void> {
-    const path = this.folder + chunkName(index.chunks);
-    const { object, fingerprint } = chunk.finish(this.deps.host.checksums, path, index);
+  private async uploadChunk(path: string, { bytes, fingerprint }: EncodedChunk): Promise<void> {
     if (this.verified.get(path) === fingerprint) return;
     this.verified.delete(path);
-    await this.deps.bucket.putVerified(path, object);
+    await this.deps.bucket.putVerified(path, bytes);
     this.verified.set(path, fingerprint);
   }
 }

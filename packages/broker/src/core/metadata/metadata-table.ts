@@ -69,6 +69,11 @@ export class MetadataTable<V> {
     return this.sum.toString(36);
   }
 
+  /** The keys of the confirmed rows and of the unconfirmed changes; some may appear twice. */
+  keys(): string[] {
+    return [...this.rows.keys(), ...this.pending.keys()];
+  }
+
   /** The row as of the end of the log: on the master, this includes unconfirmed changes. */
   get(key: string): V | undefined {
     const pending = this.pending.size === 0 ? undefined : this.pending.get(key);

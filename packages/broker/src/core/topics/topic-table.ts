@@ -129,6 +129,13 @@ export class TopicTable {
     return this.tombstones.table.get(name);
   }
 
+  /** `deletedAt` of the topics whose last deletion is after a commit log offset. */
+  deletionsAfter(offset: number): Map<string, number> {
+    const { table } = this.tombstones;
+    const deletions = table.keys().map((name) => [name, table.get(name) ?? 0] as const);
+    return new Map(deletions.filter(([, deletedAt]) => deletedAt > offset));
+  }
+
   /** Whether the topic's deletion is in the log but not yet confirmed. */
   isBeingDeleted(name: string): boolean {
     return this.deletedAt(name) !== this.tombstones.table.confirmed.get(name);

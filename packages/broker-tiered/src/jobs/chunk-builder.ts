@@ -1,10 +1,9 @@
-import type { BrokerCore } from '@batonmq/broker/internals';
 import { isLmqTopic, keyPrefixHash, messagesIn } from '@batonmq/broker-store/internals';
 import type { Checksums } from '@batonmq/host';
 import type { RecordHeader } from '@batonmq/message';
 import { PropertyOffsets, javaHashOfBytes, takesQueueOffset } from '@batonmq/message/internals';
 import { FRAME_HEADER_BYTES, sealFrame } from '../format/frame';
-import type { IndexBuilder } from './index-builder';
+import type { Run } from '../format/segment-index';
 
 /** The unit of downloads and of the read cache. A larger record gets a block of its own. */
 const BLOCK_BYTES = 1 << 20;
@@ -44,20 +43,32 @@ type Entry = { readonly block: OpenBlock } & (
   | { readonly lmq: string; readonly queueOffset: number; readonly logOffset: number; readonly storeMs: number }
 );
 
+/** The object of a chunk, and what the segment's index needs to know of it. */
+export interface EncodedChunk {
+  readonly bytes: Buffer;
+  /** Identifies the content. */
+  readonly fingerprint: number;
+  /** In log order. */
+  readonly runs: readonly { readonly topic: string; readonly queueId: number; readonly run: Omit<Run, 'chunk'> }[];
+  readonly blocks: readonly {
+    readonly topic: string;
+    readonly position: number;
+    readonly bytes: number;
+    readonly keyHashes: Int32Array;
+  }[];
+}
+
 /** Groups the records of one chunk by queue. The same records always give the same bytes. */
 export class ChunkBuilder {
   /** The size of the records so far. */
-  bytes = 0;
+  private bytes = 0;
   private readonly topics = new Map<number, TopicBlocks[]>();
   private readonly blocks: OpenBlock[] = [];
   private readonly entries: Entry[] = [];
   private readonly properties = new PropertyOffsets();
 
-  /** @param start the commit log offset of its first record */
-  constructor(
-    private readonly topicTable: Pick<BrokerCore['topics'], 'deletedAt'>,
-    private readonly start: number,
-  ) {}
+  /** @param deletions the commit log offset of each topic's last deletion */
+  constructor(private readonly deletions: ReadonlyMap<string, number>) {}
 
   /** @param window contains the record that `header` describes, at `at`; must not change until `finish` */
   add(window: Buffer, at: number, header: RecordHeader): void {
@@ -73,34 +84,21 @@ export class ChunkBuilder {
     if (block.queueOffset >= 0) this.addLmqEntries(window, header, block);
   }
 
-  /**
-   * Encodes the chunk and adds its runs and keys to the index.
-   * @returns the object, and a number that identifies its content
-   */
-  finish(checksums: Checksums, path: string, index: IndexBuilder): { object: Buffer; fingerprint: number } {
+  finish(checksums: Checksums, path: string): EncodedChunk {
     const object = Buffer.allocUnsafeSlow(this.bytes + FRAME_HEADER_BYTES * this.blocks.length);
-    const chunk = index.addChunk(this.start, object.length);
     let [at, fingerprint] = [0, 0];
-    for (const block of this.blocks) {
-      block.position = at;
+    const blocks = this.blocks.map((block) => {
+      const { topic, bytes, records, keyHashes } = block;
+      const position = (block.position = at);
       at += FRAME_HEADER_BYTES;
-      for (const record of block.records) {
+      for (const record of records) {
         object.set(record, at);
         at += record.length;
       }
-      fingerprint += sealFrame(checksums, path, object, block.position, block.bytes);
-      index.addKeys(block.topic, block.keyHashes, { chunk, position: block.position, bytes: block.bytes });
-    }
-    for (const entry of this.entries) {
-      const { topic, queueId, queueOffset, count, logOffset, firstMs, lastMs, position, bytes } = entry.block;
-      const run = { queueOffset, count, logOffset, firstMs, lastMs, chunk, position, bytes };
-      if (entry.lmq === undefined) index.addRun(topic, queueId, run);
-      else {
-        const { lmq, queueOffset, logOffset, storeMs } = entry;
-        index.addRun(lmq, 0, { ...run, queueOffset, count: 1, logOffset, firstMs: storeMs, lastMs: storeMs });
-      }
-    }
-    return { object, fingerprint };
+      fingerprint += sealFrame(checksums, path, object, position, bytes);
+      return { topic, position, bytes, keyHashes: Int32Array.from(keyHashes) };
+    });
+    return { bytes: object, fingerprint, runs: this.entries.map(runOf), blocks };
   }
 
   /** Allocates no string for a topic that the chunk already has. */
@@ -111,7 +109,7 @@ export class ChunkBuilder {
     const bytes = window.subarray(topicStart, topicEnd);
     const name = bytes.toString('utf8');
     const [keyHash, tagHash] = [keyPrefixHash(name, 'key'), keyPrefixHash(name, 'tag')];
-    const topic = { name, bytes, keyHash, tagHash, deletedAt: this.topicTable.deletedAt(name) ?? 0, open: new Map() };
+    const topic = { name, bytes, keyHash, tagHash, deletedAt: this.deletions.get(name) ?? 0, open: new Map() };
     this.topics.set(hash, [...candidates, topic]);
     return topic;
   }
@@ -175,6 +173,15 @@ export class ChunkBuilder {
         this.entries.push({ block, lmq, queueOffset: Number(offset), logOffset, storeMs });
     }
   }
+}
+
+function runOf(entry: Entry): EncodedChunk['runs'][number] {
+  const { topic, queueId, queueOffset, count, logOffset, firstMs, lastMs, position, bytes } = entry.block;
+  const run = { queueOffset, count, logOffset, firstMs, lastMs, position, bytes };
+  if (entry.lmq === undefined) return { topic, queueId, run };
+  const { storeMs } = entry;
+  const message = { queueOffset: entry.queueOffset, logOffset: entry.logOffset, firstMs: storeMs, lastMs: storeMs };
+  return { topic: entry.lmq, queueId: 0, run: { ...run, ...message, count: 1 } };
 }
 
 function hasBytes(window: Buffer, start: number, end: number, expected: Buffer): boolean {

@@ -1,0 +1,46 @@
+import type { Checksums } from '@batonmq/host';
+import { RecordHeader } from '@batonmq/message';
+import { FOUND, RecordCheck } from '@batonmq/message/internals';
+import { ChunkBuilder, type EncodedChunk } from './chunk-builder';
+
+/** Offsets are those of the commit log. */
+export interface ChunkInput {
+  /** The log from `start` on. It may be damaged, and may end anywhere. */
+  readonly bytes: Buffer;
+  readonly start: number;
+  /** No record but the first ends after this. */
+  readonly limit: number;
+  readonly fileEnd: number;
+  readonly path: string;
+  /** The offset of each topic's last deletion, if that is after the segment's start. */
+  readonly deletions: ReadonlyMap<string, number>;
+}
+
+export interface Chunk extends EncodedChunk {
+  /** Where the next chunk starts: `start` if the first record is invalid or incomplete. */
+  readonly end: number;
+  /** For each record, its distance from `start` and the CRC-32 of all its bytes. */
+  readonly recordCrcs: Uint32Array;
+  /** The range of the store timestamps. */
+  readonly firstMs: number;
+  readonly lastMs: number;
+}
+
+/** Encodes the valid records at the start of `bytes`. */
+export function buildChunk(checksums: Checksums, { bytes, start, limit, fileEnd, path, deletions }: ChunkInput): Chunk {
+  const [header, check] = [new RecordHeader(), new RecordCheck(checksums, false)];
+  const builder = new ChunkBuilder(deletions);
+  const crcs: number[] = [];
+  let [at, firstMs, lastMs] = [0, Number.MAX_SAFE_INTEGER, 0];
+  for (;;) {
+    const size = check.size(header, bytes, at, bytes.length - at, start + at);
+    if (size === FOUND.blank && bytes.readInt32BE(at) === fileEnd - start - at) at = fileEnd - start;
+    if (size <= 0 || (at > 0 && start + at + size > limit)) break;
+    builder.add(bytes, at, header);
+    crcs.push(at, checksums.crc32(bytes.subarray(at, at + size)));
+    firstMs = Math.min(firstMs, header.storeTimestamp);
+    lastMs = Math.max(lastMs, header.storeTimestamp);
+    at += size;
+  }
+  return { ...builder.finish(checksums, path), end: start + at, recordCrcs: Uint32Array.from(crcs), firstMs, lastMs };
+}

@@ -109,7 +109,7 @@ export function failoverTests(scene: Scene<LocalCluster>, shop: () => Shop): voi
     await soon('the totals and charts', async () => {
       expect(await tab.value('Brokers up')).toBe('2 / 3');
       expect(await tab.card('Throughput').innerText()).toMatch(/Produced\s*[1-9][\d.]*\s*Committed\s*\d*\.?[1-9]/);
-      expect(await tab.card('Latency').innerText()).toMatch(/Send p99\s*\d.*\s*Round trip\s*\d/);
+      expect(await tab.card('Latency').innerText()).toMatch(/Send p99, 1 min\s*\d.*\s*Round trip\s*\d/);
       expect(await tab.card('Consumer lag').innerText()).toMatch(/Lag\s*\d/);
     });
     await tab.check('overview-findings');

@@ -50,14 +50,14 @@ function Charts({ samples }: { samples: readonly Sample[] }) {
         <Chart
           timesMs={timesMs}
           format={formatRate}
-          series={[line(t('Produced'), 'incomingTps'), line(t('Committed'), 'committedTps')]}
+          series={[line(t('Produced'), 'incomingTps'), line(t('Committed by consumers'), 'committedTps')]}
         />
       </Card>
-      <Card title={t('Latency')} note={t('slowest master, in ms; p99 of the last minute')}>
+      <Card title={t('Latency')} note={t('slowest master, in ms')}>
         <Chart
           timesMs={timesMs}
           format={formatDuration}
-          series={[line(t('Send p99'), 'sendP99Ms'), line(t('Round trip'), 'responseMs')]}
+          series={[line(t('Send p99, 1 min'), 'sendP99Ms'), line(t('Round trip'), 'responseMs')]}
         />
       </Card>
       <Card title={t('Consumer lag')} note={t('messages, all groups')}>

@@ -11,10 +11,11 @@ import { t } from '../../i18n';
 import { links, useUrlState } from '../../links';
 import { StateBadge } from './state-badge';
 import { SyncStateChanges } from './sync-state-changes';
-import { WithHistory } from './timeline';
+import { Timeline, WithHistory } from './timeline';
 
 type Broker = OutputOf<'broker'>;
 const RECENT_CHANGES = 5;
+const RECENT_INCIDENTS = 3;
 
 export function BrokerPage() {
   const [{ address = '' }] = useUrlState();
@@ -35,25 +36,34 @@ export function BrokerPage() {
                 <HelpLink section="a-replica-does-not-rejoin" />
               </Notice>
             )}
-            {group.masterEpoch !== undefined && (
-              <Card
-                title={t('SyncStateSet changes')}
-                actions={<Link href={links.failovers(group.brokerName)}>{t('All failovers')}</Link>}
-              >
-                <WithHistory brokerName={group.brokerName}>
-                  {({ changes }) => (
-                    <SyncStateChanges
-                      changes={changes.filter((one) => one.address === address).slice(0, RECENT_CHANGES)}
-                    />
-                  )}
-                </WithHistory>
-              </Card>
-            )}
+            {group.masterEpoch !== undefined && <Past brokerName={group.brokerName} address={address} />}
             {replica.state === 'up' && <Configuration address={address} />}
           </>
         )}
       </Loaded>
     </Page>
+  );
+}
+
+function Past({ brokerName, address }: { brokerName: string; address: string }) {
+  return (
+    <>
+      <Card
+        title={t('Latest failovers')}
+        actions={<Link href={links.failovers(brokerName)}>{t('All failovers')}</Link>}
+      >
+        <WithHistory brokerName={brokerName}>
+          {(history) => <Timeline history={history} limit={RECENT_INCIDENTS} />}
+        </WithHistory>
+      </Card>
+      <Card title={t('SyncStateSet changes')} note={t('an election also reduces the set to the new master')}>
+        <WithHistory brokerName={brokerName}>
+          {({ changes }) => (
+            <SyncStateChanges changes={changes.filter((one) => one.address === address).slice(0, RECENT_CHANGES)} />
+          )}
+        </WithHistory>
+      </Card>
+    </>
   );
 }
 

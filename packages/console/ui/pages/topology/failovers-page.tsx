@@ -13,7 +13,10 @@ export function FailoversPage() {
   return (
     <Page
       title={t('Failovers')}
-      subtitle={t('The latest {count} elections and outages, with their cause and loss', { count: HISTORY_COUNT })}
+      subtitle={t('The latest {count} elections and outages, with their cause and loss. Time zone: {zone}', {
+        count: HISTORY_COUNT,
+        zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
+      })}
     >
       <div className="card">
         <div className="toolbar">

@@ -59,8 +59,11 @@ export function causeOf(step: Election): Verdict {
 
 /** What one step led to. */
 export function resultOf(step: Election): string {
-  if (step.masterBrokerId === undefined) return t('No replica could be elected.');
-  return t('{who} was elected in epoch {epoch}.', { who: nameOf(step, step.masterBrokerId), epoch: step.masterEpoch });
+  const { masterBrokerId: id, masterEpoch: epoch, candidates } = step;
+  if (id !== undefined) return t('{who} was elected in epoch {epoch}.', { who: nameOf(step, id), epoch });
+  return candidates.some(({ alive, inSync }) => alive && inSync)
+    ? t('No replica could be elected.')
+    : t('No replica could be elected: no member of the SyncStateSet was up.');
 }
 
 export function titleOf({ steps }: Incident): string {

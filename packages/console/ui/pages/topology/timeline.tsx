@@ -102,8 +102,9 @@ function Candidates({ candidates, masterBrokerId, masterEpoch }: Election) {
   const isFirst = masterEpoch === 1 && masterBrokerId !== undefined;
   const standingOf = ({ alive, inSync, maxOffset = -1 }: Candidate): string => {
     if (isFirst) return t(alive ? 'Up' : 'Down');
-    const end = maxOffset < 0 ? [] : [t('log end {offset}', { offset: formatNumber(maxOffset) })];
-    return [...(alive ? [] : [t('Down')]), t(inSync ? 'In sync' : 'Out of sync'), ...end].join(' · ');
+    const end = maxOffset < 0 ? [] : [t('log end {offset} B', { offset: formatNumber(maxOffset) })];
+    const member = alive ? t('In sync') : t('Was in sync');
+    return [...(alive ? [] : [t('Down')]), inSync ? member : t('Out of sync'), ...end].join(' · ');
   };
   return (
     <ul className="candidates" aria-label={t('Candidates')}>

@@ -13,6 +13,10 @@ export interface HaOptions {
   /** Port for slaves; 0 takes a free one (see `ReplicationService.haPort`). */
   readonly haListenPort: number;
   readonly haTransferBatchSize: number;
+  /** Limits how fast a slave that sends do not depend on receives its backlog. */
+  readonly haFlowControlEnable: boolean;
+  /** That limit, for each slave. New writes are not counted. */
+  readonly maxHaTransferByteInSecond: number;
   readonly haSendHeartbeatInterval: number;
   readonly haHousekeepingInterval: number;
   readonly haMaxTimeSlaveNotCatchup: number;

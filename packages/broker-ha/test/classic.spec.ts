@@ -7,6 +7,8 @@ const OPTIONS: ClassicOptions = {
   haBindAddress: '0.0.0.0',
   haListenPort: 10912,
   haTransferBatchSize: 32768,
+  haFlowControlEnable: false,
+  maxHaTransferByteInSecond: 100 << 20,
   haSendHeartbeatInterval: 5000,
   haHousekeepingInterval: 20_000,
   slaveTimeout: 3000,
@@ -207,4 +209,45 @@ it('rejects a slave without an id', () => {
     new ClassicReplication(host, { ...OPTIONS, ...options }, new FileLog(host, '/store'), new RemotingClient(host));
   expect(make({ brokerRole: 'SLAVE' })).toThrow(expect.objectContaining({ code: 'HA_ROLE' }));
   expect(make({ brokerId: 1 })).not.toThrow();
+});
+
+describe('flow control', () => {
+  const limited = { haFlowControlEnable: true, maxHaTransferByteInSecond: 100_000 };
+  const sync = { ...limited, brokerRole: 'SYNC_MASTER', inSyncReplicas: 2, haMaxGapNotInSync: 1000 } as const;
+  const backlog = 'x'.repeat(500_000);
+
+  /** @returns the bytes that the last slave copies in the second after it connects to a master with `backlog` */
+  async function copiedInOneSecond(pair: Pair): Promise<number> {
+    const last = pair.slaves.at(-1) as Node;
+    void pair.master.boot();
+    for (const slave of pair.slaves.slice(0, -1)) await pair.bootSlave(slave);
+    await pair.until('it is master', () => pair.master.service.state().role === 'master');
+    await pair.world.run(100);
+    pair.master.log.put(backlog);
+    await pair.world.run(500);
+    await pair.bootSlave(last);
+    await pair.world.run(1000);
+    return last.log.maxOffset();
+  }
+
+  it.each([
+    ['an ASYNC_MASTER', limited, 1],
+    ['a SYNC_MASTER with another slave in sync', sync, 2],
+  ])('limits the backlog of %s, but not its new writes', async (_, keys, slaves) => {
+    const pair = new Pair(1, keys, slaves);
+    expect(Math.abs((await copiedInOneSecond(pair)) - 100_000)).toBeLessThan(10_000);
+    for (let second = 1; second <= 5; second++) {
+      expect(await pair.put(backlog)).toBe('ok');
+      await pair.world.run(1000);
+    }
+    for (const slave of pair.slaves) expect(slave.log.maxOffset()).toBe(pair.master.log.maxOffset());
+  });
+
+  it.each([
+    ['by default', { ...limited, haFlowControlEnable: false }, 1],
+    ['the only slave of a SYNC_MASTER', sync, 1],
+    ['a slave that is in sync with a SYNC_MASTER', { ...sync, haMaxGapNotInSync: 1 << 20 }, 2],
+  ])('does not limit %s', async (_, keys, slaves) => {
+    expect(await copiedInOneSecond(new Pair(1, keys, slaves))).toBeGreaterThan(backlog.length);
+  });
 });

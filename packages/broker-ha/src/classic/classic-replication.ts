@@ -19,6 +19,8 @@ export interface ClassicOptions extends Pick<
   | 'haBindAddress'
   | 'haListenPort'
   | 'haTransferBatchSize'
+  | 'haFlowControlEnable'
+  | 'maxHaTransferByteInSecond'
   | 'haSendHeartbeatInterval'
   | 'haHousekeepingInterval'
   | 'slaveTimeout'
@@ -76,7 +78,13 @@ export class ClassicReplication implements ReplicaGroup {
       });
     }
     this.ackedEnd = this.waitsForSlaves ? -1 : Infinity;
-    this.server = new ClassicServer(host, options, log, () => this.slavesChanged());
+    this.server = new ClassicServer(
+      host,
+      options,
+      log,
+      () => this.slavesChanged(),
+      (slave) => this.isNeeded(slave),
+    );
     this.plaintextPolicy = new PlaintextPolicy(host.network, remoting);
     this.client = new ClassicClient(host, options, log, (ha) =>
       this.plaintextPolicy.securityForClassic(ha, this.masterAddress),
@@ -246,6 +254,11 @@ export class ClassicReplication implements ReplicaGroup {
 
   private isInSync({ ack }: { readonly ack: number }): boolean {
     return this.log.maxOffset() - ack < this.options.haMaxGapNotInSync;
+  }
+
+  /** Whether sends wait for this slave, or lack slaves that are in sync. */
+  private isNeeded(slave: { readonly ack: number }): boolean {
+    return this.waitsForSlaves && (this.isInSync(slave) || this.inSyncCount < this.requiredCopies);
   }
 
   /** Including the master. */

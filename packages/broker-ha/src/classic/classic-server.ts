@@ -1,10 +1,11 @@
 import { codeOf, textOf, type Cancel, type Connection, type Host, type Lifecycle, type Listener } from '@batonmq/host';
 import { HaError } from '../errors';
 import type { ReplicaLog } from '../replica-log';
+import type { FlowControlOptions } from '../replication/catch-up-limit';
 import { OncePerMinute } from '../replication/once-per-minute';
 import { ClassicSlave, type ClassicContext } from './classic-slave';
 
-export interface ClassicServerOptions {
+export interface ClassicServerOptions extends FlowControlOptions {
   readonly haBindAddress: string;
   readonly haListenPort: number;
   readonly haTransferBatchSize: number;
@@ -35,12 +36,16 @@ export class ClassicServer implements Lifecycle {
     log: ReplicaLog,
     /** Called when a slave acknowledges or disconnects. */
     private readonly changed: () => void,
+    /** Whether sends depend on a slave, which exempts it from flow control. */
+    isNeeded: (slave: ClassicSlave) => boolean,
   ) {
     this.logLimiter = new OncePerMinute(host.clock);
     this.context = {
       host,
       log,
       batchBytes: Math.max(1, options.haTransferBatchSize),
+      flowControl: options,
+      isNeeded,
       written: () => this.writtenEnd,
       reported: () => this.changed(),
       closed: (slave, reason) => this.closed(slave, reason),

@@ -1,14 +1,18 @@
-import type { Clock, Connection, Logger } from '@batonmq/host';
+import type { Connection, Host } from '@batonmq/host';
 import { HaError } from '../errors';
 import type { ReplicaLog } from '../replica-log';
+import { CatchUpLimit, type FlowControlOptions } from '../replication/catch-up-limit';
 import { Rate } from '../replication/rate';
 import { ClassicReportReader, encodeClassicHeader, MAX_CLASSIC_BODY } from './packets';
 
 /** What one slave's connection needs from its master. */
 export interface ClassicContext {
-  readonly host: { readonly clock: Clock; readonly log: Logger };
+  readonly host: Pick<Host, 'clock' | 'timers' | 'log'>;
   readonly log: ReplicaLog;
   readonly batchBytes: number;
+  readonly flowControl: FlowControlOptions;
+  /** Whether sends depend on this slave. */
+  isNeeded(slave: ClassicSlave): boolean;
   /** End of the written log; nothing beyond it is sent. */
   written(): number;
   reported(slave: ClassicSlave): void;
@@ -33,6 +37,7 @@ export class ClassicSlave {
   lastReadMs: number;
   lastWriteMs: number;
   readonly rate: Rate;
+  private readonly limit: CatchUpLimit;
   private readonly reports = new ClassicReportReader();
 
   constructor(
@@ -40,6 +45,12 @@ export class ClassicSlave {
     private readonly context: ClassicContext,
   ) {
     this.rate = new Rate(context.host.clock);
+    this.limit = new CatchUpLimit(
+      context.host,
+      context.flowControl,
+      () => context.isNeeded(this),
+      () => this.pump(),
+    );
     this.lastReadMs = this.lastWriteMs = context.host.clock.monotonicMs();
   }
 
@@ -51,7 +62,10 @@ export class ClassicSlave {
         if (report !== undefined) this.onReport(report);
       },
       drain: () => this.pump(),
-      close: (reason) => this.context.closed(this, reason),
+      close: (reason) => {
+        this.limit.stop();
+        this.context.closed(this, reason);
+      },
     });
   }
 
@@ -63,10 +77,10 @@ export class ClassicSlave {
     this.connection.destroy(reason);
   }
 
-  /** Sends pending log data, subject to backpressure. */
+  /** Sends pending log data, subject to backpressure and flow control. */
   pump(): void {
     if (this.ack < 0 || this.connection.closed) return;
-    const end = this.context.written();
+    const end = this.limit.sendableEnd(this.next, this.context.written());
     let budget = MAX_BYTES_PER_TICK;
     while (this.next < end && this.connection.bufferedBytes < HIGH_WATER_BYTES) {
       if (budget <= 0) return this.context.schedulePump(this);

@@ -14,11 +14,19 @@ export interface SlaveListener {
   sent(slaveId: number, link: number, sent: number): void;
   reported(slaveId: number, link: number, offset: number): boolean;
   closed(slaveId: number, link: number): void;
+  /** Whether sends depend on this slave, which exempts it from flow control. */
+  isNeeded(slaveId: number, learner: boolean): boolean;
 }
 
 export interface HaServerOptions extends Pick<
   HaOptions,
-  'haBindAddress' | 'haListenPort' | 'haTransferBatchSize' | 'haSendHeartbeatInterval' | 'haHousekeepingInterval'
+  | 'haBindAddress'
+  | 'haListenPort'
+  | 'haTransferBatchSize'
+  | 'haFlowControlEnable'
+  | 'maxHaTransferByteInSecond'
+  | 'haSendHeartbeatInterval'
+  | 'haHousekeepingInterval'
 > {
   /** Connections at a time; more are closed. */
   readonly maxLinks?: number;
@@ -177,6 +185,8 @@ export class HaServer implements Lifecycle {
       host,
       log,
       batchBytes: Math.max(1, options.haTransferBatchSize),
+      flowControl: options,
+      isNeeded: (link) => this.serving?.watcher.isNeeded(link.slaveId, link.learner) === true,
       epochs: () => this.epochs.entries,
       written: () => this.writtenEnd,
       confirmOffset: () => log.confirmOffset(),

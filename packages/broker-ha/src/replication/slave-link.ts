@@ -1,4 +1,4 @@
-import type { Clock, Connection } from '@batonmq/host';
+import type { Connection, Host } from '@batonmq/host';
 import { epochIndexAt, type EpochEntry } from '../epochs/epoch-entry';
 import { advertisedEpochs } from '../epochs/advertised-epochs';
 import { HaError } from '../errors';
@@ -11,13 +11,17 @@ import {
   type Handshake,
 } from '../wire/ha-codec';
 import { SlaveMessageReader } from '../wire/slave-message-reader';
+import { CatchUpLimit, type FlowControlOptions } from './catch-up-limit';
 import { Rate } from './rate';
 
 /** What a link needs from the mastership it serves. */
 export interface LinkContext {
-  readonly host: { readonly clock: Clock };
+  readonly host: Pick<Host, 'clock' | 'timers'>;
   readonly log: ReplicaLog;
   readonly batchBytes: number;
+  readonly flowControl: FlowControlOptions;
+  /** Whether sends depend on this slave. */
+  isNeeded(link: SlaveLink): boolean;
   epochs(): readonly EpochEntry[];
   /** End of the written log; nothing beyond it is sent. */
   written(): number;
@@ -59,6 +63,7 @@ export class SlaveLink {
   lastReadMs: number;
   lastWriteMs: number;
   readonly rate: Rate;
+  private readonly limit: CatchUpLimit;
   private handshake: Handshake | undefined;
   /** Last report before it was admitted. */
   private early = -1;
@@ -77,6 +82,12 @@ export class SlaveLink {
     private readonly context: LinkContext,
   ) {
     this.rate = new Rate(context.host.clock);
+    this.limit = new CatchUpLimit(
+      context.host,
+      context.flowControl,
+      () => context.isNeeded(this),
+      () => this.pump(),
+    );
     this.lastReadMs = this.lastWriteMs = context.host.clock.monotonicMs();
   }
 
@@ -88,6 +99,7 @@ export class SlaveLink {
       },
       drain: () => this.pump(),
       close: (reason) => {
+        this.limit.stop();
         this.context.closed(this, reason);
       },
     });
@@ -114,11 +126,11 @@ export class SlaveLink {
     if (this.early >= 0) this.onReport(this.early);
   }
 
-  /** Sends pending log data, subject to backpressure. */
+  /** Sends pending log data, subject to backpressure and flow control. */
   pump(): void {
     if (!this.transferring || this.connection.closed) return;
-    const end = this.context.written();
     if (this.next < 0 && !this.chooseStart()) return;
+    const end = this.limit.sendableEnd(this.next, this.context.written());
     let budget = MAX_BYTES_PER_TICK;
     while (this.next < end && this.connection.bufferedBytes < HIGH_WATER_BYTES) {
       if (budget <= 0) {

@@ -210,6 +210,13 @@ export class Mastership implements SlaveListener {
     this.set.connected(slaveId, link, learner, advertisedEnd);
   }
 
+  /** A member, a slave that is joining, or any candidate while the set is too small for sends. */
+  isNeeded(slaveId: number, learner: boolean): boolean {
+    const { allAckInSyncStateSet, inSyncReplicas, minInSyncReplicas } = this.options;
+    const required = Math.max(minInSyncReplicas, allAckInSyncStateSet ? 1 : inSyncReplicas);
+    return this.set.union.includes(slaveId) || (!learner && this.set.ids.length < required);
+  }
+
   sent(slaveId: number, link: number, sent: number): void {
     this.set.sent(slaveId, link, sent, this.set.written, this.now());
   }

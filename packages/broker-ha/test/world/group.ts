@@ -12,6 +12,8 @@ export const OPTIONS: HaOptions = {
   haBindAddress: '0.0.0.0',
   haListenPort: 10912,
   haTransferBatchSize: 32768,
+  haFlowControlEnable: false,
+  maxHaTransferByteInSecond: 100 << 20,
   haSendHeartbeatInterval: 5000,
   haHousekeepingInterval: 20000,
   haMaxTimeSlaveNotCatchup: 15000,

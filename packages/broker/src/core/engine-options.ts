@@ -27,6 +27,12 @@ export function haOptions(config: BrokerConfig): HaOptions {
     get haMaxTimeSlaveNotCatchup() {
       return config.haMaxTimeSlaveNotCatchup;
     },
+    get haFlowControlEnable() {
+      return config.haFlowControlEnable;
+    },
+    get maxHaTransferByteInSecond() {
+      return config.maxHaTransferByteInSecond;
+    },
     haBindAddress: addresses.haBindAddress,
     haListenPort: addresses.haPort,
     brokerAddr: addresses.address,

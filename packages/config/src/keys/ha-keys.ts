@@ -32,8 +32,12 @@ export const haKeys = {
     unit: 'ms',
     doc: 'how long a slave may lag before it leaves the SyncStateSet',
   }),
-  haFlowControlEnable: flag(false, { doc: 'limits the rate of replication' }),
-  maxHaTransferByteInSecond: long(100 * 1024 ** 2, { min: 1, unit: 'B/s', doc: 'replication rate limit' }),
+  haFlowControlEnable: flag(false, { doc: 'limits how fast a slave catches up, unless sends depend on it' }),
+  maxHaTransferByteInSecond: long(100 * 1024 ** 2, {
+    min: 1,
+    unit: 'B/s',
+    doc: 'with haFlowControlEnable, the rate at which each slave receives its backlog; new writes are not counted',
+  }),
   slaveTimeout: int(3000, { min: 0, unit: 'ms', doc: 'how long a send waits for replicas' }),
   totalReplicas: int(1, { ...controllerDecides, min: 0, unit: 'replicas', doc: 'replicas of a group' }),
   inSyncReplicas: int(1, {

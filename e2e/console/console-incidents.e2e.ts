@@ -106,6 +106,10 @@ interopSuite('the console names the cause and the loss of', ['chromium'], () => 
     );
     if (process.env['BATONMQ_E2E_WRITE'] === '1') await tab.page.screenshot({ path: PICTURE });
     await tab.check('incidents');
+    await tab.click('Overview');
+    await tab.sees(/^Lost \d/, tab.card('Latest failovers'));
+    await tab.check('recovered');
+    await tab.click('Failovers');
     // The topics of a dead group cannot be listed.
     expect(tab.takeErrors().filter((error) => !/status of (404|502)/.test(error))).toEqual([]);
   });

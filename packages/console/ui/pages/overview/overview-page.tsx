@@ -6,12 +6,14 @@ import { formatDuration, formatNumber, formatRate } from '../../format';
 import { t } from '../../i18n';
 import { Findings } from './findings';
 import { LargestLag } from './largest-lag';
+import { RecentFailovers } from './recent-failovers';
 
 export function OverviewPage() {
   const history = useApi('history', {});
   return (
     <Page title={t('Overview')}>
       <Findings />
+      <RecentFailovers />
       <Totals />
       <Loaded query={history}>{({ samples }) => <Charts samples={samples} />}</Loaded>
       <LargestLag />

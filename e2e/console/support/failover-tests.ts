@@ -101,14 +101,17 @@ export function failoverTests(scene: Scene<LocalCluster>, shop: () => Shop): voi
     await tab.check('failovers');
 
     await tab.click('Overview');
-    const findings = await mqadmin<Finding[]>('doctor');
+    // Warnings about placement have no severity, and only mqadmin shows them.
+    const findings = (await mqadmin<Finding[]>('doctor')).filter((one) => 'severity' in one);
     expect(findings[0]?.what).toBe(`replica ${from} of broker-a at ${master.address} is down`);
     await soon('the findings', async () =>
       expect(await tab.card('Health').locator('li strong').allInnerTexts()).toEqual(findings.map(({ what }) => what)),
     );
     await soon('the totals and charts', async () => {
       expect(await tab.value('Brokers up')).toBe('2 / 3');
-      expect(await tab.card('Throughput').innerText()).toMatch(/Produced\s*[1-9][\d.]*\s*Committed\s*\d*\.?[1-9]/);
+      expect(await tab.card('Throughput').innerText()).toMatch(
+        /Produced\s*[1-9][\d.]*\s*Committed by consumers\s*\d*\.?[1-9]/,
+      );
       expect(await tab.card('Latency').innerText()).toMatch(/Send p99, 1 min\s*\d.*\s*Round trip\s*\d/);
       expect(await tab.card('Consumer lag').innerText()).toMatch(/Lag\s*\d/);
     });

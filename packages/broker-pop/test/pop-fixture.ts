@@ -46,6 +46,8 @@ const READ_WRITE = 6;
 
 /** Runs pop on a real store in virtual time, with a fake timer. */
 export class PopFixture {
+  /** How late the timer delivers. */
+  timerLagMs = 0;
   readonly world: World;
   readonly topics = new Map<string, { readQueueNums: number; writeQueueNums: number; perm: number }>();
   readonly offsets = new Map<string, number>();
@@ -171,9 +173,10 @@ export class PopFixture {
 
   private deliverLater(message: MessageInput, dueMs: number): void {
     const { store, host } = this;
-    const copy = { ...message, body: Buffer.from(message.body) };
+    const properties = `${message.properties}TIMER_DEQUEUE_MS\u0001${dueMs}\u0002`;
+    const copy = { ...message, properties, body: Buffer.from(message.body) };
     this.pendingSlots.set(copy, dueMs);
-    host.timers.after(Math.max(0, dueMs - host.clock.wallMs()), () => {
+    host.timers.after(Math.max(0, dueMs + this.timerLagMs - host.clock.wallMs()), () => {
       void store.whenDispatched(store.put(copy).endOffset).then(() => this.pendingSlots.delete(copy));
     });
   }

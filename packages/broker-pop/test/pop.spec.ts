@@ -62,6 +62,21 @@ describe('pop', () => {
     expect(work.bodies()).toEqual(['a']);
   });
 
+  it('does not redeliver an acked message when newer records overtake a timer that is behind', async () => {
+    await start({ reviveQueueNum: 1 });
+    work.timerLagMs = 6000;
+    await work.send('t', 0, 'a');
+    expect(await work.ack(work.take()[0] as PoppedMessage)).toBe(0);
+    work.makeTopic('other', 1);
+    for (let step = 0; step < 80; step++) {
+      await work.send('other', 0, 'b');
+      // Their checkpoints are due at once, so they bypass the timer.
+      for (const one of work.take({ topic: 'other', invisibleTime: '1' })) await work.ack(one, { topic: 'other' });
+      await work.pass(250);
+    }
+    expect(work.bodies()).toEqual([]);
+  });
+
   it('revives the other messages while one cannot be read, and that one later', async () => {
     await work.send('t', 0, 'a', 'b');
     work.take();

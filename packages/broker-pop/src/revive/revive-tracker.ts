@@ -54,7 +54,7 @@ export class ReviveTracker {
     return first?.dueMs;
   }
 
-  /** @param deliverMs the record's scheduled delivery time */
+  /** @param deliverMs the record's scheduled delivery time; 0 unless the timer delivered it */
   readPoint(offset: number, deliverMs: number, point: CheckPoint, writtenAt = Infinity): void {
     this.note(offset, deliverMs);
     this.lastReviveTime = Math.max(reviveTime(point), this.open.size === 0 ? 0 : this.lastReviveTime);

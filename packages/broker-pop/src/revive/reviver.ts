@@ -91,7 +91,9 @@ export class Reviver {
 
   private take(message: StoredMessage): void {
     const { queueOffset, physicalOffset } = message;
-    const deliverMs = numberOf(message.properties, 'TIMER_DELIVER_MS') ?? 0;
+    // A record that was due when it was written bypasses the timer, so it says nothing about how far the timer has come.
+    const isFromTimer = numberOf(message.properties, 'TIMER_DEQUEUE_MS') !== undefined;
+    const deliverMs = (isFromTimer ? numberOf(message.properties, 'TIMER_DELIVER_MS') : undefined) ?? 0;
     // A copy delivered by the timer points into its timer record.
     const writtenAt = originOf(message) ?? physicalOffset;
     const { point, ack } = decodeReviveRecord(message);

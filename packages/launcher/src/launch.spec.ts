@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { monitoringConfig, networkConfig, int, readConfig, schema, text } from '@batonmq/config';
 import { BatonError } from '@batonmq/host';
 import { launch, type Program } from './launch';
+import { SUPERVISED_PORTS } from './supervisor/supervised';
 
 const keys = schema('greeter', {
   greeting: text('hello', { doc: 'what it says' }),
@@ -76,6 +77,18 @@ describe('launch', () => {
     expect(out).toContain('ready: good day\n');
     expect(steps).toEqual(['start first', 'start second', 'stop second', 'stop first']);
     expect(err).toBe('');
+  });
+
+  it('names the configuration file once, not again in a supervised child', async () => {
+    await run('', '-m');
+    process.env[SUPERVISED_PORTS] = '';
+    Object.defineProperty(process, 'send', { value: () => true });
+    const listen = jest.spyOn(process, 'on').mockReturnThis();
+    const code = await run('', '-m');
+    listen.mockRestore();
+    Object.defineProperty(process, 'send', { value: undefined });
+    expect(code).toBe(0);
+    expect(out.match(/^load config.*/gm)).toEqual([`load config properties file OK, ${file}`]);
   });
 
   it('loads persisted runtime changes without -c', async () => {

@@ -14,6 +14,7 @@ import { readValue, type Defaults, type EnvironmentSettings } from '@batonmq/con
 import type { Host } from '@batonmq/host';
 import type { Program, Properties } from './launch';
 import type { Flags } from './read-flags';
+import { isSupervised } from './supervisor/supervised';
 
 /** A program's own schemas and those common to all programs. */
 export const schemasOf = (program: Program): AnySchema[] => [...program.schemas, networkConfig, monitoringConfig];
@@ -37,7 +38,8 @@ export function readProperties(
   const isLoaded = file !== undefined && (required !== undefined || host.files.stat(file) !== undefined);
   const source = isLoaded ? file : 'the command line';
   const map = new Map(isLoaded ? loadConfigFile(host.files, file, schemasOf(program)) : []);
-  if (isLoaded) process.stdout.write(`load config properties file OK, ${file}\n`);
+  // A supervised child shares the output of its supervisor, which has printed this line.
+  if (isLoaded && !isSupervised()) process.stdout.write(`load config properties file OK, ${file}\n`);
   for (const [key, { value, variable }] of environment.keys) {
     const spec = specOf(program, key);
     if (spec === undefined) continue;

@@ -2,7 +2,7 @@ import { ClientError, type ReplicaGroup } from '@batonmq/admin';
 import { flag, requiredText, text, integer } from '../cli/flags';
 import { subcommand, type Context } from '../cli/subcommand';
 import type { View } from '../output/view';
-import { previewOf } from './preview';
+import { lossOf, previewOf } from './preview';
 
 export const controllers = text(
   '-a, --controllerAddress <list>',
@@ -84,8 +84,10 @@ export const electMaster = subcommand({
     const what = `make replica ${brokerId} master of ${brokerName} in place of ${before?.masterBrokerId ?? '(none)'}`;
     // New controllers can adopt a group with this election, but have nothing to preview.
     const cost = async (): Promise<string> =>
-      before === undefined ? '; messages that only other replicas have are lost' : costOf(admin, brokerName, brokerId);
-    await confirmAction(`${what}${unclean ? await cost() : ''}`);
+      before === undefined
+        ? 'messages that only other replicas have are lost'
+        : lossOf(await admin.controllers.previewElection(brokerName), brokerId);
+    await confirmAction(`${what}${unclean ? `; ${await cost()}` : ''}`);
     await admin.controllers.elect(cluster, brokerName, brokerId, unclean);
     const group = await admin.replicaGroup(brokerName);
     const members = [...(group?.inSync ?? []), ...(group?.notInSync ?? [])].sort((a, b) => a.brokerId - b.brokerId);
@@ -103,12 +105,6 @@ export const electMaster = subcommand({
     };
   },
 });
-
-async function costOf(admin: Context['admin'], brokerName: string, brokerId: number): Promise<string> {
-  const { candidates } = await admin.controllers.previewElection(brokerName);
-  const lost = candidates.find((one) => one.brokerId === brokerId)?.lostBytes ?? 0;
-  return `; ${lost} bytes of messages that another replica has are lost`;
-}
 
 export const cleanBrokerMetadata = subcommand({
   destructive: true,

@@ -1,10 +1,33 @@
 import type { Admin } from '@batonmq/admin';
 import { alignedLines, type View } from '../output/view';
 
+type ElectionPreview = Awaited<ReturnType<Admin['controllers']['previewElection']>>;
+
+/**
+ * Explains why the estimated loss is only a lower bound, if it is. Log ends come from heartbeats, so a controller that
+ * became active after a replica failed does not know what that replica has.
+ */
+function whyLossIsUnknown({ candidates }: ElectionPreview): string | undefined {
+  const silent = candidates.filter(({ inSync, alive, maxOffset }) => inSync && !alive && maxOffset < 0);
+  if (silent.length === 0) return undefined;
+  const addresses = silent.map(({ address }) => address).join(', ');
+  return `the active controller does not know how much the SyncStateSet has stored on ${addresses}`;
+}
+
+/** Says what an unclean election of the replica would lose. */
+export function lossOf(preview: ElectionPreview, brokerId: number): string {
+  const lost = preview.candidates.find((one) => one.brokerId === brokerId)?.lostBytes ?? 0;
+  const reason = whyLossIsUnknown(preview);
+  return reason === undefined
+    ? `${lost} bytes of messages that another replica has are lost`
+    : `an unknown number of messages are lost: ${reason}`;
+}
+
 /** Lists the election candidates with their max offsets and the messages that each lacks, by topic. */
 export async function previewOf(admin: Admin, brokerName: string): Promise<View> {
   const preview = await admin.electionImpact(brokerName);
   const { candidates, highestOffset, bytesOnlyOnDeadReplicas: unknown } = preview;
+  const reason = whyLossIsUnknown(preview);
   return {
     json: preview,
     lines: [
@@ -19,7 +42,7 @@ export async function previewOf(admin: Admin, brokerName: string): Promise<View>
           String(one.inSync),
           one.epoch,
           one.maxOffset,
-          one.lostBytes,
+          one.maxOffset < 0 ? '-' : reason === undefined ? one.lostBytes : `>=${one.lostBytes}`,
           one.elected,
         ]),
       ),
@@ -34,6 +57,7 @@ export async function previewOf(admin: Admin, brokerName: string): Promise<View>
         : [
             `at least the last ${unknown} bytes are only on replicas that are down: start them instead, or export the messages when they are back`,
           ]),
+      ...(reason === undefined ? [] : [`an unclean election can lose more than is shown: ${reason}`]),
     ],
   };
 }

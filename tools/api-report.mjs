@@ -4,12 +4,21 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { CompilerState, Extractor, ExtractorConfig, ExtractorLogLevel } from '@microsoft/api-extractor';
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { write: { type: 'boolean' } } });
 const directories = positionals.length > 0 ? positionals : readdirSync('packages').map((name) => `packages/${name}`);
-const compilerOptions = { module: 'nodenext', lib: ['es2023'], strict: true, skipLibCheck: true };
+const compilerOptions = {
+  module: 'nodenext',
+  lib: ['es2023'],
+  // A package may use Node.js globals, such as AbortSignal, without importing anything that declares them.
+  types: ['node'],
+  typeRoots: [fileURLToPath(new URL('../node_modules/@types', import.meta.url))],
+  strict: true,
+  skipLibCheck: true,
+};
 const scratch = mkdtempSync(join(tmpdir(), 'batonmq-api-'));
 process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
 

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 const TOOL = fileURLToPath(new URL('api-report.mjs', import.meta.url));
 const PUBLIC = `interface Receipt { id: string }
 /** Sends. */
-export declare function send(): Receipt;
+export declare function send(signal: AbortSignal): Receipt;
 interface Core { size: number }
 /** @internal */
 export declare const core: Core;

@@ -2,7 +2,7 @@ import { pair } from '@batonmq/message';
 import { RequestCode, ResponseCode, writeJson, type OutgoingRequest } from '@batonmq/remoting';
 import { SecuredProxy } from './secured-proxy';
 
-const { SUCCESS, SYSTEM_BUSY, INVALID_PARAMETER, TOPIC_NOT_EXIST } = ResponseCode;
+const { SUCCESS, SYSTEM_BUSY, SYSTEM_ERROR, INVALID_PARAMETER, TOPIC_NOT_EXIST } = ResponseCode;
 const LMQ = { enableLmq: 'true', enableMultiDispatch: 'true' };
 const QUEUES = { defaultTopic: 'TBW102', readQueueNums: 1, writeQueueNums: 1, perm: 6 };
 
@@ -43,14 +43,14 @@ const pull = (topic: string, consumerGroup: string): OutgoingRequest => ({
     ...{ subscription: '*', subVersion: 0, suspendTimeoutMillis: 0 },
   },
 });
-const pop = (topic: string, consumerGroup: string): OutgoingRequest => ({
+const pop = (topic: string, consumerGroup: string, invisibleTime = 5000): OutgoingRequest => ({
   code: RequestCode.POP_MESSAGE,
   header: {
     topic,
     consumerGroup,
     queueId: -1,
     maxMsgNums: 1,
-    invisibleTime: 5000,
+    invisibleTime,
     pollTime: 0,
     bornTime: 0,
     initMode: 0,
@@ -66,10 +66,10 @@ const subscribe = (user: string, name: string): OutgoingRequest => ({
     subscriptionSet: [{ action: 'PARTIAL_ADD', clientId: 'c', topic: user, group: user, liteTopicSet: [name] }],
   }),
 });
-const staticTopic = (topic: string, bname: string, scope = ''): OutgoingRequest => ({
+const staticTopic = (topic: string, bname: string, more = {}): OutgoingRequest => ({
   code: RequestCode.UPDATE_AND_CREATE_STATIC_TOPIC,
   header: { topic, ...QUEUES },
-  body: writeJson({ topic, bname, scope, totalQueues: 1, hostedQueues: { 0: [{ bname }] } }),
+  body: writeJson({ topic, bname, totalQueues: 1, hostedQueues: { 0: [{ bname }] }, ...more }),
 });
 
 const [TOPICS, GROUPS] = [{ maxTopicEntries: '40' }, { maxGroupEntries: '30' }];
@@ -144,10 +144,64 @@ it('keeps static topic mappings and the names in offsets small enough for a fram
   expect(await invoke('hostile', commit(`%LMQ%hostile${long}`, 'hostile'))).toBe(TOPIC_NOT_EXIST);
   expect(await invoke('hostile', commit('hostile', `%LMQ%hostile${long}`))).not.toBe(SUCCESS);
 
-  const large = (topic: string) => invoke('hostile', staticTopic(topic, brokerName, 'x'.repeat(900_000)));
-  for (const index of [1, 2, 3, 4]) expect(await large(`hostile${index}`)).toBe(SUCCESS);
-  expect(await large('hostile5')).toBe(SYSTEM_BUSY);
+  // A name server also limits their number, so these count for more than their size. Otherwise a fourth large one would fit.
+  for (let index = 0; index < 20; index += 1)
+    expect(await invoke('hostile', staticTopic(`hostile-${index}`, brokerName))).toBe(SUCCESS);
+  const large = (topic: string) => invoke('hostile', staticTopic(topic, brokerName, { scope: 'x'.repeat(1_046_250) }));
+  for (const index of [1, 2, 3]) expect(await large(`hostile${index}`)).toBe(SUCCESS);
+  expect(await large('hostile4')).toBe(SYSTEM_BUSY);
   expect(await invoke('honest', staticTopic('honest1', brokerName))).toBe(SUCCESS);
+});
+
+it('stores no static topic mapping for which name servers would reject the registration', async () => {
+  const { at, invoke, core } = await startTenants({});
+  const { brokerName: bname } = core.config;
+  const codes: number[] = [];
+  for (const id of ['x', '0.5', '-1', '01', '65536'])
+    codes.push(await invoke('hostile', staticTopic('hostile-s', bname, { hostedQueues: { [id]: [{ bname }] } })));
+  for (const more of [{ totalQueues: -1 }, { hostedQueues: { 0: [{ bname, queueId: 2 ** 31 }] } }])
+    codes.push(await invoke('hostile', staticTopic('hostile-s', bname, more)));
+  at.cluster.restart('namesrv-1');
+  await at.cluster.world.run(15_000);
+  const route = { code: RequestCode.GET_ROUTEINFO_BY_TOPIC, header: { topic: 'honest' } };
+  expect(await at.invoke('cluster', route, at.cluster.namesrvAddress)).toBe(SUCCESS);
+  expect(new Set(codes)).toEqual(new Set([SYSTEM_ERROR]));
+});
+
+it('stores no group settings that would make the file of all groups unreadable', async () => {
+  const { at, invoke } = await startTenants({});
+  const nested = `${'['.repeat(200)}"\\u0024ref"${']'.repeat(200)}`;
+  const reference = '{"\\u0024ref":"$.subscriptionGroupTable.honest"}';
+  const codes: number[] = [];
+  for (const [index, member] of [`"groupRetryPolicy":${nested}`, `"other":${reference}`].entries()) {
+    const body = Buffer.from(`{"groupName":"hostile${index}",${member}}`);
+    codes.push(await invoke('hostile', { code: RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, body }));
+  }
+  // The first start writes the file from the journal.
+  for (let starts = 0; starts < 2; starts += 1) {
+    for (const { name } of at.cluster.brokers) at.cluster.restart(name);
+    await at.cluster.world.run(1000);
+    await at.cluster.until('a master', 30_000, () => at.cluster.master !== undefined);
+  }
+  expect(at.cluster.master?.service?.core.groups.get('honest')).toBeDefined();
+  expect(codes).toEqual([INVALID_PARAMETER, INVALID_PARAMETER]);
+});
+
+it("creates a consumer's retry topic after a failover, although another tenant has filled the broker's share", async () => {
+  const { at, invoke } = await startTenants({ maxTopicEntries: '64' });
+  const { cluster } = at;
+  for (const user of ['honest', 'hostile']) await invoke(user, send(user));
+  expect(await invoke('honest', pop('honest', 'honest', 30_000))).toBe(SUCCESS);
+  await cluster.world.run(2000);
+  cluster.restart(cluster.master!.name);
+  await cluster.world.run(15_000);
+  for (let index = 0; index < 48; index += 1) await invoke('hostile', pop('hostile', `hostile${index}`));
+  let code = -1;
+  for (let polls = 0; polls < 12 && code !== SUCCESS; polls += 1) {
+    await cluster.world.run(10_000);
+    code = await invoke('honest', pop('honest', 'honest'));
+  }
+  expect(code).toBe(SUCCESS);
 });
 
 it('rejects statistics of more queues than a response can hold', async () => {

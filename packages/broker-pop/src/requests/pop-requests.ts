@@ -120,8 +120,8 @@ export class PopRequests {
     const call = this.callOf(header, filter, charges);
     charges.offset(topic, group, queueId);
     const popped = topicPopper.pop(call);
-    if (popped.count > 0 && !call.order)
-      charges.expectTopic(this.deps.retryTopics.of(topic, group)[0], call.invisibleTime);
+    if (!call.order)
+      charges.expectTopic(this.deps.retryTopics.of(topic, group)[0], call.invisibleTime, popped.count > 0);
     const { logEnd } = ordered;
     if (popped.count === 0 && popped.error !== undefined) throw popped.error;
     if (popped.count === 0 && popped.rejection !== undefined)

@@ -84,6 +84,11 @@ export class SharedTable {
     return this.charges.has(key);
   }
 
+  /** Whether the callers without a user could not add this many entries. */
+  lacksRoomForOwn(entries: number): boolean {
+    return !this.hasRoom('', [['', entries]]);
+  }
+
   private hasRoom(user: string, rows: Parameters<SharedTable['tryCharge']>[1]): boolean {
     let growth = 0;
     for (const [key, entries] of rows) {

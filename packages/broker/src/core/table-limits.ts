@@ -4,7 +4,7 @@ import type { BrokerCore } from './core';
 import type { SubscriptionGroup } from './groups/subscription-groups';
 import { resetKey, type StartOffset } from './offsets/consumer-offsets';
 import type { SharedTable } from './shared-table';
-import type { TopicConfig } from './topics/topic-config';
+import { MAX_RETRY_QUEUES, type TopicConfig } from './topics/topic-config';
 
 type Deps = Pick<BrokerCore, 'config' | 'store' | 'tenants' | 'topics' | 'groups' | 'offsets'>;
 
@@ -13,6 +13,7 @@ const MAX_FORBIDDEN = 200_000;
 
 const topicEntries = (topic: Pick<TopicConfig, 'readQueueNums' | 'writeQueueNums'> | undefined): number =>
   topic === undefined ? 0 : 1 + (Math.max(topic.readQueueNums, topic.writeQueueNums) >> 5);
+const RETRY_TOPIC_ENTRIES = topicEntries({ readQueueNums: MAX_RETRY_QUEUES, writeQueueNums: MAX_RETRY_QUEUES });
 const groupEntries = (group: SubscriptionGroup | undefined): number =>
   group === undefined ? 0 : 1 + (JSON.stringify(group).length >> 10);
 const offsetEntries = (queues: number): number => Math.ceil(queues / 8);
@@ -92,9 +93,15 @@ export class Charges {
     );
   }
 
-  /** Holds a place for a topic that the broker may have to create within `dueInMs`, if there is room. Does not throw. */
-  expectTopic(name: string, dueInMs: number): void {
-    if (this.deps.tenants.access !== undefined) this.limits.topics.tryCharge(this.user, [[name, 1]], dueInMs);
+  /**
+   * Holds a place for a topic that the broker may have to create within `dueInMs`, if there is room. Does not throw.
+   * @param isLikely if false, only while the broker's own share is used up. Any user can cause that, and the place that an
+   *   earlier request held is lost in a failover
+   */
+  expectTopic(name: string, dueInMs: number, isLikely: boolean): void {
+    const { topics } = this.limits;
+    if (this.deps.tenants.access !== undefined && (isLikely || topics.lacksRoomForOwn(RETRY_TOPIC_ENTRIES)))
+      topics.tryCharge(this.user, [[name, 1]], dueInMs);
   }
 
   groups(groups: readonly SubscriptionGroup[]): void {

@@ -22,6 +22,14 @@ export type GroupRequestDeps = Pick<
 
 /** As JSON. A page of 2,000 groups must fit in a frame. */
 const MAX_GROUP_BYTES = 8000;
+/** RocketMQ's settings have four levels. */
+const MAX_GROUP_DEPTH = 8;
+
+/** Undeclared settings are stored as they are, in one file for all groups. Its reader limits nesting and resolves `$ref`. */
+function isStorable(value: unknown, depth = MAX_GROUP_DEPTH): boolean {
+  if (typeof value !== 'object' || value === null) return true;
+  return depth > 0 && !('$ref' in value) && Object.values(value).every((member) => isStorable(member, depth - 1));
+}
 
 /** Consumer groups (broker.md 4). @source AdminBrokerProcessor */
 export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps): void {
@@ -38,6 +46,10 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     const present = groups.get(wanted.groupName as string)?.attributes;
     const attributes = groups.attributes.changed(present, wanted.attributes ?? {});
     const group = subscriptionGroup(wanted.groupName as string, { ...wanted, attributes });
+    if (!isStorable(group)) {
+      const remark = `the settings of a group may have at most ${MAX_GROUP_DEPTH} levels, and no member named $ref`;
+      throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
+    }
     if (group.retryQueueNums > MAX_RETRY_QUEUES || Buffer.byteLength(JSON.stringify(group)) > MAX_GROUP_BYTES) {
       const remark = `a group may have at most ${MAX_RETRY_QUEUES} retry queues and ${MAX_GROUP_BYTES} B of settings`;
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);

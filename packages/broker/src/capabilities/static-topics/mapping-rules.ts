@@ -8,8 +8,12 @@ import type { Mapping, LogicQueueMappingItem } from './mapping';
  */
 export function mappingProblem(brokerName: string, known: Mapping | undefined, wanted: Mapping): string | undefined {
   if (wanted.bname !== brokerName) return `the mapping is for the broker ${wanted.bname}, this is ${brokerName}`;
-  if (wanted.totalQueues > MAX_QUEUES) return `a topic may have at most ${MAX_QUEUES} queues`;
+  if (wanted.totalQueues < 0 || wanted.totalQueues > MAX_QUEUES)
+    return `a topic may have from 0 to ${MAX_QUEUES} queues`;
   for (const [queueId, items] of Object.entries(wanted.hostedQueues)) {
+    // A name server rejects the whole registration, and so every topic of this broker, for one id that it cannot read.
+    if (!isQueueId(queueId) || !items.every((one) => isQueueId(String(one.queueId))))
+      return `queue ids must be whole numbers from 0 to ${MAX_QUEUES - 1}`;
     const problem = orderProblem(items);
     if (problem !== undefined) return `queue ${queueId}: ${problem}`;
   }
@@ -26,11 +30,13 @@ export function mappingProblem(brokerName: string, known: Mapping | undefined, w
   return undefined;
 }
 
+const isQueueId = (text: string): boolean => /^(0|[1-9]\d*)$/.test(text) && Number(text) < MAX_QUEUES;
+
 function orderProblem(items: readonly LogicQueueMappingItem[]): string | undefined {
   let next: LogicQueueMappingItem | undefined;
   for (const one of [...items].reverse()) {
-    const { gen, queueId, startOffset, endOffset, logicOffset } = one;
-    if (startOffset < 0 || gen < 0 || queueId < 0) return 'gen, queueId and startOffset must not be negative';
+    const { gen, startOffset, endOffset, logicOffset } = one;
+    if (startOffset < 0 || gen < 0) return 'gen and startOffset must not be negative';
     if (endOffset !== -1 && endOffset < startOffset) return 'endOffset must not be less than startOffset';
     if (next !== undefined) {
       if (logicOffset < 0) return 'only the newest mapping item may have no logical offset';

@@ -8,6 +8,8 @@ import { mappingProblem } from './mapping-rules';
 
 /** All mappings are in each registration and each page of topics, so together they must fit in a frame. */
 const MAX_MAPPING_BYTES = 8 * 1024 * 1024;
+/** What a smaller mapping counts for, because a name server accepts at most 20,000 per registration. */
+const MIN_MAPPING_BYTES = 512;
 
 /**
  * The static topic mappings of this broker (config/topicQueueMapping.json).
@@ -116,7 +118,7 @@ export class MappingTable {
     if (mapping === undefined) return 0;
     const bytes = this.sizes.get(mapping) ?? Buffer.byteLength(JSON.stringify([mapping.topic, mapping]));
     this.sizes.set(mapping, bytes);
-    return bytes;
+    return Math.max(bytes, MIN_MAPPING_BYTES);
   }
 
   private infoOf({ hostedQueues, ...info }: Mapping): Record<string, unknown> {

@@ -51,6 +51,8 @@ type UnaryHandler = (request: any, call: Call) => Promise<object>;
 // eslint-disable-next-line @typescript-eslint/no-explicit-any
 type StreamingHandler = (request: any, call: Call, write: (element: object) => void) => Promise<void>;
 
+/** Per broker connection. More than all admitted calls can cause together, so that the limits on calls decide, which are per user. */
+const MAX_PENDING = 1_000_000;
 const CACHE = { staleMs: 20_000, expiredMs: 300_000, maxEntries: 20_000 };
 
 /** Implements the RPCs of `MessagingService`, independent of the transport. Has no persistent state. */
@@ -87,7 +89,7 @@ export class Messaging implements Lifecycle {
     const own = ownCredentials(config);
     const sign = own && signAsNode(host.checksums, own);
     const fallback = internalAddressFallback(host.timers, (address) => nameServers.internalAddressOf(address), sign);
-    this.client = new RemotingClient(host, { local, fallback });
+    this.client = new RemotingClient(host, { local, fallback, maxPending: MAX_PENDING });
     const nameServers: NameServers = new NameServers(this.client, config.namesrvAddr ?? '', { sign });
     const brokers = (this.brokers = new Brokers(host, this.client, nameServers, own, catalog));
     const access = (this.access = own && new ProxyAccess(host, config, brokers, catalog));

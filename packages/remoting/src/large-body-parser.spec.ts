@@ -108,10 +108,13 @@ describe('large JSON bodies', () => {
     });
   });
 
-  it('returns SYSTEM_BUSY when too many bytes are queued', () => {
-    const bodies = new LargeBodyParser({ after: () => () => {} }, 3 * 1024 * 1024);
+  it('returns SYSTEM_BUSY when a user has queued too many bytes, but not to others', () => {
+    const bodies = new LargeBodyParser({ after: () => () => {} }, 7 * 1024 * 1024);
     const request = { code: RequestCode.HEART_BEAT, body: large('[1],') } as RemotingCommand;
-    expect(bodies.read(request, () => true)).toBeInstanceOf(Promise);
-    expect(() => bodies.read(request, () => true)).toThrow(expect.objectContaining({ responseCode: 2 }));
+    const read = (user?: string) => bodies.read(request, () => true, undefined, user);
+    expect(read('hostile')).toBeInstanceOf(Promise);
+    expect(() => read('hostile')).toThrow(expect.objectContaining({ responseCode: 2 }));
+    expect(read('honest')).toBeInstanceOf(Promise);
+    expect(() => read()).toThrow(expect.objectContaining({ responseCode: 2 }));
   });
 });

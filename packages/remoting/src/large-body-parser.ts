@@ -19,28 +19,42 @@ const MAX_MEMBERS = 10_000;
 export class LargeBodyParser {
   private readonly scheduler: TaskScheduler;
   private waitingBytes = 0;
+  private readonly waitingByUser = new Map<string | undefined, number>();
 
   constructor(
     timers: Pick<Timers, 'after'>,
-    private readonly maxWaitingBytes = 64 * 1024 * 1024,
+    private readonly maxWaitingBytes = 128 * 1024 * 1024,
   ) {
     this.scheduler = new TaskScheduler(timers);
   }
 
   /**
    * @param isWanted returns false to cancel parsing
+   * @param user of the connection. A user may queue only as much as remains free; connections without one share that limit
    * @returns undefined if the request can be dispatched immediately
    * @throws RequestRejected SYSTEM_BUSY if too many bytes are queued
    */
-  read({ body }: RemotingCommand, isWanted: () => boolean, codec?: BodyCodec<unknown>): Promise<void> | undefined {
+  read(
+    { body }: RemotingCommand,
+    isWanted: () => boolean,
+    codec?: BodyCodec<unknown>,
+    user?: string,
+  ): Promise<void> | undefined {
     if (body === undefined || body.length <= MAX_SYNC_JSON_BYTES || codec?.opaque || !looksLikeJson(body)) {
       return undefined;
     }
-    if (this.waitingBytes + body.length > this.maxWaitingBytes) {
+    if ((this.waitingByUser.get(user) ?? 0) + body.length > this.maxWaitingBytes - this.waitingBytes - body.length) {
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, `${this.waitingBytes} B of other requests are being read`);
     }
-    this.waitingBytes += body.length;
+    this.count(user, body.length);
     const steps = preparseJson(body, codec?.maxMembers ?? MAX_MEMBERS);
-    return this.scheduler.run(steps, isWanted).finally(() => (this.waitingBytes -= body.length));
+    return this.scheduler.run(steps, isWanted).finally(() => this.count(user, -body.length));
+  }
+
+  private count(user: string | undefined, bytes: number): void {
+    const own = (this.waitingByUser.get(user) ?? 0) + bytes;
+    if (own === 0) this.waitingByUser.delete(user);
+    else this.waitingByUser.set(user, own);
+    this.waitingBytes += bytes;
   }
 }

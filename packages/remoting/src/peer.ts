@@ -289,6 +289,7 @@ export class RemotingPeer implements Peer, FrameHolder {
         command,
         () => !this.closed,
         this.router.typeOf(command.code)?.body,
+        this.user,
       );
       if (bodyIsRead === undefined) this.router.dispatch(command, this);
       else {

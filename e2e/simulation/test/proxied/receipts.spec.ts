@@ -1,4 +1,5 @@
 import { Requests } from '@batonmq/protocol';
+import { RemotingClient } from '@batonmq/remoting';
 import { SimulatedCluster } from '@batonmq/testing';
 import { GROUP, OK, TOPIC, createProxy, type SimulatedClient, type GrpcResponse } from './proxied-run';
 
@@ -41,6 +42,25 @@ describe('a message received through one proxy', () => {
     expect(more).toEqual([]);
     return one as NonNullable<GrpcResponse['message']>;
   }
+
+  it('takes few requests to the broker at a time, however many entries an ack has', async () => {
+    const { messageId, receiptHandle } = (await receiveOne()).systemProperties;
+    const entries = Array.from({ length: 200 }, () => ({ messageId, receiptHandle }));
+    const pending = { now: 0, most: 0 };
+    const { invoke } = Object.getOwnPropertyDescriptors(RemotingClient.prototype);
+    const spy = jest.spyOn(RemotingClient.prototype, 'invoke').mockImplementation(function (
+      this: RemotingClient,
+      ...args
+    ) {
+      const response = invoke.value!.apply(this, args);
+      if (args[1].code !== Requests.AckMessage.code) return response;
+      pending.most = Math.max(pending.most, ++pending.now);
+      return response.finally(() => pending.now--);
+    });
+    const { status } = await done(second.invoke('AckMessage', { group: GROUP, topic: TOPIC, entries }));
+    spy.mockRestore();
+    expect([status?.code, pending.most]).toEqual([OK, 32]);
+  });
 
   it.each([
     ['soon', 1000, false],

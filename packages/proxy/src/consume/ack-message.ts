@@ -6,6 +6,9 @@ import type { AckBatcher } from './ack-batcher';
 import type { Deliveries } from './deliveries';
 import { mayBeRenewed, resolveDelivery, type ReceiptDeps } from './resolve-delivery';
 
+/** As many as one receive returns. Each can be a request on a broker connection that all users share. */
+const ACKS_AT_ONCE = 32;
+
 /** Handles AckMessage, with one status per receipt handle. */
 export class AckMessage {
   constructor(
@@ -15,12 +18,13 @@ export class AckMessage {
   readonly respond = async (request: AckMessageRequest, call: Call): Promise<object> => {
     const group = groupName(request.group);
     const topic = topicName(request.topic);
-    const entries = await Promise.all(
-      request.entries.map(async ({ messageId, receiptHandle }) => {
-        const status = await this.ack(receiptHandle, group, topic, call).catch(statusOf);
-        return { messageId, receiptHandle, status };
-      }),
-    );
+    const resultOf = async ({ messageId, receiptHandle }: AckMessageRequest['entries'][number]) => {
+      const status = await this.ack(receiptHandle, group, topic, call).catch(statusOf);
+      return { messageId, receiptHandle, status };
+    };
+    const entries = [];
+    for (let at = 0; at < request.entries.length; at += ACKS_AT_ONCE)
+      entries.push(...(await Promise.all(request.entries.slice(at, at + ACKS_AT_ONCE).map(resultOf))));
     return { status: commonStatus(entries.map(({ status }) => status)), entries };
   };
 

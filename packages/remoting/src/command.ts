@@ -47,6 +47,11 @@ export interface Response {
   readonly code: number;
   readonly remark?: string;
   readonly header?: ExtFields;
+  /**
+   * Takes the place of `header` in a relayed response: its fields as the JSON text in which they arrived.
+   * @internal
+   */
+  readonly fieldsJson?: string;
   /** An array is written in order; large bodies are not concatenated. */
   readonly body?: Buffer | readonly Buffer[];
   /** Called at most once, when the body has been flushed and its buffers may be reused. May never be called. */

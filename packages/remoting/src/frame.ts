@@ -8,6 +8,7 @@ import {
 } from './command';
 import { RemotingError } from './errors';
 import { jsonHeaderText, readJsonHeader } from './json-header';
+import { UnparsedResponse } from './unparsed-response';
 
 /** Largest frame, its length field included (com.rocketmq.remoting.frameMaxLength). */
 export const MAX_FRAME_BYTES = 16 * 1024 * 1024;
@@ -42,11 +43,13 @@ export class FrameReader {
   /**
    * @param onCapacity called with the bytes allocated for the partial frame, or 0 on release; may throw
    * @param mayPreallocate whether the peer is trusted to complete a frame like its earlier ones
+   * @param relaysResponses see {@link decodeFrame}
    */
   constructor(
     private readonly maxFrameBytes: number = MAX_FRAME_BYTES,
     private readonly onCapacity: (bytes: number) => void = () => {},
     private readonly mayPreallocate: () => boolean = () => true,
+    private readonly relaysResponses = false,
   ) {}
 
   /**
@@ -60,7 +63,7 @@ export class FrameReader {
       if (this.partial !== undefined) {
         at += this.appendPartial(bytes, at);
         const whole = this.takeComplete();
-        if (whole !== undefined) onCommand(decodeFrame(whole, 0, whole.length));
+        if (whole !== undefined) onCommand(decodeFrame(whole, 0, whole.length, this.relaysResponses));
         continue;
       }
       const total = this.frameBytes(bytes, at);
@@ -68,7 +71,7 @@ export class FrameReader {
         this.startPartial(bytes, at, total);
         return;
       }
-      onCommand(decodeFrame(bytes, at, at + total));
+      onCommand(decodeFrame(bytes, at, at + total, this.relaysResponses));
       at += total;
     }
   }
@@ -132,9 +135,10 @@ export class FrameReader {
 
 /**
  * Decodes the frame in `[at, end)`. The body aliases `bytes`.
+ * @param relaysResponses whether to parse the fields of a response only when they are read
  * @throws RemotingError FRAME_MALFORMED, HEADER_TOO_LARGE, HEADER_MALFORMED
  */
-export function decodeFrame(bytes: Buffer, at: number, end: number): RemotingCommand {
+export function decodeFrame(bytes: Buffer, at: number, end: number, relaysResponses = false): RemotingCommand {
   if (end - at < 8) throw new RemotingError('FRAME_MALFORMED', `frame of ${end - at} B has no header word`);
   const codec = bytes.readUInt8(at + 4);
   const headerBytes = bytes.readUIntBE(at + 5, 3);
@@ -145,7 +149,8 @@ export function decodeFrame(bytes: Buffer, at: number, end: number): RemotingCom
     throw new RemotingError('HEADER_TOO_LARGE', `header of ${headerBytes} B, limit ${MAX_HEADER_BYTES} B`);
   const header = bytes.subarray(at + 8, bodyAt);
   const body = bodyAt === end ? undefined : bytes.subarray(bodyAt, end);
-  if (codec === 0) return readJsonHeader(header, body);
+  if (codec === 0)
+    return (relaysResponses ? UnparsedResponse.read(header, body) : undefined) ?? readJsonHeader(header, body);
   if (codec === 1) return readBinaryHeader(header, body);
   throw new RemotingError('FRAME_MALFORMED', `serialize type ${codec}, 0 (JSON) or 1 (ROCKETMQ) expected`);
 }
@@ -157,6 +162,11 @@ export interface OutgoingFrame {
   readonly flag: number;
   readonly remark?: string | undefined;
   readonly header?: ExtFields | undefined;
+  /**
+   * Takes the place of `header`; see `Response`.
+   * @internal
+   */
+  readonly fieldsJson?: string | undefined;
   readonly body?: Buffer | readonly Buffer[] | undefined;
   readonly serializeType?: SerializeType;
 }
@@ -213,7 +223,7 @@ function jsonStart(frame: OutgoingFrame, capacity: number): { bytes: Buffer; end
     PROTOCOL_VERSION,
     PROTOCOL_LANGUAGE,
     frame.remark,
-    frame.header,
+    frame.fieldsJson ?? frame.header,
   );
   const headerBytes = Buffer.byteLength(text, 'utf8');
   const bytes = Buffer.allocUnsafe(8 + headerBytes + capacity);
@@ -231,7 +241,7 @@ function binaryStart(frame: OutgoingFrame, capacity: number): { bytes: Buffer; e
     PROTOCOL_VERSION,
     PROTOCOL_LANGUAGE,
     frame.remark,
-    frame.header,
+    frame.fieldsJson === undefined ? frame.header : (JSON.parse(frame.fieldsJson) as ExtFields),
   );
   const bytes = Buffer.allocUnsafe(8 + header.length + capacity);
   bytes.writeUInt32BE((0x01000000 | header.length) >>> 0, 4);

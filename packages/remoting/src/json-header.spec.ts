@@ -1,4 +1,5 @@
-import { readJsonHeader } from './json-header';
+import * as fc from 'fast-check';
+import { jsonHeaderText, readJsonHeader } from './json-header';
 
 const read = (text: string) => readJsonHeader(Buffer.from(text), undefined);
 
@@ -54,4 +55,15 @@ describe('JSON headers as others write them (21.5)', () => {
   ])('closes the connection: %s', (text) => {
     expect(() => read(text)).toThrow(expect.objectContaining({ code: 'HEADER_MALFORMED' }));
   });
+});
+
+it('writes each defined field as a string, and leaves its input unchanged', () => {
+  const name = fc.oneof(fc.string({ unit: 'binary', maxLength: 3 }), fc.constant('toJSON'));
+  const value = fc.oneof(fc.string({ unit: 'binary' }), fc.integer(), fc.boolean(), fc.constant(undefined));
+  const property = fc.property(fc.dictionary(name, value), (fields) => {
+    const texts = Object.entries(fields).flatMap(([key, one]) => (one === undefined ? [] : [[key, String(one)]]));
+    const text = jsonHeaderText(1, 2, 0, 479, 'OTHER', undefined, Object.freeze(fields));
+    expect(Object.entries(read(text).extFields)).toEqual(texts);
+  });
+  fc.assert(property);
 });

@@ -63,13 +63,22 @@ function readExtFields(value: unknown): ExtFields {
   return fields as ExtFields;
 }
 
-/** Fast path: matches strings that need no JSON escaping. */
-// eslint-disable-next-line no-control-regex
-const PLAIN = /^[^"\\\u0000-\u001f\u2028\u2029\ud800-\udfff]*$/;
+/** On the wire every value is a string. Returns `fields` itself if that already holds, as it does for relayed ones. */
+function withTextValues(fields: ExtFields): ExtFields {
+  let texts = fields;
+  for (const name in fields) {
+    const value = fields[name];
+    if (value === undefined || typeof value === 'string') continue;
+    if (texts === fields) texts = Object.assign({}, fields);
+    texts[name] = String(value);
+  }
+  return texts;
+}
 
-const quote = (text: string): string => (PLAIN.test(text) ? `"${text}"` : JSON.stringify(text));
-
-/** The header as Java writes it: members in alphabetical order, no blanks. */
+/**
+ * The header as Java writes it: members in alphabetical order, no blanks.
+ * @param fields a string is their JSON text
+ */
 export function jsonHeaderText(
   code: number,
   opaque: number,
@@ -77,14 +86,10 @@ export function jsonHeaderText(
   version: number,
   language: string,
   remark: string | undefined,
-  fields: ExtFields | undefined,
+  fields: ExtFields | string | undefined,
 ): string {
-  let ext = '';
-  for (const name in fields) {
-    const value = fields[name];
-    if (value !== undefined) ext += `${ext === '' ? '' : ','}${quote(name)}:${quote(String(value))}`;
-  }
-  const extPart = fields === undefined ? '' : `"extFields":{${ext}},`;
-  const remarkPart = remark === undefined ? '' : `"remark":${quote(remark)},`;
+  const ext = typeof fields === 'object' ? JSON.stringify(withTextValues(fields)) : fields;
+  const extPart = ext === undefined ? '' : `"extFields":${ext},`;
+  const remarkPart = remark === undefined ? '' : `"remark":${JSON.stringify(remark)},`;
   return `{"code":${code},${extPart}"flag":${flag},"language":"${language}","opaque":${opaque},${remarkPart}"serializeTypeCurrentRPC":"JSON","version":${version}}`;
 }

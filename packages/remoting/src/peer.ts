@@ -9,7 +9,7 @@ import {
   type Response,
 } from './command';
 import { RemotingError, type RequestRejected } from './errors';
-import { FrameReader, MAX_FRAME_BYTES, encodeFrame, type OutgoingFrame } from './frame';
+import { FrameReader, MAX_FRAME_BYTES, encodeFrame } from './frame';
 import type { FrameHolder, BufferBudget } from './buffer-budget';
 import type { LargeBodyParser } from './large-body-parser';
 import type { MemoryBudget, Reservation } from './memory-budget';
@@ -56,6 +56,11 @@ export interface PeerOptions {
   readonly pushBudget?: MemoryBudget | undefined;
   /** Shared by the connections of a server: one large JSON body is read at a time. */
   readonly largeBodyParser?: LargeBodyParser | undefined;
+  /**
+   * Responses are mostly passed on with `relayedResponse`, so their fields are parsed only when they are read.
+   * @internal
+   */
+  readonly relaysResponses?: boolean | undefined;
 }
 
 interface Pending {
@@ -121,6 +126,7 @@ export class RemotingPeer implements Peer, FrameHolder {
         else options.inputBudget?.hold(this, bytes);
       },
       () => options.inputBudget?.mayPreallocate(this) ?? true,
+      options.relaysResponses,
     );
     this.maxPending = options.maxPending ?? 65535;
     this.highWaterBytes = options.highWaterBytes ?? 4 * 1024 * 1024;
@@ -162,11 +168,12 @@ export class RemotingPeer implements Peer, FrameHolder {
     const result = isOneway(request) ? 'oneway' : this.closed ? 'cancelled' : 'success';
     this.router.counts.record(request.code, response.code, tookMs, result, request.wasSuspended);
     if (isOneway(request) || this.closed) return;
-    const { code, remark, header, body, onFlushed } = response;
+    const { code, remark, header, fieldsJson, body, onFlushed } = response;
     const frame = {
       code,
       remark,
       header,
+      fieldsJson,
       body,
       opaque: request.opaque,
       flag: FLAG_RESPONSE,
@@ -175,10 +182,8 @@ export class RemotingPeer implements Peer, FrameHolder {
     try {
       encodeFrame(frame, this.send, onFlushed);
     } catch (error) {
-      encodeFrame(
-        { ...frame, code: ResponseCode.SYSTEM_ERROR, remark: textOf(error), header: undefined, body: undefined },
-        this.send,
-      );
+      const { opaque, flag, serializeType } = frame;
+      encodeFrame({ code: ResponseCode.SYSTEM_ERROR, remark: textOf(error), opaque, flag, serializeType }, this.send);
     }
     const { bufferedBytes } = this.connection;
     if (bufferedBytes > SMALL_OUTPUT_BYTES) this.options.outputBudget?.hold(this, bufferedBytes);
@@ -212,7 +217,7 @@ export class RemotingPeer implements Peer, FrameHolder {
       });
       this.pending.set(opaque, { resolve, reject, cancelTimer });
       try {
-        if (!this.sendRequest({ ...request, opaque, flag: 0 }))
+        if (!this.sendRequest(request, opaque, 0))
           throw new RemotingError('TOO_MANY_REQUESTS', `${this.remote} or its user has not read the earlier requests`);
       } catch (error) {
         this.settle(opaque)?.reject(error as Error);
@@ -221,7 +226,7 @@ export class RemotingPeer implements Peer, FrameHolder {
   }
 
   oneway(request: OutgoingRequest): void {
-    if (!this.closed && !this.sendRequest({ ...request, opaque: this.takeOpaque(), flag: FLAG_ONEWAY }))
+    if (!this.closed && !this.sendRequest(request, this.takeOpaque(), FLAG_ONEWAY))
       this.host.log.debug({ peer: this.remote, request: request.code }, 'dropped a request: earlier ones are unread');
   }
 
@@ -245,10 +250,11 @@ export class RemotingPeer implements Peer, FrameHolder {
    * Pausing the input limits responses, but not requests, which other connections cause.
    * @returns false if `pushBudget` has no room. The connection stays open, because its peer may be the one who is flooded
    */
-  private sendRequest(frame: OutgoingFrame): boolean {
+  private sendRequest({ code, header, body }: OutgoingRequest, opaque: number, flag: number): boolean {
     const { pushBudget } = this.options;
     const parts: Buffer[] = [];
-    encodeFrame(frame, (part) => parts.push(part));
+    // Not a spread of the request (decision 21).
+    encodeFrame({ code, header, body, opaque, flag }, (part) => parts.push(part));
     if (pushBudget !== undefined) {
       const earlier = Math.min(this.unread?.bytes ?? 0, this.connection.bufferedBytes);
       const bytes = parts.reduce((sum, part) => sum + part.length, earlier);

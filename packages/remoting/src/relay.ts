@@ -1,24 +1,28 @@
 import type { ExtFields, OutgoingRequest, RemotingCommand, Response } from './command';
 import type { HeaderCodec } from './header';
+import { UnparsedResponse } from './unparsed-response';
 
 /**
  * Converts a received request for sending to another node, including the header fields that this node does not know and
  * the sender's signature. Towards a client, or under other credentials, apply {@link onlyDeclared} first.
  * @param fields overrides; undefined values remove a field. Any change invalidates the sender's signature
  */
-export const relayedRequest = ({ code, extFields, body }: RemotingCommand, fields?: ExtFields): OutgoingRequest => ({
-  code,
-  header: fields === undefined ? extFields : { ...extFields, ...fields },
-  ...(body === undefined ? {} : { body }),
-});
+export function relayedRequest({ code, extFields, body }: RemotingCommand, fields?: ExtFields): OutgoingRequest {
+  const header = fields === undefined ? extFields : { ...extFields, ...fields };
+  return body === undefined ? { code, header } : { code, header, body };
+}
 
 /** Converts a received response for sending to the original caller, unchanged. */
-export const relayedResponse = ({ code, remark, extFields, body }: RemotingCommand): Response => ({
-  code,
-  header: extFields,
-  ...(remark === undefined ? {} : { remark }),
-  ...(body === undefined ? {} : { body }),
-});
+export function relayedResponse(command: RemotingCommand): Response {
+  const { code, remark, body } = command;
+  const response: { -readonly [K in keyof Response]: Response[K] } =
+    command instanceof UnparsedResponse
+      ? { code, fieldsJson: command.fieldsJson }
+      : { code, header: command.extFields };
+  if (remark !== undefined) response.remark = remark;
+  if (body !== undefined) response.body = body;
+  return response;
+}
 
 /**
  * Returns a copy of `command` with only the fields that `headers` declare, for passing it across a trust boundary.

@@ -14,6 +14,13 @@ import type { ClientCommands } from './client-commands';
 
 const CALL_MS = 3000;
 
+/** The codes of the requests that can be about a 5.x client. */
+export const ABOUT_CLIENTS: ReadonlySet<number> = new Set([
+  RequestCode.GET_CONSUMER_CONNECTION_LIST,
+  RequestCode.GET_CONSUMER_RUNNING_INFO,
+  RequestCode.CONSUME_MESSAGE_DIRECTLY,
+]);
+
 interface OperatorDeps {
   readonly host: Pick<Host, 'clock' | 'checksums'>;
   readonly clientBodies: ClientBodies;
@@ -29,6 +36,7 @@ export class OperatorRequests {
 
   /** @returns undefined when it is not about a 5.x client of this proxy */
   handle(request: RemotingCommand): Promise<Response> | undefined {
+    if (!ABOUT_CLIENTS.has(request.code)) return undefined;
     const { header: fields } = Requests.GetConsumerRunningInfo;
     const consumerGroup = fields.field(request, 'consumerGroup') ?? '';
     const clientId = fields.field(request, 'clientId') ?? '';
@@ -37,7 +45,7 @@ export class OperatorRequests {
     if (session === undefined) return undefined;
     if (request.code === RequestCode.GET_CONSUMER_RUNNING_INFO)
       return this.runningInfo(session, fields.of(request).jstackEnable);
-    return request.code === RequestCode.CONSUME_MESSAGE_DIRECTLY ? this.consume(session, request) : undefined;
+    return this.consume(session, request);
   }
 
   /** `mqadmin consumerConnection` */

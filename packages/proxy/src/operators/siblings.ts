@@ -2,7 +2,7 @@ import { Requests } from '@batonmq/protocol';
 import { RequestCode, ResponseCode, readJson, writeJson } from '@batonmq/remoting';
 import { commandOf } from '@batonmq/remoting/internals';
 import type { RemotingCommand, Response } from '@batonmq/remoting';
-import type { OperatorRequests } from './operator-requests';
+import { ABOUT_CLIENTS, type OperatorRequests } from './operator-requests';
 
 /** The other proxies behind the same ports. Each responds with undefined if a request is not about its clients. */
 export interface SiblingProxies {
@@ -11,12 +11,6 @@ export interface SiblingProxies {
   /** Sends a request to all of them. Rejects if one fails. */
   invoke(request: RemotingCommand): Promise<(Response | undefined)[]>;
 }
-
-const ABOUT_CLIENTS = new Set<number>([
-  RequestCode.GET_CONSUMER_CONNECTION_LIST,
-  RequestCode.GET_CONSUMER_RUNNING_INFO,
-  RequestCode.CONSUME_MESSAGE_DIRECTLY,
-]);
 
 /** Serves admin requests about the 5.x clients of all workers, because a tool cannot choose the worker that it reaches. */
 export class SiblingRequests {

@@ -71,7 +71,7 @@ export class Relay {
     private readonly deps: RelayDeps,
     private readonly peer: Peer,
   ) {
-    this.client = new RemotingClient(deps.host, { fallback: deps.fallback });
+    this.client = new RemotingClient(deps.host, { fallback: deps.fallback, relaysResponses: true });
     this.registration = new Registration(deps.host.clock, this.client, (request) => deps.payerOf(request, peer));
     for (const type of deps.catalog.values())
       if (type.servedBy === 'client')

@@ -27,12 +27,14 @@ const directory = mkdtempSync(join(tmpdir(), 'batonmq-tiered-'));
 const deployment = new Deployment(directory);
 const seaweed = await Seaweed.create(join(directory, 'seaweed'));
 
-function cpuMsOf({ pid }) {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
+function cpuMsOf({ pid }, thread = '') {
+  const fields = readFileSync(`/proc/${pid}${thread}/stat`, 'utf8')
     .replace(/^.*\) /, '')
     .split(' ');
   return (Number(fields[11]) + Number(fields[12])) * 10;
 }
+
+const mainThreadMsOf = (broker) => cpuMsOf(broker, `/task/${broker.pid}`);
 
 function print(title, samples) {
   const cells = Object.keys(samples[0]).map((name) => {
@@ -47,7 +49,8 @@ function print(title, samples) {
 
 /** The CPU times include the uploads that finish after the last send. */
 async function sendRound(broker, load, status) {
-  const before = [cpuMsOf(broker), cpuMsOf(seaweed)];
+  const cpuMs = () => [cpuMsOf(broker), mainThreadMsOf(broker), cpuMsOf(seaweed)];
+  const before = cpuMs();
   const { perSecond, p99Ms } = await load.run(PER_ROUND);
   const behindMiB = Number((await status(broker)).get('tieredBehindBytes') ?? 0) / 2 ** 20;
   await eventually(
@@ -56,10 +59,8 @@ async function sendRound(broker, load, status) {
     async () => ((await status(broker)).get('tieredBehindBytes') ?? '0') === '0',
     200,
   );
-  const [brokerCpuUs, storeCpuUs] = [broker, seaweed].map(
-    (one, at) => ((cpuMsOf(one) - before[at]) * 1000) / PER_ROUND,
-  );
-  return { perSecond, p99Ms, behindMiB, brokerCpuUs, storeCpuUs };
+  const [brokerCpuUs, mainThreadUs, storeCpuUs] = cpuMs().map((ms, at) => ((ms - before[at]) * 1000) / PER_ROUND);
+  return { perSecond, p99Ms, behindMiB, brokerCpuUs, mainThreadUs, storeCpuUs };
 }
 
 /** Downloads the objects with the SDK alone, and discards them. */
@@ -82,11 +83,12 @@ async function rawRound(keys) {
 
 /** The backlog is several times the cache, so each round is cold. */
 async function readRound(broker, reader, perQueue, status) {
-  const [before, beganMs] = [cpuMsOf(broker), performance.now()];
+  const [before, threadBefore, beganMs] = [cpuMsOf(broker), mainThreadMsOf(broker), performance.now()];
   const mebibytes = (await reader.run(QUEUES, perQueue)).bytes / 2 ** 20;
   return {
     MiBPerSecond: (mebibytes * 1000) / (performance.now() - beganMs),
     cpuMsPerMiB: (cpuMsOf(broker) - before) / mebibytes,
+    mainThreadMsPerMiB: (mainThreadMsOf(broker) - threadBefore) / mebibytes,
     cacheMiB: Number((await status(broker)).get('tieredCacheBytes')) / 2 ** 20,
   };
 }

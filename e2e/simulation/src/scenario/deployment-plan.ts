@@ -116,7 +116,9 @@ const APPLY: Record<keyof typeof DEPLOYMENT_SETTINGS, (plan: ScenarioPlan, prng:
       rounds,
       workloads: [prng.pick(allowed)],
     };
-    return withProperties(fast, { mappedFileSizeCommitLog: '262144', mappedFileSizeConsumeQueue: '12000' });
+    const files = { mappedFileSizeCommitLog: '262144', mappedFileSizeConsumeQueue: '12000' };
+    // With flow control, a backlog of several MB must still be copied within the time for a recovery.
+    return withProperties(fast, { ...files, maxHaTransferByteInSecond: String(4 << 20) });
   },
   classic: (plan, prng) => {
     const classic = prng.pick(['ASYNC_MASTER', 'SYNC_MASTER'] as const);

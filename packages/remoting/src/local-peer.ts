@@ -75,8 +75,10 @@ export class LocalPeer implements Peer {
     });
   }
 
-  oneway(request: OutgoingRequest): void {
-    if (!this.closed) this.send(request, 0, FLAG_ONEWAY);
+  oneway(request: OutgoingRequest): boolean {
+    if (this.closed) return false;
+    this.send(request, 0, FLAG_ONEWAY);
+    return true;
   }
 
   respond(request: RemotingCommand, { code, remark, header = {}, body }: Response): void {

@@ -33,8 +33,8 @@ export interface Peer {
   fail(request: RemotingCommand, error: unknown): void;
   /** @throws RemotingError REQUEST_TIMEOUT, CONNECTION_CLOSED, TOO_MANY_REQUESTS */
   invoke(request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand>;
-  /** Sends nothing if the connection is closed, or if `invoke` would fail because too much is unread. */
-  oneway(request: OutgoingRequest): void;
+  /** @returns false if nothing was sent: the connection is closed, or `invoke` would fail because too much is unread */
+  oneway(request: OutgoingRequest): boolean;
   close(reason?: Error): void;
   /** Like `close` without a reason, but ends with a TCP reset where possible. See `Connection.end`. */
   reset(): void;
@@ -225,9 +225,11 @@ export class RemotingPeer implements Peer, FrameHolder {
     });
   }
 
-  oneway(request: OutgoingRequest): void {
-    if (!this.closed && !this.sendRequest(request, this.takeOpaque(), FLAG_ONEWAY))
-      this.host.log.debug({ peer: this.remote, request: request.code }, 'dropped a request: earlier ones are unread');
+  oneway(request: OutgoingRequest): boolean {
+    if (this.closed) return false;
+    if (this.sendRequest(request, this.takeOpaque(), FLAG_ONEWAY)) return true;
+    this.host.log.debug({ peer: this.remote, request: request.code }, 'dropped a request: earlier ones are unread');
+    return false;
   }
 
   /** Fails pending requests immediately. Without a reason, buffered output is still sent. */

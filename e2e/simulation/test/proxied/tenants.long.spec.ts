@@ -16,8 +16,12 @@ const { SUCCESS, INVALID_PARAMETER, NO_PERMISSION, SYSTEM_ERROR, POLLING_FULL, L
 const USERS = ['honest', 'hostile'];
 
 /** Each user has a topic and a group of its own name. */
-async function startTenants(keys: Record<string, string>, attributes = { topic: '', group: (_user: string) => ({}) }) {
-  const at = await new SecuredProxy(keys).start();
+async function startTenants(
+  keys: Record<string, string>,
+  attributes = { topic: '', group: (_user: string) => ({}) },
+  proxyKeys = {},
+) {
+  const at = await new SecuredProxy(keys).start(proxyKeys);
   for (const user of USERS) {
     const topic = { topic: user, defaultTopic: 'TBW102', readQueueNums: '1', writeQueueNums: '1', perm: '6' };
     await at.operate(RequestCode.UPDATE_AND_CREATE_TOPIC, { ...topic, attributes: attributes.topic });
@@ -234,6 +238,15 @@ describe('a tenant cannot use up', () => {
     await world.run(500);
     expect(rejected).toEqual(Array(4).fill(POLLING_FULL));
     expect((await honest.invoke(pop('honest'))).code).toBe(ResponseCode.POLLING_TIMEOUT);
+  });
+
+  it('maxSyncLiteSubscriptionRate', async () => {
+    const attributes = { topic: '+message.type=LITE', group: (user: string) => ({ '+lite.bind.topic': user }) };
+    const { at } = await startTenants({}, attributes, { maxSyncLiteSubscriptionRate: 4 });
+    const subscribe = (name: string) =>
+      at.client(name).invoke('SyncLiteSubscription', { topic: { name }, group: { name }, liteTopicSet: ['a'] });
+    for (let count = 0; count < 100 && (await subscribe('hostile')) === 'OK';) count += 1;
+    expect([await subscribe('honest'), await subscribe('hostile')]).toEqual(['OK', 'TOO_MANY_REQUESTS']);
   });
 
   it.each(['PARTIAL_ADD', 'COMPLETE_ADD'])('maxLiteSubscriptionCount, with %s', async (greedyAction) => {

@@ -1,6 +1,7 @@
 import { Requests } from '@batonmq/protocol';
-import type { ConsumerData } from '@batonmq/protocol/internals';
+import { ForwardingHeader, type ConsumerData } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
+import { isSignedByNode } from '@batonmq/remoting/internals';
 import { RETRY_PREFIX } from '@batonmq/message';
 import type { BrokerCore } from '../core/core';
 import { ifRoom, type Charges } from '../core/table-limits';
@@ -24,7 +25,8 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
     const accepts = (consumer: ConsumerData): boolean => acceptConsumer(deps, consumer, deps.limits.of(request));
     const { language, version } = request;
     const [principal, payer] = [tenants.principalOf(request, peer), tenants.payerOf(request, peer)];
-    clients.heartbeat(body, { peer, language, version, principal, payer }, accepts);
+    const [clientAddress, isProxy] = [ForwardingHeader.field(request, 'bornAt'), isSignedByNode(request)];
+    clients.heartbeat(body, { peer, language, version, principal, payer, clientAddress, isProxy }, accepts);
     // Always report a change. Otherwise clients omit subscriptions from later heartbeats, which would clear them here.
     return reply({ supportsV2: true, subscriptionsChanged: true });
   });

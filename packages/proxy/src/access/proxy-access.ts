@@ -2,8 +2,9 @@ import { readAuthSettings, type Account } from '@batonmq/auth';
 import { BrokerUsers, NodeAccess } from '@batonmq/auth/internals';
 import type { Host, Lifecycle } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
+import { ForwardingHeader } from '@batonmq/protocol/internals';
 import type { Credentials, RemotingCommand, RequestInterceptor } from '@batonmq/remoting';
-import { accessKeyOf } from '@batonmq/remoting/internals';
+import { RequestSigner, accessKeyOf, relayedRequest, setFields } from '@batonmq/remoting/internals';
 import type { Call } from '../call';
 import type { Session } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
@@ -21,6 +22,7 @@ export class ProxyAccess implements Lifecycle {
   readonly identity: ClientAuthenticator;
   private readonly users: BrokerUsers;
   private readonly node: NodeAccess;
+  private readonly signer: RequestSigner;
 
   /** @throws AuthError BAD_SETTING */
   constructor(host: Host, config: ProxySettings, brokers: Pick<Brokers, 'invoke' | 'names'>, catalog?: RequestCatalog) {
@@ -35,6 +37,7 @@ export class ProxyAccess implements Lifecycle {
     const { rocketmqHome, rocketMQClusterName: clusterName } = config;
     // No node sends requests to a proxy.
     this.node = new NodeAccess(host, keys, { rocketmqHome, clusterName, users, catalog, isOwnAddress: () => false });
+    this.signer = new RequestSigner(host.checksums);
     this.identity = new ClientAuthenticator(host, this.node.accounts);
   }
 
@@ -110,6 +113,21 @@ export class ProxyAccess implements Lifecycle {
     const signer = this.node.authorizer.signerOf(request);
     if (typeof signer === 'string' || !signer.user.password) return undefined;
     return { accessKey: signer.user.username, secretKey: signer.user.password };
+  }
+
+  /**
+   * Adds the client's address to a signed request, and signs it again as the same user. For permissions that only a broker
+   * can check: it would otherwise see just the proxy's address, which may be whitelisted.
+   */
+  addClientAddress(request: RemotingCommand, remote: string): void {
+    const credentials = this.verifiedSignerOf(request);
+    if (credentials === undefined) return;
+    const origin = ForwardingHeader.encodeSome({ bornAt: remote, sentBy: credentials.accessKey });
+    const outgoing = relayedRequest(request, origin);
+    const { header } = this.signer.sign(credentials, outgoing);
+    // Signing leaves some fields out.
+    setFields(request, Object.fromEntries(Object.keys(outgoing.header ?? {}).map((name) => [name, undefined])));
+    setFields(request, header);
   }
 
   private callerOf({ credentials }: Call): Account {

@@ -1,6 +1,6 @@
 import { MasterCaller, MasterTable, type NameServers } from '@batonmq/cluster-client';
 import { codeOf, type Host } from '@batonmq/host';
-import type { RequestCatalog } from '@batonmq/protocol';
+import { Requests, type RequestCatalog } from '@batonmq/protocol';
 import { releasePopped } from '@batonmq/protocol/internals';
 import type { Credentials, OutgoingRequest, RemotingClient, RemotingCommand } from '@batonmq/remoting';
 import { RequestSigner } from '@batonmq/remoting/internals';
@@ -8,6 +8,7 @@ import { withDeadline, type CallContext } from '../access/call-context';
 import { StatusError } from '../errors';
 
 const RELEASE_MS = 3000;
+const IDENTIFY_MS = 3000;
 
 /** Sends requests to the current master of a replica group, with the credentials and deadline of a client's call. */
 export class Brokers extends MasterTable {
@@ -29,6 +30,7 @@ export class Brokers extends MasterTable {
       for (const name of this.masterlessSinceMs.keys()) if (this.hasMaster(name)) this.masterlessSinceMs.delete(name);
       this.caller.abandonReplaced();
     });
+    client.onConnected((address) => this.identifyAt(address));
   }
 
   /** For how long a group has had no master, counted from the first call that found it so. 0 if it has one. */
@@ -67,6 +69,16 @@ export class Brokers extends MasterTable {
         ? new StatusError('HA_NOT_AVAILABLE', `no broker is master of ${brokerName}`)
         : error;
     }
+  }
+
+  /**
+   * A broker charges a connection's buffers to its first user, and closes it if that user holds too much. All clients share
+   * this one, so it starts with a request of the proxy's own that changes nothing.
+   */
+  private identifyAt(address: string): void {
+    if (this.own === undefined || this.nameOf(address) === undefined) return;
+    const request = this.signer.signFor(address, this.own, Requests.UnregisterClient.request({ clientID: 'proxy' }));
+    this.client.invoke(address, request, IDENTIFY_MS).catch(() => {});
   }
 
   private clientFor({ via, credentials = via ? undefined : this.own }: CallContext): Pick<RemotingClient, 'invoke'> {

@@ -1,6 +1,7 @@
 import type { Host } from '@batonmq/host';
 import type { LiteOffsetOption } from '@batonmq/protocol/internals';
-import type { Call } from '../call';
+import { SharedCount } from '@batonmq/remoting/internals';
+import { userOf, type Call } from '../call';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import type { Routes } from '../cluster/routes';
 import { OK, StatusError } from '../errors';
@@ -30,7 +31,7 @@ interface Deps {
 
 /** Handles SyncLiteSubscription (news-5.5.md 4.3). */
 export class SyncLiteSubscription {
-  private window = { second: 0, adds: 0 };
+  private window = { second: 0, adds: new SharedCount() };
 
   constructor(private readonly deps: Deps) {}
 
@@ -59,7 +60,7 @@ export class SyncLiteSubscription {
     };
     switch (request.action) {
       case Action.PARTIAL_ADD:
-        this.checkRate(nowMs);
+        this.checkRate(nowMs, userOf(call));
         checkQuota(
           subscriptions.names.size + names.filter((name) => !subscriptions.names.has(name)).length,
           lite.quota,
@@ -95,12 +96,16 @@ export class SyncLiteSubscription {
     }
   }
 
-  private checkRate(nowMs: number): void {
+  private checkRate(nowMs: number, user: string | undefined): void {
     const second = Math.floor(nowMs / 1000);
-    if (this.window.second !== second) this.window = { second, adds: 0 };
+    if (this.window.second !== second) this.window = { second, adds: new SharedCount() };
     const max = this.deps.config.maxSyncLiteSubscriptionRate;
-    if (++this.window.adds > max)
-      throw new StatusError('TOO_MANY_REQUESTS', `maxSyncLiteSubscriptionRate allows ${max} subscriptions per second`);
+    if (!this.window.adds.allows(user, max))
+      throw new StatusError(
+        'TOO_MANY_REQUESTS',
+        `maxSyncLiteSubscriptionRate allows ${max} subscriptions per second, and one user at most half`,
+      );
+    this.window.adds.add(user, 1);
   }
 }
 

@@ -3,7 +3,14 @@ import { isNotMaster } from '@batonmq/cluster-client/internals';
 import { codeOf, textOf, type Host } from '@batonmq/host';
 import { defineRequest, sendRequests, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
 import { variantOf } from '@batonmq/protocol/internals';
-import { RemotingClient, ResponseCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
+import {
+  RemotingClient,
+  RequestCode,
+  ResponseCode,
+  type Peer,
+  type RemotingCommand,
+  type Response,
+} from '@batonmq/remoting';
 import {
   SIGNATURE,
   commandOf,
@@ -34,6 +41,9 @@ const STAGGER_MS = 200;
 /** For requests from a broker to the client. */
 const TO_CLIENT_MS = 10_000;
 
+/** These give access to transactions, whose topics only the broker knows. */
+const NEED_CLIENT_ADDRESS = new Set<number>([RequestCode.HEART_BEAT, RequestCode.END_TRANSACTION]);
+
 /** Requests of newer releases go to the broker that they name. */
 const UNDECLARED = defineRequest({ code: -1, servedBy: 'broker', retry: 'never', permissions: 'super' });
 
@@ -44,7 +54,7 @@ export interface RelayDeps {
   readonly brokers: Pick<Brokers, 'invoke' | 'nameOf'>;
   readonly nameServers: Pick<NameServers, 'route'>;
   readonly groups: Pick<ReplicaGroups, 'names' | 'substitute' | 'failed' | 'served'>;
-  readonly access: Pick<ProxyAccess, 'verifiedSignerOf'> | undefined;
+  readonly access: Pick<ProxyAccess, 'verifiedSignerOf' | 'addClientAddress'> | undefined;
   /** How long clients wait for the response to a send. */
   readonly sendTimeoutMs: number;
   readonly payerOf: (request: RemotingCommand, peer: Peer) => Payer;
@@ -90,6 +100,7 @@ export class Relay {
     const waitMs = TIMEOUT_SHARE * (timeoutMs ?? CLIENT_TIMEOUT_MS) + pollMs;
     const deadlineMs = this.deps.host.clock.monotonicMs() + waitMs;
     const call = { request, type, deadlineMs, isAbandoned: () => this.isStopped || isAbandoned() };
+    if (NEED_CLIENT_ADDRESS.has(request.code)) this.deps.access?.addClientAddress(request, this.peer.remote);
     this.registration.record(request);
     const brokerName = type.servedBy === 'all-brokers' ? undefined : type.brokerNameOf(request);
     try {

@@ -28,7 +28,7 @@ export interface RemotingPortDeps {
   readonly payerOf: RelayDeps['payerOf'];
   readonly siblings?: SiblingProxies | undefined;
   /** Undefined without access control. */
-  readonly access: Pick<ProxyAccess, 'interceptor' | 'verifiedSignerOf'> | undefined;
+  readonly access: Pick<ProxyAccess, 'interceptor' | 'verifiedSignerOf' | 'addClientAddress'> | undefined;
 }
 
 interface Client {

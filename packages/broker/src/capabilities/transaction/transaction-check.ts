@@ -28,10 +28,12 @@ const CHECKS_PER_TICK = 64;
  * later rounds.
  */
 const BYTES_PER_ROUND = 16 << 20;
+/** When a check is tried again if its connection had no room, as after the checks of other topics to the same proxy. */
+const RESEND_MS = 500;
 
 /**
  * Asks producers for the state of unresolved transactions, and discards a transaction after `transactionCheckMax`
- * checks without a decision. Rounds do not count if no producer is connected or the decision could not be stored.
+ * checks without a decision. Rounds do not count if the check was not sent or the decision could not be stored.
  * @source TransactionalMessageServiceImpl.check, AbstractTransactionalMessageCheckListener
  */
 export class TransactionCheck {
@@ -39,6 +41,8 @@ export class TransactionCheck {
   private nextProducer = 0;
   /** In this round, by `accountOf`. */
   private readonly sentBytes = new Map<string, number>();
+  /** Due in this round, but not sent. */
+  private unsent: Half[] = [];
 
   constructor(
     private readonly deps: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'clients' | 'acks' | 'publishers'>,
@@ -59,6 +63,7 @@ export class TransactionCheck {
     if (leader === undefined || this.deps.acks.rejection() !== undefined) return;
     this.cancelTick();
     this.sentBytes.clear();
+    this.unsent = [];
     this.scan(leader, leader.open());
   }
 
@@ -67,7 +72,8 @@ export class TransactionCheck {
     let checked = 0;
     for (let looked = 0; looked < SCANNED_PER_TICK && checked < CHECKS_PER_TICK; looked++) {
       const next = halves.next();
-      if (next.done === true) return;
+      if (next.done === true) return this.resendLater(leader);
+      if (leader.hasEnded(next.value)) continue;
       try {
         checked += this.examine(next.value, leader.checksOf(next.value));
       } catch (error) {
@@ -75,6 +81,11 @@ export class TransactionCheck {
       }
     }
     this.cancelTick = leader.log.scope.timers.after(1, () => this.scan(leader, halves));
+  }
+
+  private resendLater(leader: TransactionLeader): void {
+    if (this.unsent.length === 0) return;
+    this.cancelTick = leader.log.scope.timers.after(RESEND_MS, () => this.scan(leader, this.unsent.splice(0).values()));
   }
 
   /** Store timestamps stay in the future after a clock was ahead. */
@@ -122,9 +133,9 @@ export class TransactionCheck {
       this.discard(half, message);
       return 1;
     }
-    checks.count++;
     this.sentBytes.set(account, sentBytes + record.length);
-    producer.peer.oneway(this.checkRequest(half, message, record));
+    if (producer.peer.oneway(this.checkRequest(half, message, record))) checks.count++;
+    else this.unsent.push(half);
     return 1;
   }
 
@@ -140,20 +151,27 @@ export class TransactionCheck {
     host.log.warn({ transactionId, producerGroup: half.producerGroup }, 'discarding unresolved transaction');
   }
 
-  /** A check reveals the message and any client can join a producer group, so only authorized publishers are chosen. */
+  /**
+   * A check reveals the message and any client can join a producer group, so only authorized publishers are chosen. A proxy
+   * joins under the name of a topic, and has no producers for other topics.
+   */
   private producerOf({ producerGroup, realTopic }: Half): ClientConnection | undefined {
-    const { clients, publishers } = this.deps;
-    const fit = [...(clients.producerGroup(producerGroup)?.values() ?? [])].filter(
-      ({ peer, principal }) =>
-        !peer.closed && (publishers?.mayPublish(principal.username, peer.remote, realTopic) ?? true),
+    const fit = [...(this.deps.clients.producerGroup(producerGroup)?.values() ?? [])].filter(
+      (one) => !one.peer.closed && (!one.isProxy || producerGroup === realTopic) && this.mayPublish(one, realTopic),
     );
     return fit[this.nextProducer++ % Math.max(1, fit.length)];
   }
 
+  private mayPublish({ principal: { username }, peer, clientAddress }: ClientConnection, topic: string): boolean {
+    const isAllowedFrom = (remote: string): boolean =>
+      this.deps.publishers?.mayPublish(username, remote, topic) ?? true;
+    return isAllowedFrom(peer.remote) && (clientAddress === undefined || isAllowedFrom(clientAddress));
+  }
+
   /** Whose bytes a check counts against. A proxy, which may publish anywhere, serves the users of many topics. */
-  private accountOf({ principal: { username }, peer }: ClientConnection, { realTopic }: Half): string {
-    const isProxy = this.deps.publishers?.mayPublish(username, peer.remote, HALF_TOPIC) ?? false;
-    return isProxy ? `topic ${realTopic}` : `user ${username ?? ''}`;
+  private accountOf(producer: ClientConnection, { realTopic }: Half): string {
+    const isShared = this.deps.publishers !== undefined && this.mayPublish(producer, HALF_TOPIC);
+    return isShared ? `topic ${realTopic}` : `user ${producer.principal.username ?? ''}`;
   }
 
   /** Builds CHECK_TRANSACTION_STATE (39). The producer responds with END_TRANSACTION. */

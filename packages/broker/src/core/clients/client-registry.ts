@@ -10,6 +10,10 @@ export interface ClientConnection {
   readonly peer: Peer;
   /** The sender of the heartbeat. */
   readonly principal: Principal;
+  /** `ip:port` of the client, if a proxy relayed the heartbeat. */
+  readonly clientAddress?: string | undefined;
+  /** Whether a proxy registered itself, for its gRPC clients. */
+  readonly isProxy?: boolean | undefined;
   /** What this member subscribes to; empty for a producer. */
   readonly topics: readonly string[];
   readonly language: string;
@@ -21,7 +25,10 @@ export interface ClientConnection {
 }
 
 /** The sender of a heartbeat. */
-export interface Registrant extends Pick<ClientConnection, 'peer' | 'language' | 'version' | 'principal'> {
+export interface Registrant extends Pick<
+  ClientConnection,
+  'peer' | 'language' | 'version' | 'principal' | 'clientAddress' | 'isProxy'
+> {
   readonly payer: Payer;
 }
 
@@ -126,16 +133,19 @@ export class ClientRegistry {
   }
 
   private member(
-    { peer, language, version, principal, payer }: Registrant,
+    { payer, ...from }: Registrant,
     clientId: string,
     group: string,
     topics: readonly string[],
     before: ClientConnection | undefined,
   ): ClientConnection {
-    const reservation = payer.reserve(bytesOf([clientId, language, group, topics]), before?.reservation);
+    const reservation = payer.reserve(
+      bytesOf([clientId, from.language, from.clientAddress, group, topics]),
+      before?.reservation,
+    );
     const lastSeenMs = this.clock.monotonicMs();
     const joinedMs = before?.clientId === clientId ? before.joinedMs : lastSeenMs;
-    return { clientId, peer, principal, topics, language, version, reservation, joinedMs, lastSeenMs };
+    return { ...from, clientId, topics, reservation, joinedMs, lastSeenMs };
   }
 
   private register(data: ConsumerData, from: Registrant, clientId: string): void {

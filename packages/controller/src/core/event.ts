@@ -30,7 +30,13 @@ export type Event =
   /** The elected broker has not served and never will in this epoch, so its confirmation is void. */
   | { readonly kind: 'electionDeclined'; readonly brokerName: string }
   /** A member may have lost confirmed messages in a power failure. */
-  | { readonly kind: 'tailLost'; readonly brokerName: string; readonly brokerId: number }
+  | {
+      readonly kind: 'tailLost';
+      readonly brokerName: string;
+      readonly brokerId: number;
+      /** The recorded master is down too, so it has acknowledged nothing without this member. */
+      readonly isMasterDown?: boolean | undefined;
+    }
   /** From another controller or a saved state; replaces any existing set. */
   | { readonly kind: 'setAdopted'; readonly brokerName: string; readonly set: StoredSet }
   /** Without ids, removes the whole set. */
@@ -69,7 +75,7 @@ export function applyEvent(set: BrokerSet | undefined, event: Event): BrokerSet 
     case 'electionDeclined':
       return set && { ...set, electorate: set.formerElectorate ?? candidatesOf(set), formerElectorate: undefined };
     case 'tailLost':
-      return set && withoutTail(withoutFormer(set, [event.brokerId]), event.brokerId);
+      return set && withoutTail(withoutFormer(set, [event.brokerId]), event.brokerId, event.isMasterDown);
     case 'setAdopted':
       return { ...event.set, members: new Map(event.set.members.map((member) => [member.brokerId, member])) };
     case 'brokerDataCleaned':
@@ -137,13 +143,13 @@ function withCandidates(set: BrokerSet, ids: readonly number[]): BrokerSet {
 }
 
 /** Removes a candidate. If it is the last, all have lost their tails, and those removed earlier are eligible again. */
-function withoutTail(set: BrokerSet, brokerId: number): BrokerSet {
+function withoutTail(set: BrokerSet, brokerId: number, isMasterDown = false): BrokerSet {
   const candidates = candidatesOf(set);
   if (!candidates.includes(brokerId)) return set;
   const rest = candidates.filter((id) => id !== brokerId);
   const lost = ascending([...(set.doubtful ?? []), brokerId]);
   if (rest.length === 0) return { ...withCandidates(set, lost), doubtful: undefined };
-  const served = set.masterBrokerId !== undefined && set.electorate === undefined;
+  const served = set.masterBrokerId !== undefined && set.electorate === undefined && !isMasterDown;
   return { ...withCandidates(set, rest), doubtful: served ? undefined : lost };
 }
 

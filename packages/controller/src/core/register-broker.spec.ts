@@ -19,6 +19,13 @@ const register = (
 const echoed = { clusterName: CLUSTER, brokerName: NAME };
 const named = { masterBrokerId: 1, masterAddress: addressOf(1), masterEpoch: 2, syncStateSetEpoch: 4 };
 
+test('members that report a power loss before their dead master is cleared are eligible again with it', () => {
+  const lose = (set: BrokerSet | undefined, id: number) =>
+    register(set, id, liveView([2]), addressOf(id), { unsyncedTailLost: true }).after;
+  expect(lose(brokerSet(), 2)).toMatchObject({ masterBrokerId: 1, syncStateSet: [1] });
+  expect(lose(lose(brokerSet(), 2), 1)).toMatchObject({ masterBrokerId: undefined, syncStateSet: [1, 2] });
+});
+
 describe('3.4: checks in order', () => {
   test('set unknown', () => {
     const { code, remark, header } = register(undefined, 1, liveView([]));

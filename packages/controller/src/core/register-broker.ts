@@ -37,7 +37,8 @@ export function registerBroker(set: BrokerSet | undefined, command: RegisterBrok
     events.push({ kind: 'memberUpdated', brokerName, member: { ...member, ...reported, confirmsMastership } });
   if (set.masterBrokerId === brokerId) events.push(successorEvent(set, command));
   const isElectable = candidatesOf(set).includes(brokerId) || set.formerElectorate?.includes(brokerId) === true;
-  if (unsyncedTailLost && isElectable) events.push({ kind: 'tailLost', brokerName, brokerId });
+  const isMasterDown = (set.masterBrokerId !== undefined && !mayBeAlive(live, set, set.masterBrokerId)) || undefined;
+  if (unsyncedTailLost && isElectable) events.push({ kind: 'tailLost', brokerName, brokerId, isMasterDown });
   const next = events.reduce<BrokerSet | undefined>(applyEvent, set) as BrokerSet;
   const { masterBrokerId } = next;
   const named = masterBrokerId !== undefined && mayBeAlive(live, next, masterBrokerId);

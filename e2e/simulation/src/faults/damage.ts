@@ -52,7 +52,7 @@ export type Damage = (typeof DAMAGES)[number];
 
 /** The error-level lines with which a broker reports damage. */
 export const DAMAGE_LOGS =
-  /corrupt|TIERED_LOCAL_CORRUPT|is damaged|unreadable|missing and must be restored|gap in consume queue|key index is being rebuilt|timer log does not have|LMQ index is incomplete/;
+  /corrupt|TIERED_LOCAL_CORRUPT|is damaged|unreadable|missing and must be restored|gap in consume queue|key index is being rebuilt|timer log does not have|derived state.*it does not exist|LMQ index is incomplete/;
 
 /** The files of a store by kind. @throws Error if a kind is unknown, so that no new file escapes the tests */
 export function filesByKind(files: Files): Map<FileKind, string[]> {

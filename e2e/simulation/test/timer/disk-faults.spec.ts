@@ -65,6 +65,20 @@ it.each(['running', 'stopped'])('rebuilds a timer log that is damaged while the 
   await one.stop();
 });
 
+it('rebuilds a timer log that is deleted while the broker does not have it open', async () => {
+  allowErrorLogs(/failed to update derived state.*it does not exist/);
+  const link = jest.spyOn(TimerStore.prototype, 'link');
+  const one = await started(1);
+  await sendTimer(one, 'a', 20);
+  await one.world.run(1000);
+  (link.mock.contexts[0] as TimerStore).log.close();
+  one.broker!.core.host.files.remove(`/store/timerlog/${'0'.repeat(20)}`);
+  await sendTimer(one, 'b', 20);
+  await one.world.run(25_000);
+  expect(bodies(one.messages('T'))).toEqual(['a', 'b']);
+  await one.stop();
+});
+
 it('does not queue snapshots behind a slow disk', async () => {
   const one = await started(1);
   await sendTimer(one, 'pending', 3600);

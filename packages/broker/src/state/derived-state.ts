@@ -124,7 +124,12 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
 
   /** Call every five seconds. @throws HostError */
   async save(): Promise<void> {
-    if (this.isCurrent && this.snapshots.isDue()) await this.snapshots.save();
+    try {
+      if (this.isCurrent && this.snapshots.isDue()) await this.snapshots.save();
+    } catch (error) {
+      if (!this.needsRebuild(error) || !this.isCurrent) throw error;
+      this.recoverFrom(error);
+    }
   }
 
   async stop(): Promise<void> {
@@ -255,10 +260,21 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
     try {
       return work();
     } catch (error) {
-      this.report(error);
-      if (codeOf(error) === 'STORE_CORRUPT' && this.isLoaded) this.guarded(() => this.discard());
+      this.recoverFrom(error);
       return undefined;
     }
+  }
+
+  private recoverFrom(error: unknown): void {
+    this.report(error);
+    if (this.needsRebuild(error) && this.isLoaded) this.guarded(() => this.discard());
+  }
+
+  /** No retry brings back a deleted file. */
+  private needsRebuild(error: unknown): boolean {
+    return (
+      codeOf(error) === 'STORE_CORRUPT' || (codeOf(error) === 'FILE_NOT_FOUND' && this.machine.files !== undefined)
+    );
   }
 
   private report(error: unknown): void {

@@ -3,8 +3,6 @@ import type { CallContext } from './access/call-context';
 /** The caller and deadline of one RPC. */
 export interface Call extends CallContext {
   readonly clientId: string;
-  /** The authenticated user, if `credentials` are no longer its own but those for the brokers. */
-  readonly user?: string | undefined;
   /** As reported by the client: JAVA, GO, HTTP (Node.js) and others. */
   readonly language: string;
   readonly version: string;
@@ -16,13 +14,12 @@ export interface Call extends CallContext {
   readonly cancelled: boolean;
 }
 
-type Client = Pick<Call, 'clientId' | 'user' | 'credentials'>;
-
 /** Undefined without access control. */
-export const userOf = ({ user, credentials }: Client): string | undefined => user ?? credentials?.accessKey;
+export const userOf = ({ user, credentials }: Pick<Call, 'user' | 'credentials'>): string | undefined =>
+  user ?? credentials?.accessKey;
 
 /** Identifies a client in this proxy. Client ids are not secret, so each user has its own ids. */
-export function clientKeyOf(client: Client): string {
+export function clientKeyOf(client: Pick<Call, 'clientId' | 'user' | 'credentials'>): string {
   const user = userOf(client);
   return user === undefined ? client.clientId : `${user.length}:${user}${client.clientId}`;
 }

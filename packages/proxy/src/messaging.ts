@@ -16,6 +16,7 @@ import { Brokers } from './cluster/brokers';
 import { MetadataCache } from './cluster/metadata-cache';
 import { notReady } from './cluster/readiness';
 import { Routes } from './cluster/routes';
+import { UserClients } from './cluster/user-clients';
 import { AckBatcher } from './consume/ack-batcher';
 import { AckMessage } from './consume/ack-message';
 import { ChangeInvisibleDuration } from './consume/change-invisible-duration';
@@ -68,6 +69,7 @@ export class Messaging implements Lifecycle {
   readonly remoting: RemotingPortDeps;
   private readonly access: ProxyAccess | undefined;
   private readonly client: RemotingClient;
+  private readonly userClients: UserClients;
   private readonly brokers: Brokers;
   private readonly sessions: Sessions;
   private readonly renewals: Renewals;
@@ -89,9 +91,15 @@ export class Messaging implements Lifecycle {
     const own = ownCredentials(config);
     const sign = own && signAsNode(host.checksums, own);
     const fallback = internalAddressFallback(host.timers, (address) => nameServers.internalAddressOf(address), sign);
-    this.client = new RemotingClient(host, { local, fallback, maxPending: MAX_PENDING });
+    const createClient = (): RemotingClient => {
+      const client = new RemotingClient(host, { local, fallback, maxPending: MAX_PENDING });
+      client.handle(Requests.NotifyUnsubscribeLite, ({ header }) => void this.liteConsumers.evicted(header));
+      return client;
+    };
+    this.client = createClient();
+    this.userClients = new UserClients(createClient);
     const nameServers: NameServers = new NameServers(this.client, config.namesrvAddr ?? '', { sign });
-    const brokers = (this.brokers = new Brokers(host, this.client, nameServers, own, catalog));
+    const brokers = (this.brokers = new Brokers(host, this.client, nameServers, own, catalog, this.userClients));
     const access = (this.access = own && new ProxyAccess(host, config, brokers, catalog));
     this.identity = access?.identity;
     const routes = new Routes(host, nameServers, CACHE);
@@ -110,7 +118,6 @@ export class Messaging implements Lifecycle {
     const transactions = (this.transactions = new TransactionProducers(shared));
     const liteConsumers = (this.liteConsumers = new LiteConsumers(shared));
     sessions.onLeave((session, isSilent) => void (isSilent || liteConsumers.remove(session)));
-    this.client.handle(Requests.NotifyUnsubscribeLite, ({ header }) => void liteConsumers.evicted(header));
     const deps = { ...shared, transactions, liteConsumers };
     const orphans = new OrphanedTransactions({ ...deps, access });
     this.client.handle(Requests.CheckTransactionState, (check) => void orphans.take(check));
@@ -196,6 +203,6 @@ export class Messaging implements Lifecycle {
     this.liteConsumers.stop();
     await this.access?.stop();
     this.brokers.stop();
-    await this.client.stop();
+    await Promise.all([this.client.stop(), this.userClients.stop()]);
   }
 }

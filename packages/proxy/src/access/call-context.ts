@@ -10,12 +10,15 @@ export interface CallContext {
   readonly mayRetry?: () => boolean;
   /** Signs the requests, so that brokers authorize this user. Default: the proxy's own credentials. */
   readonly credentials?: Credentials | undefined;
+  /** The authenticated user, if `credentials` are no longer its own but those for the brokers. */
+  readonly user?: string | undefined;
   /** A relayed client's dedicated connections. The proxy's own credentials are never used on them. */
   readonly via?: Pick<RemotingClient, 'invoke'> | undefined;
 }
 
-/** Returns a context with the same credentials and a new deadline. */
-export const withDeadline = ({ credentials }: CallContext, deadlineMs: number): CallContext => ({
+/** Returns a context with the same identity and a new deadline. */
+export const withDeadline = ({ credentials, user }: CallContext, deadlineMs: number): CallContext => ({
   deadlineMs,
   credentials,
+  user,
 });

@@ -101,8 +101,9 @@ export class ProxyAccess implements Lifecycle {
   /** Credentials for broker requests made for an admitted request; undefined if it is already fully authorized. */
   signerFor(request: RemotingCommand): Credentials | undefined {
     if (this.node.settings.authorizationEnabled) return undefined;
-    const accessKey = accessKeyOf(request) ?? '';
-    return { accessKey, secretKey: this.accountOf(accessKey)?.user.password ?? '' };
+    // Not the name in the request: a whitelist admits any, and each name gets its own broker connections.
+    const user = this.accountOf(accessKeyOf(request))?.user;
+    return { accessKey: user?.username ?? '', secretKey: user?.password ?? '' };
   }
 
   /**

@@ -1,14 +1,15 @@
 import { MasterCaller, MasterTable, type NameServers } from '@batonmq/cluster-client';
 import { codeOf, type Host } from '@batonmq/host';
-import { Requests, type RequestCatalog } from '@batonmq/protocol';
+import type { RequestCatalog } from '@batonmq/protocol';
 import { releasePopped } from '@batonmq/protocol/internals';
 import type { Credentials, OutgoingRequest, RemotingClient, RemotingCommand } from '@batonmq/remoting';
 import { RequestSigner } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
+import { userOf } from '../call';
 import { StatusError } from '../errors';
+import type { UserClients } from './user-clients';
 
 const RELEASE_MS = 3000;
-const IDENTIFY_MS = 3000;
 
 /** Sends requests to the current master of a replica group, with the credentials and deadline of a client's call. */
 export class Brokers extends MasterTable {
@@ -22,6 +23,7 @@ export class Brokers extends MasterTable {
     nameServers: NameServers,
     private readonly own?: Credentials,
     catalog?: RequestCatalog,
+    private readonly userClients?: Pick<UserClients, 'of'>,
   ) {
     super(host.log, nameServers);
     this.signer = new RequestSigner(host.checksums);
@@ -30,7 +32,6 @@ export class Brokers extends MasterTable {
       for (const name of this.masterlessSinceMs.keys()) if (this.hasMaster(name)) this.masterlessSinceMs.delete(name);
       this.caller.abandonReplaced();
     });
-    client.onConnected((address) => this.identifyAt(address));
   }
 
   /** For how long a group has had no master, counted from the first call that found it so. 0 if it has one. */
@@ -71,18 +72,10 @@ export class Brokers extends MasterTable {
     }
   }
 
-  /**
-   * A broker charges a connection's buffers to its first user, and closes it if that user holds too much. All clients share
-   * this one, so it starts with a request of the proxy's own that changes nothing.
-   */
-  private identifyAt(address: string): void {
-    if (this.own === undefined || this.nameOf(address) === undefined) return;
-    const request = this.signer.signFor(address, this.own, Requests.UnregisterClient.request({ clientID: 'proxy' }));
-    this.client.invoke(address, request, IDENTIFY_MS).catch(() => {});
-  }
-
-  private clientFor({ via, credentials = via ? undefined : this.own }: CallContext): Pick<RemotingClient, 'invoke'> {
-    const client = via ?? this.client;
+  private clientFor(context: CallContext): Pick<RemotingClient, 'invoke'> {
+    const { via, credentials = via ? undefined : this.own } = context;
+    const user = userOf(context);
+    const client = via ?? (user === undefined ? undefined : this.userClients?.of(user)) ?? this.client;
     if (credentials === undefined) return client;
     return {
       invoke: (address, request, ms) => client.invoke(address, this.signer.signFor(address, credentials, request), ms),

@@ -6,7 +6,7 @@ import type { AckBatcher } from './ack-batcher';
 import type { Deliveries } from './deliveries';
 import { mayBeRenewed, resolveDelivery, type ReceiptDeps } from './resolve-delivery';
 
-/** As many as one receive returns. Each can be a request on a broker connection that all users share. */
+/** As many as one receive returns. Each can be a request on a broker connection that all calls of the user share. */
 const ACKS_AT_ONCE = 32;
 
 /** Handles AckMessage, with one status per receipt handle. */

@@ -152,12 +152,13 @@ export class Relay {
   private async toGroup(name: string, call: RelayedCall): Promise<RemotingCommand> {
     const { groups, host } = this.deps;
     const { request, type, deadlineMs } = call;
-    const substitute = groups.substitute(name, type.servedBy !== 'master');
+    const substitute = groups.substitute(name, type.servedBy !== 'master', this.peer.user);
     if (substitute === undefined) return this.toMaster(name, call);
     try {
       return await this.via(call).invoke(substitute, relayedRequest(request), deadlineMs - host.clock.monotonicMs());
     } catch (error) {
-      if (this.isStopped || !groups.failed(name, type.code) || codeOf(error) !== 'CONNECT_FAILED') throw error;
+      if (this.isStopped || !groups.failed(name, type.code, this.peer.user) || codeOf(error) !== 'CONNECT_FAILED')
+        throw error;
       return this.toMaster(name, call);
     }
   }
@@ -169,10 +170,10 @@ export class Relay {
     const changesOnRetry = type.retry === 'deduplicate' || type.longPollField !== undefined;
     const credentials = changesOnRetry ? access?.verifiedSignerOf(request) : undefined;
     const outgoing = relayedRequest(request, credentials && { [SIGNATURE]: undefined });
-    const mayRetry = (): boolean => !isAbandoned() && groups.failed(name, type.code);
+    const mayRetry = (): boolean => !isAbandoned() && groups.failed(name, type.code, this.peer.user);
     const context = { deadlineMs, via: this.via(call), credentials, isAbandoned, mayRetry };
     const response = await brokers.invoke(name, outgoing, context);
-    if (!isNotMaster(type, response.code)) groups.served(name, type.code);
+    if (!isNotMaster(type, response.code)) groups.served(name, type.code, this.peer.user);
     return response;
   }
 

@@ -9,19 +9,27 @@ const OUTAGE_GAP_MS = 30_000;
 const FORGET_MS = 600_000;
 const POLL_MS = 1000;
 
+/** Undefined without access control. */
+type User = string | undefined;
+
 interface Group {
   listedMs: number;
   /** Set while the name servers list no master. */
   masterlessSinceMs: number | undefined;
-  /** The last listed master, until it fails or other replicas are listed without it. */
+  /** The last listed master, until other replicas are listed without it. */
   lastMaster: string | undefined;
-  /** By request code, because a master can reject one kind of request only: sends, if its disk is full. */
-  readonly outages: Map<number, { readonly sinceMs: number; lastMs: number }>;
+  /** The users whose requests have failed since the group was last listed. */
+  readonly failedUsers: Set<User>;
+  /** By request code and user, because a master can reject one kind of request only: sends, if its disk is full. */
+  readonly outages: Map<string, { readonly sinceMs: number; lastMs: number }>;
 }
+
+const keyOf = (code: number, user: User): string => `${code} ${user ?? ''}`;
 
 /**
  * Tracks which replica groups exist and since when each has been failing, so that requests wait for a failover once per
  * outage and afterwards fail as fast as on a direct connection. Polls the name servers from its first use.
+ * A user can make its own requests fail, so failures count only for that user.
  */
 export class ReplicaGroups {
   private readonly groups = new Map<string, Group>();
@@ -62,8 +70,13 @@ export class ReplicaGroups {
 
   /** The brokers that serve consumers now, one per group at most. */
   addresses(): string[] {
-    return [...this.groups.keys()].flatMap(
-      (name) => this.table.cachedMaster(name) ?? this.substitute(name, true) ?? [],
+    return [...this.groups].flatMap(
+      ([
+        name,
+        {
+          failedUsers: [anyFailed],
+        },
+      ]) => this.table.cachedMaster(name) ?? this.substitute(name, true, anyFailed) ?? [],
     );
   }
 
@@ -71,35 +84,38 @@ export class ReplicaGroups {
    * Where a direct client would send a request while no master is listed: to the last master of a group that is not
    * listed at all, as after the restart of a name server; or to a slave, once no election is expected.
    */
-  substitute(name: string, slaveWillDo: boolean): string | undefined {
+  substitute(name: string, slaveWillDo: boolean, user: User): string | undefined {
     if (this.table.cachedMaster(name) !== undefined) return undefined;
     const [slave] = this.table.cachedReplicas.get(name) ?? [];
-    if (slave === undefined) return this.groups.get(name)?.lastMaster;
+    const group = this.groups.get(name);
+    if (slave === undefined) return group?.failedUsers.has(user) ? undefined : group?.lastMaster;
     return slaveWillDo && !this.expectsElection(name) ? slave : undefined;
   }
 
   /** Records a failed attempt. @returns whether the outage is recent enough to wait for its end */
-  failed(name: string, code: number): boolean {
+  failed(name: string, code: number, user: User): boolean {
     const group = this.groups.get(name);
     if (group === undefined) return this.expectsElection(name);
     if (this.table.cachedMaster(name) === undefined) {
-      group.lastMaster = undefined;
+      group.failedUsers.add(user);
       return this.expectsElection(name);
     }
     const nowMs = this.host.clock.monotonicMs();
-    let outage = group.outages.get(code);
+    const key = keyOf(code, user);
+    let outage = group.outages.get(key);
     if (outage === undefined || nowMs - outage.lastMs > OUTAGE_GAP_MS)
-      group.outages.set(code, (outage = { sinceMs: nowMs, lastMs: nowMs }));
+      group.outages.set(key, (outage = { sinceMs: nowMs, lastMs: nowMs }));
     const endMs = outage.sinceMs + OUTAGE_WAIT_MS;
     if (outage.lastMs < endMs && nowMs >= endMs)
-      this.host.log.warn({ brokerName: name, request: code }, 'requests keep failing: no longer retrying them');
+      this.host.log.warn({ brokerName: name, request: code, user }, 'requests keep failing: no longer retrying them');
     outage.lastMs = nowMs;
     return nowMs < endMs;
   }
 
   /** Records that the master has served a request. */
-  served(name: string, code: number): void {
-    this.groups.get(name)?.outages.delete(code);
+  served(name: string, code: number, user: User): void {
+    const outages = this.groups.get(name)?.outages;
+    if (outages?.size) outages.delete(keyOf(code, user));
   }
 
   private expectsElection(name: string): boolean {
@@ -119,12 +135,19 @@ export class ReplicaGroups {
     const nowMs = this.host.clock.monotonicMs();
     for (const name of table.cachedReplicas.keys())
       if (!groups.has(name))
-        groups.set(name, { listedMs: nowMs, masterlessSinceMs: undefined, lastMaster: undefined, outages: new Map() });
+        groups.set(name, {
+          listedMs: nowMs,
+          masterlessSinceMs: undefined,
+          lastMaster: undefined,
+          failedUsers: new Set(),
+          outages: new Map(),
+        });
     for (const [name, group] of groups) {
       const master = table.cachedMaster(name);
       group.masterlessSinceMs = master === undefined ? (group.masterlessSinceMs ?? nowMs) : undefined;
       if (table.cachedReplicas.has(name)) {
-        if (master !== group.lastMaster) group.outages.clear();
+        if (master !== group.lastMaster || group.failedUsers.size > 0) group.outages.clear();
+        group.failedUsers.clear();
         group.lastMaster = master;
         group.listedMs = nowMs;
       } else if (nowMs - group.listedMs > FORGET_MS) groups.delete(name);

@@ -120,7 +120,7 @@ export class SendMessage {
 
   private async sendOne(message: OutgoingMessage, route: TopicRoute, context: CallContext): Promise<Entry> {
     const { brokers } = this.deps;
-    const { deadlineMs, credentials } = context;
+    const { deadlineMs, credentials, user } = context;
     const { brokerName, queueId } = this.queueFor(message, route) as WritableQueue;
     const request = {
       code: RequestCode.SEND_MESSAGE_V2,
@@ -128,7 +128,7 @@ export class SendMessage {
       body: message.body,
     };
     const mayRetry = (): boolean => brokers.masterlessMs(brokerName) < LONGEST_MS;
-    const response = await brokers.invoke(brokerName, request, { deadlineMs, credentials, mayRetry });
+    const response = await brokers.invoke(brokerName, request, { deadlineMs, credentials, user, mayRetry });
     if (response.code === ResponseCode.SUCCESS) return entryOf(message, response, brokerName);
     const rejection = statusOf(brokerError(response, `message ${message.id}`));
     return STORED.has(response.code) ? { status: rejection, messageId: message.id } : { status: rejection };

@@ -70,14 +70,10 @@ export class ReplicaGroups {
 
   /** The brokers that serve consumers now, one per group at most. */
   addresses(): string[] {
-    return [...this.groups].flatMap(
-      ([
-        name,
-        {
-          failedUsers: [anyFailed],
-        },
-      ]) => this.table.cachedMaster(name) ?? this.substitute(name, true, anyFailed) ?? [],
-    );
+    return [...this.groups].flatMap(([name, { failedUsers }]) => {
+      const [anyFailed] = failedUsers;
+      return this.table.cachedMaster(name) ?? this.substitute(name, true, anyFailed) ?? [];
+    });
   }
 
   /**

@@ -112,7 +112,7 @@ function planCluster(prng: Prng, seed: number, maxDrift: number): SimulatedClust
       mappedFileSizeCommitLog: String(prng.chance(0.5) ? 16_384 : 65_536),
       haTransferBatchSize: String(prng.chance(0.3) ? 700 : 32_768),
       // From the seed, so that the other draws of a known seed stay the same.
-      haFlowControlEnable: String(seed % 4 === 3),
+      haFlowControlEnable: String(seed % 8 === 7),
       maxHaTransferByteInSecond: '65536',
       minInSyncReplicas: prng.chance(0.3) ? '2' : '1',
       enablePopBufferMerge: String(prng.chance(0.2)),

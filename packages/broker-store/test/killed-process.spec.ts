@@ -137,3 +137,33 @@ it('a failed queue sync invalidates the written mark', async () => {
     await new Promise((resolve) => setImmediate(resolve));
   await fixture.kill();
 });
+
+it('records that were lost below the written mark are dispatched when they are replicated again', async () => {
+  const root = tempRoot();
+  const open = () => Fixture.open(root, { enableControllerMode: true }, hostOfBoot('a'));
+  const confirm = ({ store }: Fixture, end: number) => {
+    store.log.setConfirmOffset(end);
+    return store.whenDispatched(end);
+  };
+  const first = await open();
+  const durableEnd = await first.put(message('T', 0, 'synced'));
+  await confirm(first, durableEnd);
+  await first.store.stop();
+  const checkpoint = readFileSync(join(root, 'checkpoint'));
+  const second = await open();
+  const end = await second.put(message('T', 0, 'lost'));
+  await confirm(second, end);
+  await second.store.stop();
+  await (await open()).kill();
+
+  const path = join(root, 'commitlog', '0'.repeat(20));
+  const intact = readFileSync(path);
+  writeFileSync(path, Buffer.from(intact).fill(0, durableEnd - 10));
+  writeFileSync(join(root, 'checkpoint'), checkpoint);
+  const damaged = await open();
+  expect(damaged.store.log.maxOffset()).toBe(durableEnd);
+  damaged.store.log.append(durableEnd, intact.subarray(durableEnd, end));
+  await confirm(damaged, end);
+  expect(damaged.store.maxOffsetInQueue('T', 0)).toBe(2);
+  await damaged.store.stop();
+});

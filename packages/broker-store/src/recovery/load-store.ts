@@ -82,6 +82,8 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   index?.tick();
   // Retention takes the index for synced as far as the queues are.
   if (!clean) await index?.sync();
+  // The old manifest would make the next start take the refilled index files for damaged.
+  if (recovered.reindexedFrom !== Infinity) await housekeeping.saveManifest();
   housekeeping.beginAt(Math.min(recovered.queuesSyncedTo, dispatcher.position));
   housekeeping.advanceWrittenMark(dispatcher.position);
 }

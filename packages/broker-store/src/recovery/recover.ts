@@ -137,7 +137,8 @@ export async function recover(
   }
   await truncateAfterRecovery(deps, start, end);
   const seen = Math.min(end, Math.max(dispatched, checkpoint.confirmOffset));
-  dispatcher.position = controllerMode || isWaiting ? dispatched : end;
+  // Damage can end the log below the written mark.
+  dispatcher.position = controllerMode || isWaiting ? Math.min(dispatched, end) : end;
   const { listed } = deps;
   const damaged = listed ? incompleteQueues(deps, scanner, listed, dispatcher.position) : new Map<string, QueueEnd>();
   if (damaged.size > 0) rebuildQueues(deps, scanner, damaged, dispatcher.position);

@@ -137,7 +137,7 @@ export const liteExclusive: Workload = {
             offset,
             extraInfo,
           });
-          if (ack.ok) model.commit(consumption);
+          model.acknowledge(consumption, ack.ok);
         }
       });
     }

@@ -135,7 +135,7 @@ export class ReplicaLog {
   }
 
   /**
-   * Whether the CRC-32 of all bytes of the record at `offset` is the stored one, or none is stored.
+   * Whether the `RecordCheck.recordCrc` of the record at `offset` is the stored one, or none is stored.
    * @internal
    */
   matchesChecksum(offset: number, crc: number): boolean {

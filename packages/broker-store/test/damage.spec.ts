@@ -72,6 +72,25 @@ describe('a damaged record', () => {
     await world.leave('stop');
   });
 
+  it('with a large body is not served, whichever of its parts has changed', async () => {
+    const world = new EdgeWorld({ mappedFileSizeCommitLog: 16 << 10 });
+    const first = (await world.open()).store;
+    const { endOffset } = first.put(message('T', 0, Buffer.alloc(5000, 'x'), { properties: 'TAGS\u0001red\u0002' }));
+    await first.whenDispatched(endOffset);
+    await world.leave('stop');
+    const intact = Buffer.from((world.disk.content(logFile(0)) as Buffer).subarray(0, endOffset));
+    const { store } = await world.open();
+    const file = world.disk.boot().open(logFile(0), 'write');
+    // The body CRC, the born timestamp, both ends of the body, and the tag.
+    for (const byte of [9, 45, 88, 5087, endOffset - 2]) {
+      file.writeSync(Buffer.of(intact[byte]! ^ 1), 0, 1, byte);
+      expect([byte, store.getMessages('T', 0, 0, 1, 1).status]).toEqual([byte, 'DAMAGED']);
+      await repairAll(store, () => Promise.resolve(intact));
+    }
+    expect(consume(store)).toHaveLength(1);
+    await world.leave('stop');
+  });
+
   it('is not replaced by a copy that differs outside its body', async () => {
     const { world, at, replica, flip } = await stopped();
     const { store } = await world.open();

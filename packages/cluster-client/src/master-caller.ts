@@ -1,4 +1,5 @@
 import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
+import { InFlight } from '@batonmq/host/internals';
 import { standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import {
   HOP,
@@ -94,7 +95,7 @@ function afterRejection(error: unknown, { code, remark = '' }: RemotingCommand):
  * responds, so an attempt is abandoned as soon as the name servers report its successor.
  */
 export class MasterCaller {
-  private readonly active = new Set<ActiveCall>();
+  private readonly active = new InFlight<ActiveCall>();
   private readonly sendIds: SendIds;
   private unwatch: Cancel | undefined;
   private watchCount = 0;
@@ -117,12 +118,12 @@ export class MasterCaller {
     const abort = (): void => active.interrupt(call.signal?.reason);
     this.checkActive(call);
     call.signal?.addEventListener('abort', abort);
-    this.active.add(active);
+    const id = this.active.add(active);
     this.unwatch ??= this.host.timers.every(this.options.overdueWatchMs ?? this.options.watchMs, () => this.watch());
     try {
       return await this.retry(call, active);
     } finally {
-      this.active.delete(active);
+      this.active.take(id);
       call.signal?.removeEventListener('abort', abort);
     }
   }

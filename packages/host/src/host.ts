@@ -95,7 +95,7 @@ export interface Checksums {
   /** The 20-byte HMAC-SHA1 of `bytes`. */
   hmacSha1(key: Buffer, bytes: Buffer): Buffer;
   /** Base64 HMAC-SHA1 of `text` (UTF-8) followed by `bytes`, without concatenating them. */
-  signature(key: Buffer, text: string, bytes?: Buffer): string;
+  signature(key: Buffer, text: string, bytes?: Buffer | readonly Buffer[]): string;
 }
 
 /** Synchronous zlib compression. */

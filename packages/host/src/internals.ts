@@ -16,6 +16,7 @@ export type {
   TlsPolicy,
   TlsServerOptions,
 } from './host';
+export { InFlight } from './in-flight';
 export { missingPeer } from './missing-peer';
 export { Admission } from './node/admission';
 export { nodeCipher } from './node/cipher';

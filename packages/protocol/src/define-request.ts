@@ -146,7 +146,7 @@ export function defineRequest<
     topicOf: ({ extFields }) => topic && extFields[topic]?.toString(),
     brokerNameOf: (request) =>
       (request.extFields[bname] ?? request.extFields['bname'])?.toString() ??
-      (request.body && brokerNameInBody?.(requestBody.of(request))),
+      (brokerNameInBody && request.body && brokerNameInBody(requestBody.of(request))),
     request: (values, body) =>
       frame(code, definition.header || values.bname ? requestHeader.encode(values) : undefined, requestBody, body),
     reply: (values, body) =>

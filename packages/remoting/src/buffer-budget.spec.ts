@@ -34,14 +34,6 @@ describe('BufferBudget', () => {
     expect(gone).toEqual(['a']);
   });
 
-  it('allocates little in advance for anonymous connections', () => {
-    const budget = new BufferBudget(100);
-    const [anonymous, known] = [gatherer('a', []), gatherer('b', [], 'user')];
-    expect(budget.mayPreallocate(anonymous)).toBe(true);
-    budget.hold(gatherer('c', []), 13);
-    expect([budget.mayPreallocate(anonymous), budget.mayPreallocate(known)]).toEqual([false, true]);
-  });
-
   it('aborts a single frame that exceeds the budget', () => {
     const gone: string[] = [];
     const budget = new BufferBudget(100);

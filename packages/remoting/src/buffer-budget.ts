@@ -15,7 +15,7 @@ interface Share {
   bytes: number;
 }
 
-/** Anonymous connections are aborted first, and get no memory in advance, while they hold more than this part. */
+/** Anonymous connections are aborted first while they hold more than this part. */
 const ANONYMOUS_SHARE = 1 / 8;
 /** Relative to the average frame of the same user. */
 const SMALL_FRAME = 1 / 16;
@@ -38,11 +38,6 @@ export class BufferBudget {
   /** Bytes currently charged to all holders. */
   get usedBytes(): number {
     return this.total;
-  }
-
-  /** Whether a holder may allocate a whole frame before its bytes arrive. Without access control, all are anonymous. */
-  mayPreallocate({ user }: FrameHolder): boolean {
-    return user !== undefined || this.anonymousExcess() === undefined;
   }
 
   /** Whether the holder's user has so much that it should stop adding to it. */

@@ -39,7 +39,8 @@ export interface RemotingCommand {
 export interface OutgoingRequest {
   readonly code: number;
   readonly header?: ExtFields;
-  readonly body?: Buffer;
+  /** An array is written in order. */
+  readonly body?: Buffer | readonly Buffer[];
 }
 
 /** A response to send: a `ResponseCode`, an optional error text (`remark`), header fields and body. */

@@ -314,7 +314,7 @@ describe('connections', () => {
     it('limits partial frames across connections without affecting fast peers', async () => {
       const { server, address } = await serve({ inputBudget: new BufferBudget(1_000_000) });
       server.handle(1, ({ body }) => ({ code: 0, remark: String(body?.length) }));
-      const start = Buffer.alloc(100_000);
+      const start = Buffer.alloc(400_000);
       start.writeUInt32BE(900_000);
       const open: RawClient[] = [];
       for (let count = 0; count < 8; count += 1) {

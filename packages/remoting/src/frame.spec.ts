@@ -1,7 +1,10 @@
+import { nodeChecksums } from '@batonmq/host/internals';
 import * as fc from 'fast-check';
 import { binaryHeader } from './binary-header';
 import type { ExtFields, RemotingCommand } from './command';
 import { FrameReader, MAX_FRAME_BYTES, decodeFrame, encodeFrame, type OutgoingFrame } from './frame';
+import { relayedRequest } from './relay';
+import { RequestSigner } from './signature';
 import { jsonHeaderText } from './json-header';
 
 const hex = (text: string): Buffer => Buffer.from(text.replace(/\s/g, ''), 'hex');
@@ -266,21 +269,38 @@ describe('untrusted length fields', () => {
     reader.push(start, () => {});
     expect(Math.max(...rooms)).toBeLessThanOrEqual(16 * 1024);
     for (let sent = 12; sent < 1_000_000; sent += 60_000) reader.push(Buffer.alloc(60_000), () => {});
-    expect(Math.max(...rooms)).toBeLessThanOrEqual(4_300_000);
+    expect(Math.max(...rooms)).toBeLessThanOrEqual(1_100_000);
   });
 
-  it('a frame gets its whole buffer at once only after one of similar size was received', () => {
-    let rooms: number[] = [];
-    const reader = new FrameReader(undefined, (bytes) => void rooms.push(bytes));
-    const receive = (bodyBytes: number): number[] => {
-      rooms = [];
-      const bytes = encoded({ code: 1, opaque: 1, flag: 0, body: Buffer.alloc(bodyBytes) });
-      for (let at = 0; at < bytes.length; at += 20_000) reader.push(bytes.subarray(at, at + 20_000), () => {});
-      return rooms.filter((room) => room > 0);
+  it('a relay passes on the reads of a large body, and joins them only for a reader of the body', () => {
+    const body = Buffer.from(Array.from({ length: 50_000 }, (_, at) => at % 251));
+    const signer = new RequestSigner(nodeChecksums);
+    const request = signer.sign(
+      { accessKey: 'a user with a rather long name', secretKey: 'secret' },
+      { code: 1, body },
+    );
+    const bytes = encoded({ ...request, opaque: 1, flag: 0 });
+    const receive = (step: number): RemotingCommand => {
+      const reader = new FrameReader(undefined, undefined, true);
+      const commands: RemotingCommand[] = [];
+      for (let at = 0; at < bytes.length; at += step)
+        reader.push(bytes.subarray(at, at + step), (command) => void commands.push(command));
+      return commands[0] as RemotingCommand;
     };
-    expect(receive(500_000)).toHaveLength(3);
-    expect(receive(600_000)).toHaveLength(1);
-    expect(receive(8_000_000)[0]).toBeLessThan(1_300_000);
+    const verify = (command: RemotingCommand) => signer.verify(Buffer.from('secret'), command, () => true);
+    const chunksOf = (command: RemotingCommand) => [relayedRequest(command).body ?? []].flat();
+
+    const command = receive(20_000);
+    expect(verify(command)).toBe('valid');
+    expect(chunksOf(command).map(({ buffer }) => buffer === bytes.buffer)).toEqual([true, true, true]);
+    expect(encoded({ ...relayedRequest(command), opaque: 1, flag: 0 }).equals(bytes)).toBe(true);
+    expect({ ...command }.body?.equals(body)).toBe(true);
+    expect(chunksOf({ ...command, body: undefined })).toEqual([]);
+
+    const trickled = chunksOf(receive(3));
+    expect([trickled.length < 100, Buffer.concat(trickled).equals(body)]).toEqual([true, true]);
+    bytes.fill(255, bytes.length - 1);
+    expect(verify(receive(20_000))).toBe('wrong');
   });
 
   it('any frame is reassembled from any split, and its memory is released', () => {

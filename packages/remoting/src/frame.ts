@@ -1,4 +1,5 @@
 import { binaryHeader, readBinaryHeader } from './binary-header';
+import { withChunkedBody } from './chunked-body';
 import {
   PROTOCOL_LANGUAGE,
   PROTOCOL_VERSION,
@@ -8,6 +9,7 @@ import {
 } from './command';
 import { RemotingError } from './errors';
 import { jsonHeaderText, readJsonHeader } from './json-header';
+import { PartialFrame } from './partial-frame';
 import { UnparsedResponse } from './unparsed-response';
 
 /** Largest frame, its length field included (com.rocketmq.remoting.frameMaxLength). */
@@ -19,12 +21,9 @@ export const MAX_FRAME_BYTES = 16 * 1024 * 1024;
  */
 const MAX_HEADER_BYTES = 256 * 1024;
 
-/** Initial buffer size for a frame that spans reads. */
-const INITIAL_CAPACITY_BYTES = 16 * 1024;
-
 /**
- * Splits a connection's byte stream into commands. Complete frames are decoded in place. A frame that spans reads is
- * copied to a buffer that grows as bytes arrive, so an untrusted length field cannot force a large allocation.
+ * Splits a connection's byte stream into commands. A frame within one read is decoded in place. One that spans reads is
+ * copied once, when it is complete; a relay does not copy its body at all.
  *
  *     0          4        5          8            8+H          4+L     big-endian; L counts what follows itself
  *     | L  u32   | codec  | H  u24   | header     | body       |       codec: 0 JSON, 1 ROCKETMQ
@@ -32,53 +31,47 @@ const INITIAL_CAPACITY_BYTES = 16 * 1024;
  * @source NettyDecoder, RemotingCommand.decode
  */
 export class FrameReader {
-  /** The partial frame, followed by spare capacity. */
-  private partial: Buffer | undefined;
-  private partialBytes = 0;
-  /** Length of the incomplete frame; 4 while its length field is incomplete. */
-  private wantedBytes = 0;
-  /** Length of the largest frame that this connection has completed across reads. */
-  private largestBytes = 0;
+  private partial: PartialFrame | undefined;
 
   /**
-   * @param onCapacity called with the bytes allocated for the partial frame, or 0 on release; may throw
-   * @param mayPreallocate whether the peer is trusted to complete a frame like its earlier ones
-   * @param relaysResponses see {@link decodeFrame}
+   * @param onRetained called with the bytes that are kept for a partial frame, or 0 on release; may throw
+   * @param isRelay see `PeerOptions`
    */
   constructor(
     private readonly maxFrameBytes: number = MAX_FRAME_BYTES,
-    private readonly onCapacity: (bytes: number) => void = () => {},
-    private readonly mayPreallocate: () => boolean = () => true,
-    private readonly relaysResponses = false,
+    private readonly onRetained: (bytes: number) => void = () => {},
+    private readonly isRelay = false,
   ) {}
 
   /**
    * Consumes the next bytes of the stream and calls `onCommand` for each completed frame.
+   * @param bytes must not be changed afterwards
    * @throws RemotingError FRAME_TOO_LARGE, FRAME_MALFORMED, HEADER_TOO_LARGE, HEADER_MALFORMED; the connection must
    * then be closed
    */
   push(bytes: Buffer, onCommand: (command: RemotingCommand) => void): void {
     let at = 0;
     while (at < bytes.length) {
-      if (this.partial !== undefined) {
-        at += this.appendPartial(bytes, at);
-        const whole = this.takeComplete();
-        if (whole !== undefined) onCommand(decodeFrame(whole, 0, whole.length, this.relaysResponses));
+      const total = this.partial === undefined ? this.frameBytes(bytes, at) : undefined;
+      if (total !== undefined && at + total <= bytes.length) {
+        onCommand(decodeFrame(bytes, at, at + total, this.isRelay));
+        at += total;
         continue;
       }
-      const total = this.frameBytes(bytes, at);
-      if (total === undefined || bytes.length - at < total) {
-        this.startPartial(bytes, at, total);
-        return;
-      }
-      onCommand(decodeFrame(bytes, at, at + total, this.relaysResponses));
-      at += total;
+      const partial = (this.partial ??= new PartialFrame(at));
+      partial.total ??= total;
+      const part = bytes.subarray(at, at + (partial.total ?? 4) - partial.length);
+      partial.append(part);
+      at += part.length;
+      partial.total ??= this.frameBytes(partial.head(partial.length), 0);
+      if (partial.length === partial.total) onCommand(this.complete(partial));
+      else this.onRetained(partial.retainedBytes);
     }
   }
 
   /** Length of the frame that starts at `at`, undefined while its length field is incomplete. */
-  private frameBytes(bytes: Buffer, at: number, end = bytes.length): number | undefined {
-    if (end - at < 4) return undefined;
+  private frameBytes(bytes: Buffer, at: number): number | undefined {
+    if (bytes.length - at < 4) return undefined;
     const length = bytes.readUInt32BE(at);
     if (length + 4 > this.maxFrameBytes) {
       throw new RemotingError('FRAME_TOO_LARGE', `frame of ${length + 4} B, limit ${this.maxFrameBytes} B`, {
@@ -89,56 +82,23 @@ export class FrameReader {
     return length + 4;
   }
 
-  private startPartial(bytes: Buffer, at: number, total: number | undefined): void {
-    this.wantedBytes = total ?? 4;
-    this.partialBytes = 0;
-    this.ensureCapacity(bytes.length - at);
-    this.partialBytes = bytes.copy(this.partial as Buffer, 0, at);
-  }
-
-  /** Appends to the partial frame and returns the number of bytes consumed. */
-  private appendPartial(bytes: Buffer, at: number): number {
-    const count = Math.min(this.wantedBytes - this.partialBytes, bytes.length - at);
-    this.ensureCapacity(this.partialBytes + count);
-    bytes.copy(this.partial as Buffer, this.partialBytes, at, at + count);
-    this.partialBytes += count;
-    return count;
-  }
-
-  /**
-   * Grows by a factor of 4, so each byte is copied about 4/3 times. A trusted peer that has completed a frame of similar size
-   * gets the whole buffer at once, and its bytes are copied once.
-   */
-  private ensureCapacity(bytes: number): void {
-    const { partial } = this;
-    if (partial !== undefined && partial.length >= bytes) return;
-    const expected = this.mayPreallocate() ? this.largestBytes * 2 : 0;
-    const capacity = Math.min(this.wantedBytes, Math.max(INITIAL_CAPACITY_BYTES, bytes * 4, expected));
-    this.onCapacity(capacity);
-    this.partial = Buffer.allocUnsafe(capacity);
-    partial?.copy(this.partial, 0, 0, this.partialBytes);
-  }
-
-  private takeComplete(): Buffer | undefined {
-    if (this.partialBytes < this.wantedBytes) return undefined;
-    const partial = this.partial as Buffer;
-    if (this.wantedBytes === 4) {
-      this.wantedBytes = this.frameBytes(partial, 0) as number;
-      return undefined;
-    }
+  private complete(frame: PartialFrame): RemotingCommand {
     this.partial = undefined;
-    this.largestBytes = Math.max(this.largestBytes, partial.length);
-    this.onCapacity(0);
-    return partial;
+    this.onRetained(0);
+    const bodyAt = 8 + frame.head(8).readUIntBE(5, 3);
+    const keepsChunks = this.isRelay && frame.length - bodyAt > COPY_BODY_BYTES;
+    const end = keepsChunks ? bodyAt : frame.length;
+    const command = decodeFrame(frame.head(end), 0, end, this.isRelay);
+    return keepsChunks ? withChunkedBody(command, frame.tail(bodyAt)) : command;
   }
 }
 
 /**
  * Decodes the frame in `[at, end)`. The body aliases `bytes`.
- * @param relaysResponses whether to parse the fields of a response only when they are read
+ * @param isRelay whether to parse the fields of a response only when they are read
  * @throws RemotingError FRAME_MALFORMED, HEADER_TOO_LARGE, HEADER_MALFORMED
  */
-export function decodeFrame(bytes: Buffer, at: number, end: number, relaysResponses = false): RemotingCommand {
+export function decodeFrame(bytes: Buffer, at: number, end: number, isRelay = false): RemotingCommand {
   if (end - at < 8) throw new RemotingError('FRAME_MALFORMED', `frame of ${end - at} B has no header word`);
   const codec = bytes.readUInt8(at + 4);
   const headerBytes = bytes.readUIntBE(at + 5, 3);
@@ -149,8 +109,7 @@ export function decodeFrame(bytes: Buffer, at: number, end: number, relaysRespon
     throw new RemotingError('HEADER_TOO_LARGE', `header of ${headerBytes} B, limit ${MAX_HEADER_BYTES} B`);
   const header = bytes.subarray(at + 8, bodyAt);
   const body = bodyAt === end ? undefined : bytes.subarray(bodyAt, end);
-  if (codec === 0)
-    return (relaysResponses ? UnparsedResponse.read(header, body) : undefined) ?? readJsonHeader(header, body);
+  if (codec === 0) return (isRelay ? UnparsedResponse.read(header, body) : undefined) ?? readJsonHeader(header, body);
   if (codec === 1) return readBinaryHeader(header, body);
   throw new RemotingError('FRAME_MALFORMED', `serialize type ${codec}, 0 (JSON) or 1 (ROCKETMQ) expected`);
 }

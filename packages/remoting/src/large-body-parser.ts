@@ -35,12 +35,13 @@ export class LargeBodyParser {
    * @throws RequestRejected SYSTEM_BUSY if too many bytes are queued
    */
   read(
-    { body }: RemotingCommand,
+    request: RemotingCommand,
     isWanted: () => boolean,
     codec?: BodyCodec<unknown>,
     user?: string,
   ): Promise<void> | undefined {
-    if (body === undefined || body.length <= MAX_SYNC_JSON_BYTES || codec?.opaque || !looksLikeJson(body)) {
+    const body = codec?.opaque ? undefined : request.body;
+    if (body === undefined || body.length <= MAX_SYNC_JSON_BYTES || !looksLikeJson(body)) {
       return undefined;
     }
     if ((this.waitingByUser.get(user) ?? 0) + body.length > this.maxWaitingBytes - this.waitingBytes - body.length) {

@@ -1,4 +1,6 @@
 import { type Cancel, type Clock, type Logger, type Timers } from '@batonmq/host';
+import { InFlight } from '@batonmq/host/internals';
+import { joined } from './chunked-body';
 import {
   FLAG_ONEWAY,
   FLAG_RESPONSE,
@@ -36,8 +38,7 @@ export class LocalPeer implements Peer {
   readonly busy = false;
   closed = false;
   private other: LocalPeer | undefined;
-  private readonly pending = new Map<number, Pending>();
-  private lastOpaque = 0;
+  private readonly pending = new InFlight<Pending>();
 
   private constructor(
     private readonly host: LocalPeerHost,
@@ -65,12 +66,12 @@ export class LocalPeer implements Peer {
   invoke(request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand> {
     if (this.closed) return Promise.reject(this.closedError());
     return new Promise((resolve, reject) => {
-      const opaque = (this.lastOpaque = (this.lastOpaque + 1) | 0);
+      const opaque = this.pending.nextId();
       const cancelTimer = this.host.timers.after(timeoutMs, () => {
         const late = `no response from ${this.remote} to request ${request.code} within ${Math.round(timeoutMs)} ms`;
         this.settle(opaque)?.reject(new RemotingError('REQUEST_TIMEOUT', late));
       });
-      this.pending.set(opaque, { resolve, reject, cancelTimer });
+      this.pending.add({ resolve, reject, cancelTimer }, opaque);
       this.send(request, opaque, 0);
     });
   }
@@ -86,7 +87,7 @@ export class LocalPeer implements Peer {
     const result = isOneway(request) ? 'oneway' : this.closed ? 'cancelled' : 'success';
     this.router.counts.record(request.code, code, tookMs, result, request.wasSuspended);
     if (result !== 'success') return;
-    const whole = body === undefined || Buffer.isBuffer(body) ? body : Buffer.concat(body);
+    const whole = joined(body);
     const { opaque } = request;
     this.other?.settle(opaque)?.resolve({
       code,
@@ -108,7 +109,7 @@ export class LocalPeer implements Peer {
   close(): void {
     if (this.closed) return;
     this.closed = true;
-    for (const opaque of [...this.pending.keys()]) this.settle(opaque)?.reject(this.closedError());
+    for (const opaque of this.pending.ids()) this.settle(opaque)?.reject(this.closedError());
     this.onClosed(this);
     this.other?.close();
   }
@@ -130,15 +131,14 @@ export class LocalPeer implements Peer {
       remark: undefined,
       extFields: header,
       serializeType: 'JSON',
-      body,
+      body: joined(body),
       arrivedMs: this.host.clock.monotonicMs(),
     };
     other.router.dispatch(command, other);
   }
 
   private settle(opaque: number): Pending | undefined {
-    const waiting = this.pending.get(opaque);
-    this.pending.delete(opaque);
+    const waiting = this.pending.take(opaque);
     waiting?.cancelTimer();
     return waiting;
   }

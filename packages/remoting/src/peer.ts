@@ -1,4 +1,5 @@
 import { textOf, type Cancel, type Clock, type Connection, type Logger, type Timers } from '@batonmq/host';
+import { InFlight } from '@batonmq/host/internals';
 import {
   FLAG_ONEWAY,
   FLAG_RESPONSE,
@@ -57,10 +58,10 @@ export interface PeerOptions {
   /** Shared by the connections of a server: one large JSON body is read at a time. */
   readonly largeBodyParser?: LargeBodyParser | undefined;
   /**
-   * Responses are mostly passed on with `relayedResponse`, so their fields are parsed only when they are read.
+   * Commands are mostly passed on, so the fields of a response are parsed, and a body is joined, only when they are read.
    * @internal
    */
-  readonly relaysResponses?: boolean | undefined;
+  readonly isRelay?: boolean | undefined;
 }
 
 interface Pending {
@@ -101,10 +102,9 @@ export class RemotingPeer implements Peer, FrameHolder {
   lastActiveMs: number;
   user: string | undefined;
   private readonly reader: FrameReader;
-  private readonly pending = new Map<number, Pending>();
+  private readonly pending = new InFlight<Pending>();
   private readonly maxPending: number;
   private readonly highWaterBytes: number;
-  private nextOpaque = 1;
   private paused = false;
   /** Requests decoded after reading was paused; dispatched once the output drains. */
   private deferredRequests: RemotingCommand[] = [];
@@ -125,8 +125,7 @@ export class RemotingPeer implements Peer, FrameHolder {
         if (bytes === 0) options.inputBudget?.release(this);
         else options.inputBudget?.hold(this, bytes);
       },
-      () => options.inputBudget?.mayPreallocate(this) ?? true,
-      options.relaysResponses,
+      options.isRelay,
     );
     this.maxPending = options.maxPending ?? 65535;
     this.highWaterBytes = options.highWaterBytes ?? 4 * 1024 * 1024;
@@ -205,9 +204,9 @@ export class RemotingPeer implements Peer, FrameHolder {
       );
     }
     return new Promise((resolve, reject) => {
-      const opaque = this.takeOpaque();
+      const opaque = this.pending.nextId();
       const cancelTimer = this.host.timers.after(timeoutMs, () => {
-        this.pending.delete(opaque);
+        this.pending.take(opaque);
         reject(
           new RemotingError(
             'REQUEST_TIMEOUT',
@@ -215,7 +214,7 @@ export class RemotingPeer implements Peer, FrameHolder {
           ),
         );
       });
-      this.pending.set(opaque, { resolve, reject, cancelTimer });
+      this.pending.add({ resolve, reject, cancelTimer }, opaque);
       try {
         if (!this.sendRequest(request, opaque, 0))
           throw new RemotingError('TOO_MANY_REQUESTS', `${this.remote} or its user has not read the earlier requests`);
@@ -227,7 +226,7 @@ export class RemotingPeer implements Peer, FrameHolder {
 
   oneway(request: OutgoingRequest): boolean {
     if (this.closed) return false;
-    if (this.sendRequest(request, this.takeOpaque(), FLAG_ONEWAY)) return true;
+    if (this.sendRequest(request, this.pending.nextId(), FLAG_ONEWAY)) return true;
     this.host.log.debug({ peer: this.remote, request: request.code }, 'dropped a request: earlier ones are unread');
     return false;
   }
@@ -311,17 +310,9 @@ export class RemotingPeer implements Peer, FrameHolder {
     }
   }
 
-  private takeOpaque(): number {
-    const opaque = this.nextOpaque;
-    this.nextOpaque = (opaque + 1) | 0;
-    return opaque;
-  }
-
   private settle(opaque: number): Pending | undefined {
-    const waiting = this.pending.get(opaque);
-    if (waiting === undefined) return undefined;
-    this.pending.delete(opaque);
-    waiting.cancelTimer();
+    const waiting = this.pending.take(opaque);
+    waiting?.cancelTimer();
     return waiting;
   }
 
@@ -352,7 +343,7 @@ export class RemotingPeer implements Peer, FrameHolder {
   private failAll(reason: Error | undefined): void {
     this.isClosed = true;
     const error = this.closedError(reason);
-    for (const opaque of [...this.pending.keys()]) this.settle(opaque)?.reject(error);
+    for (const opaque of this.pending.ids()) this.settle(opaque)?.reject(error);
   }
 
   private finish(reason: Error | undefined): void {

@@ -1,3 +1,4 @@
+import { joined, unjoinedBodyOf } from './chunked-body';
 import type { ExtFields, OutgoingRequest, RemotingCommand, Response } from './command';
 import type { HeaderCodec } from './header';
 import { UnparsedResponse } from './unparsed-response';
@@ -7,14 +8,17 @@ import { UnparsedResponse } from './unparsed-response';
  * the sender's signature. Towards a client, or under other credentials, apply {@link onlyDeclared} first.
  * @param fields overrides; undefined values remove a field. Any change invalidates the sender's signature
  */
-export function relayedRequest({ code, extFields, body }: RemotingCommand, fields?: ExtFields): OutgoingRequest {
+export function relayedRequest(command: RemotingCommand, fields?: ExtFields): OutgoingRequest {
+  const { code, extFields } = command;
+  const body = unjoinedBodyOf(command);
   const header = fields === undefined ? extFields : { ...extFields, ...fields };
   return body === undefined ? { code, header } : { code, header, body };
 }
 
 /** Converts a received response for sending to the original caller, unchanged. */
 export function relayedResponse(command: RemotingCommand): Response {
-  const { code, remark, body } = command;
+  const { code, remark } = command;
+  const body = unjoinedBodyOf(command);
   const response: { -readonly [K in keyof Response]: Response[K] } =
     command instanceof UnparsedResponse
       ? { code, fieldsJson: command.fieldsJson }
@@ -52,7 +56,7 @@ export const withFields = (command: RemotingCommand, fields: ExtFields): Remotin
 export const commandOf = ({ code, header = {}, body }: OutgoingRequest): RemotingCommand => ({
   code,
   extFields: header,
-  body,
+  body: joined(body),
   opaque: 0,
   flag: 0,
   version: 0,

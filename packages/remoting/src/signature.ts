@@ -1,4 +1,5 @@
 import type { Checksums } from '@batonmq/host';
+import { unjoinedBodyOf } from './chunked-body';
 import type { ExtFields, OutgoingRequest, RemotingCommand } from './command';
 
 /** Credentials for signing requests (RocketMQ's SessionCredentials). */
@@ -60,12 +61,18 @@ export class RequestSigner {
 
   /** @param isOwnAddress whether nodes reach this server at that address */
   verify(secretKey: Buffer, request: RemotingCommand, isOwnAddress: (address: string) => boolean): SignatureVerdict {
-    const { code, extFields, body } = request;
+    const { code, extFields } = request;
     const { signed } = this.orderOf(code, extFields);
     const text = signedText(signed, extFields, request.version);
-    if (!constantTimeEquals(this.checksums.signature(secretKey, text, body), signatureOf(request) ?? ''))
+    if (
+      !constantTimeEquals(
+        this.checksums.signature(secretKey, text, unjoinedBodyOf(request)),
+        signatureOf(request) ?? '',
+      )
+    )
       return 'wrong';
-    const start = text.length >= NODE_MARK.length ? text : text + (body?.toString('latin1', 0, NODE_MARK.length) ?? '');
+    const start =
+      text.length >= NODE_MARK.length ? text : text + (request.body?.toString('latin1', 0, NODE_MARK.length) ?? '');
     if (!start.startsWith(NODE_MARK)) return 'valid';
     if (signed[0] !== BINDING || extFields[BINDING] !== bindingOf(code, signed, extFields)) return 'wrong';
     return isOwnAddress(String(extFields[TARGET])) ? 'valid' : 'misdirected';

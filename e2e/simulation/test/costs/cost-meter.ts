@@ -99,7 +99,7 @@ export class CostMeter {
         mappedFileSizeConsumeQueue: '60000',
         maxIndexNum: '10000',
         maxMessageSize: String(4 * MIB),
-        tailCacheBytes: String(3 * MIB),
+        tailCacheBytes: String(3.5 * MIB),
       },
     });
     for (const broker of this.cluster.brokers) broker.onCreated((_, host) => countCalls(host, this.costs));

@@ -16,15 +16,14 @@ async function costsOfSends(bodyBytes: number, count: number): Promise<Costs> {
 }
 
 /**
- * Each replica checksums a body twice: for RocketMQ's CRC, and for that of the whole record. It is copied into the cache of each
+ * Each replica checksums a body for RocketMQ's CRC, and a small one again with its whole record. It is copied into the cache of each
  * replica, once more if its frame spans reads, and by each slave that validates it across frames. Each
  * replica writes the log and the confirm offset; a slave writes once per read, which the simulator limits to 64 KiB. The
- * master sends a header and a body to each slave, which reports once per tick. A slave reads a record back if it spans two
- * segments of its cache, and verifies it again.
+ * master sends a header and a body to each slave, which reports once per tick. Nothing is read back from a file.
  */
-const LIMITS = { checksummedBytes: 6.2, copiedBytes: 6.05, allocatedBytes: 0.05, jsonCalls: 4.5 };
+const LIMITS = { checksummedBytes: 3.1, fileBytesRead: 0, copiedBytes: 6.05, allocatedBytes: 0.05, jsonCalls: 4.5 };
 /** No send can cost less, so a lower count means that the test has missed calls. */
-const MINIMUMS: Partial<Costs> = { fileWrites: 3, socketWrites: 5, checksummedBytes: 6, copiedBytes: 3 };
+const MINIMUMS: Partial<Costs> = { fileWrites: 3, socketWrites: 5, checksummedBytes: 3, copiedBytes: 3 };
 
 it.each<[string, number, number, Costs]>([
   // The record's header and the producer's own copy are significant at this size.
@@ -39,11 +38,10 @@ it.each<[string, number, number, Costs]>([
       allocatedBytes: 0.5,
       fileWrites: 6.5,
       socketWrites: 7.5,
-      fileBytesRead: 0,
     },
   ],
-  ['64 KiB', 64 * KIB, 90, { ...LIMITS, fileWrites: 8.5, socketWrites: 7.5, fileBytesRead: 0.15 }],
-  ['1 MiB', MIB, 6, { ...LIMITS, checksummedBytes: 8.05, fileWrites: 48, socketWrites: 21, fileBytesRead: 2.01 }],
+  ['64 KiB', 64 * KIB, 90, { ...LIMITS, fileWrites: 8.5, socketWrites: 7.5 }],
+  ['1 MiB', MIB, 6, { ...LIMITS, fileWrites: 48, socketWrites: 21 }],
 ])('a replicated send of %s stays within its costs', async (_, bodyBytes, count, limits) => {
   const costs = await costsOfSends(bodyBytes, count);
   const isOutside = (name: keyof Costs): boolean => costs[name] > limits[name] || costs[name] < (MINIMUMS[name] ?? 0);

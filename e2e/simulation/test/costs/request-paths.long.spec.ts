@@ -124,7 +124,7 @@ const PATHS = {
 } satisfies Record<string, (clients: Clients, index: number) => Promise<void>>;
 
 /** The body is copied into the tail cache, which is still growing. */
-const STORING = { fileWrites: 2, checksummedBytes: 2, copiedBytes: 1, allocatedBytes: 1.6 };
+const STORING = { fileWrites: 2, checksummedBytes: 1, copiedBytes: 1, allocatedBytes: 1.6 };
 
 /** Costs that are not listed are 0. A lower cost fails too: either record it, or the meter has missed calls. */
 it.each<[keyof typeof PATHS, number, Partial<Costs>]>([
@@ -134,6 +134,8 @@ it.each<[keyof typeof PATHS, number, Partial<Costs>]>([
   // The relay parses and writes the header of the request, but not that of the response, and does not copy the body.
   ['relayed send', 16, { ...STORING, socketWrites: 4, jsonCalls: 6 }],
   ['relayed pull', 16, { socketWrites: 5, jsonCalls: 8 }],
+  // This body spans two reads. Only its final receiver joins them.
+  ['relayed send', 96, { ...STORING, copiedBytes: 2, allocatedBytes: 0, socketWrites: 5, jsonCalls: 6 }],
   // The client and the relay each copy a small body into the buffer of its header.
   ['relayed send', 1, { fileWrites: 2, checksummedBytes: 2.2, copiedBytes: 3, socketWrites: 3, jsonCalls: 6 }],
   ['gRPC send', 16, { ...STORING, socketWrites: 3, jsonCalls: 4 }],

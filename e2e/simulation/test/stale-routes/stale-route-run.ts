@@ -110,7 +110,7 @@ function observeForwarding(cluster: SimulatedCluster): ForwardedRequest[] {
       const invoke = remoting.invoke.bind(remoting);
       remoting.invoke = (address: string, request: OutgoingRequest, timeoutMs: number) => {
         if (request.code === RequestCode.SEND_MESSAGE_V2 && request.header?.[HOP] !== undefined)
-          passed.push({ from: node.address, number: numberOf(request.body ?? Buffer.alloc(0)) });
+          passed.push({ from: node.address, number: numberOf(Buffer.concat([request.body ?? []].flat())) });
         return invoke(address, request, timeoutMs);
       };
     });

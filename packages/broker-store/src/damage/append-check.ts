@@ -20,12 +20,14 @@ export class AppendCheck {
   /**
    * Validates the records that `bytes` complete.
    * @param offset the end of the log
+   * @returns the range of the records that begin in `bytes`; the last one may end beyond them
    * @throws StoreError INVALID_RECORD; HostError
    */
-  verify(offset: number, bytes: Buffer): void {
+  verify(offset: number, bytes: Buffer): { from: number; to: number } {
     const { log, header } = this;
     const end = offset + bytes.length;
     let at = offset === this.end ? this.next : offset === log.min ? offset : this.endOfWholeRecords();
+    const begun = { from: end, to: end };
     while (at + BLANK_BYTES <= end) {
       const left = log.fileSize - (at % log.fileSize);
       let [buffer, start] = at < offset ? [this.joined(at, BLANK_BYTES, offset, bytes), 0] : [bytes, at - offset];
@@ -34,6 +36,10 @@ export class AppendCheck {
       if (found === FOUND.blank ? size !== left : found === FOUND.bad || size + BLANK_BYTES > left)
         throw invalid(at, `it has ${size} bytes, and ${left} are left in the file`);
       if (found !== FOUND.blank) {
+        if (at >= offset) {
+          begun.from = Math.min(begun.from, at);
+          begun.to = at + size;
+        }
         if (at + size > end) break;
         if (at < offset) [buffer, start] = [this.joined(at, size, offset, bytes), 0];
         if (this.check.size(header, buffer, start, size, at) !== size) throw invalid(at, 'its checks fail');
@@ -42,6 +48,7 @@ export class AppendCheck {
     }
     this.next = at;
     this.end = end;
+    return begun;
   }
 
   /** Call after a truncation. */

@@ -27,7 +27,7 @@ interface Page {
  * has a file of the same name, in which the record at position p has the slot ⌊p / 91⌋.
  *
  *     0                              3                                  4                                       5
- *     | low 24 bits of the CRC-32    | XOR of these bytes and of 0xa5   | XOR of the bytes of the tags code, too  |
+ *     | low 24 bits of `recordCrc`   | XOR of these bytes and of 0xa5   | XOR of the bytes of the tags code, too  |
  *
  * A slot that fails its own check, such as a zeroed one, is unknown: the record then gets RocketMQ's checks, and the
  * scrubber fills the slot. The files therefore need no syncs, except for truncations, and their I/O errors fail no read.
@@ -54,8 +54,9 @@ export class RecordChecksums extends RecordCheck {
 
   override crcMatches(header: RecordHeader, buffer: Buffer, at: number): boolean {
     const slot = this.slotAt(header.physicalOffset);
-    if (isKnown(slot) && slot !== this.slotOf(buffer, at, header.size)) return false;
-    return (isKnown(slot) && !this.verifiesPropertyCrc) || super.crcMatches(header, buffer, at);
+    if (isKnown(slot) && slot !== slotOfCrc(this.recordCrc(header, buffer, at))) return false;
+    const isCovered = isKnown(slot) && !this.verifiesPropertyCrc && !this.hasLargeBody(header);
+    return isCovered || super.crcMatches(header, buffer, at);
   }
 
   override isTorn(header: RecordHeader, buffer: Buffer, at: number): boolean {
@@ -67,16 +68,17 @@ export class RecordChecksums extends RecordCheck {
     return isKnown(this.slotAt(offset));
   }
 
-  /** Whether the record at `offset` can have this CRC-32: true also if its checksum is unknown. */
+  /** Whether the record at `offset` can have this `recordCrc`: true also if its checksum is unknown. */
   allows(offset: number, crc: number): boolean {
     const slot = this.slotAt(offset);
     return !isKnown(slot) || slot === slotOfCrc(crc);
   }
 
   /** Stores the checksum of the valid record at `buffer[at]`, replacing any other. */
-  set({ physicalOffset, size }: RecordHeader, buffer: Buffer, at: number): void {
+  set(header: RecordHeader, buffer: Buffer, at: number): void {
+    const { physicalOffset } = header;
     const page = this.pageOf(physicalOffset);
-    page.slots.writeInt32BE(this.slotOf(buffer, at, size), positionIn(page, physicalOffset));
+    page.slots.writeInt32BE(slotOfCrc(this.recordCrc(header, buffer, at)), positionIn(page, physicalOffset));
     page.isDirty = true;
   }
 
@@ -142,10 +144,6 @@ export class RecordChecksums extends RecordCheck {
       const start = startOffsetOf(name);
       if (start !== undefined && isObsolete(start)) files.remove(`${this.directory}/${name}`);
     }
-  }
-
-  private slotOf(buffer: Buffer, at: number, size: number): number {
-    return slotOfCrc(this.crc(buffer, at, at + size));
   }
 
   private slotAt(offset: number): number {

@@ -5,6 +5,9 @@ import { FileSeries } from '../file-series';
 import { OpenFiles } from '../open-files';
 import { type Segment, TailCache } from './tail-cache';
 
+/** Limits the cache memory that is set aside for replicated records that have not fully arrived. */
+const MAX_RESERVED_BYTES = 8 << 20;
+
 /** Buffered bytes above which the write happens immediately instead of at the end of the tick. */
 const MAX_PENDING_BYTES = 8 << 20;
 const MAX_OPEN_FILES = 32;
@@ -158,10 +161,10 @@ export class CommitLog {
   /**
    * Appends replicated bytes and writes them immediately, so they can be acknowledged in the same tick. An empty log
    * starts with the file that contains `offset`.
-   * @param validate called if the bytes fit; throws to reject them
+   * @param validate called if the bytes fit; throws to reject them, or returns the range of the records that begin in them
    * @throws StoreError OFFSET_MISMATCH, STORE_FAILED; HostError
    */
-  appendRaw(offset: number, bytes: Buffer, validate: () => void): void {
+  appendRaw(offset: number, bytes: Buffer, validate: () => { from: number; to: number }): void {
     if (this.failure !== undefined) throw this.failure;
     this.writePending();
     if (this.series.first === undefined) {
@@ -176,16 +179,22 @@ export class CommitLog {
       throw new StoreError('OFFSET_MISMATCH', `${bytes.length} replica bytes at ${offset} cross the end of their file`);
     }
     if (bytes.length === 0) return;
-    validate();
+    const { from, to } = validate();
     if (offset % this.fileSize === 0) this.ensureFile();
-    for (let done = 0; done < bytes.length;) {
-      const segment = this.cache.reserveAnyAt(this.endOffset);
-      const count = Math.min(bytes.length - done, segment.buffer.length - segment.used);
-      bytes.copy(segment.buffer, segment.used, done, done + count);
-      this.advance(segment, count);
-      done += count;
-    }
+    this.cacheRaw(bytes, 0, from - offset);
+    // Dispatch would have to read a record that spans two segments back from the file.
+    if (to > from && to - from <= MAX_RESERVED_BYTES) this.cache.reserveAt(from, to - from);
+    this.cacheRaw(bytes, from - offset, bytes.length);
     this.writePending();
+  }
+
+  private cacheRaw(bytes: Buffer, start: number, end: number): void {
+    for (let at = start; at < end;) {
+      const segment = this.cache.reserveAnyAt(this.endOffset);
+      const count = bytes.copy(segment.buffer, segment.used, at, end);
+      this.advance(segment, count);
+      at += count;
+    }
   }
 
   /** Writes buffered appends, with one write per cache segment. @throws StoreError STORE_FAILED */

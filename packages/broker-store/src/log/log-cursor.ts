@@ -43,7 +43,7 @@ export class LogCursor {
         return (this.isCached = true);
       }
     }
-    // A range that starts in the cache spans two segments, as on slaves. What follows it is cached, so do not read ahead.
+    // A range that starts in the cache spans two segments, as it can on slaves. What follows it is cached, so do not read ahead.
     return this.seekInFile(offset, bytes, segment === undefined ? this.windowSize : 0);
   }
 

@@ -19,7 +19,7 @@ export interface ChunkInput {
 export interface Chunk extends EncodedChunk {
   /** Where the next chunk starts: `start` if the first record is invalid or incomplete. */
   readonly end: number;
-  /** For each record, its distance from `start` and the CRC-32 of all its bytes. */
+  /** For each record, its distance from `start` and its `RecordCheck.recordCrc`. */
   readonly recordCrcs: Uint32Array;
   /** The range of the store timestamps. */
   readonly firstMs: number;
@@ -37,7 +37,7 @@ export function buildChunk(checksums: Checksums, { bytes, start, limit, fileEnd,
     if (size === FOUND.blank && bytes.readInt32BE(at) === fileEnd - start - at) at = fileEnd - start;
     if (size <= 0 || (at > 0 && start + at + size > limit)) break;
     builder.add(bytes, at, header);
-    crcs.push(at, checksums.crc32(bytes.subarray(at, at + size)));
+    crcs.push(at, check.recordCrc(header, bytes, at));
     firstMs = Math.min(firstMs, header.storeTimestamp);
     lastMs = Math.max(lastMs, header.storeTimestamp);
     at += size;

@@ -1,4 +1,5 @@
 import type { Cancel } from '@batonmq/host';
+import { InFlight } from '@batonmq/host/internals';
 import * as v from 'valibot';
 import { ClientError } from '../errors';
 import { validate } from '../validation';
@@ -13,7 +14,7 @@ export abstract class Client<Event extends keyof ClientEvents = 'error' | 'conne
   protected readonly session: Session;
   protected readonly stopTimeoutMs: number;
   /** Calls that have not settled. They keep the process alive. */
-  protected readonly pending = new Set<Promise<unknown>>();
+  protected readonly pending = new InFlight<Promise<unknown>>();
   private releaseProcess: Cancel | undefined;
   private stopping: Promise<void> | undefined;
 
@@ -83,10 +84,10 @@ export abstract class Client<Event extends keyof ClientEvents = 'error' | 'conne
       return Promise.reject(new ClientError('STOPPED', 'this client is stopped', { hint: 'create a new one' }));
     const result = call();
     if (this.pending.size === 0) this.releaseProcess = this.session.host.keepAlive?.();
-    this.pending.add(result);
+    const id = this.pending.add(result);
     // A new promise, so that a rejection that the caller ignores is still reported as unhandled.
     return result.finally(() => {
-      this.pending.delete(result);
+      void this.pending.take(id);
       if (this.pending.size === 0) this.releaseProcess?.();
     });
   }

@@ -13,11 +13,17 @@ const outer = Buffer.alloc(BLOCK_BYTES + DIGEST_BYTES);
  * See `Checksums.signature`. Small inputs use two one-shot hashes (RFC 2104), because creating and collecting an `Hmac`
  * object for each message costs a broker more than the hashing.
  */
-export function signature(key: Buffer, text: string, bytes?: Buffer): string {
+export function signature(key: Buffer, text: string, bytes?: Buffer | readonly Buffer[]): string {
   const { createHmac, hash } = cryptoModule();
-  if (key.length > BLOCK_BYTES || BLOCK_BYTES + text.length * MAX_UNIT_BYTES + (bytes?.length ?? 0) > inner.length) {
+  const isChunked = bytes !== undefined && !Buffer.isBuffer(bytes);
+  if (
+    isChunked ||
+    key.length > BLOCK_BYTES ||
+    BLOCK_BYTES + text.length * MAX_UNIT_BYTES + (bytes?.length ?? 0) > inner.length
+  ) {
     const mac = createHmac('sha1', key).update(text, 'utf8');
-    return (bytes === undefined ? mac : mac.update(bytes)).digest('base64');
+    for (const chunk of [bytes ?? []].flat()) mac.update(chunk);
+    return mac.digest('base64');
   }
   for (let at = 0; at < BLOCK_BYTES; at++) {
     const byte = at < key.length ? (key[at] as number) : 0;

@@ -2,6 +2,9 @@ import type { Checksums } from '@batonmq/host';
 import { PROPERTY_CRC_BYTES, looksUnwritten, propertyCrcBefore } from './property-crc';
 import { FOUND, type RecordHeader } from './layout';
 
+/** From this size on, reading a body twice costs more than the calls that it takes to leave it out. */
+const LARGE_BODY_BYTES = 4096;
+
 /** Verifies the body CRC of records and, optionally, the CRC property that covers the entire record. */
 export class RecordCheck {
   /** @param wholeRecord also verify the CRC property of records that have one */
@@ -42,9 +45,25 @@ export class RecordCheck {
     return header.physicalOffset === offset && this.crcMatches(header, buffer, at) ? found : FOUND.bad;
   }
 
+  /** A CRC-32 of the whole record. It covers a large body only through the body CRC in the record's header. */
+  recordCrc(header: RecordHeader, buffer: Buffer, at: number): number {
+    const { checksums } = this;
+    const end = at + header.size;
+    if (!this.hasLargeBody(header)) return checksums.crc32(view(buffer, at, end));
+    return checksums.crc32(view(buffer, header.bodyEnd, end), checksums.crc32(view(buffer, at, header.bodyStart)));
+  }
+
+  /** Whether the body CRC must be verified in addition to `recordCrc`. */
+  protected hasLargeBody({ bodyStart, bodyEnd }: RecordHeader): boolean {
+    return bodyEnd - bodyStart >= LARGE_BODY_BYTES;
+  }
+
   /** The lower 31 bits of the CRC-32, as RocketMQ stores it. */
-  protected crc(buffer: Buffer, start: number, end: number): number {
-    // `subarray` would add a third to the time for a record of 1 KB.
-    return this.checksums.crc32(new Uint8Array(buffer.buffer, buffer.byteOffset + start, end - start)) & 0x7fff_ffff;
+  private crc(buffer: Buffer, start: number, end: number): number {
+    return this.checksums.crc32(view(buffer, start, end)) & 0x7fff_ffff;
   }
 }
+
+/** `subarray` would add a third to the time for a record of 1 KB. */
+const view = (buffer: Buffer, start: number, end: number): Uint8Array =>
+  new Uint8Array(buffer.buffer, buffer.byteOffset + start, end - start);

@@ -27,7 +27,7 @@ function setUp(replyToBatch = counting) {
       sent.push(offset);
       return { code: offset <= MAX_OFFSET ? ResponseCode.SUCCESS : ResponseCode.NO_MESSAGE };
     }
-    const offsets = Requests.BatchAckMessage.body.of(request).acks.flatMap((ack) => ack.offsets);
+    const offsets = Requests.BatchAckMessage.body.of(commandOf(request)).acks.flatMap((ack) => ack.offsets);
     sent.push(offsets);
     return replyToBatch(offsets);
   };

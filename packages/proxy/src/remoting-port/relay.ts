@@ -81,7 +81,7 @@ export class Relay {
     private readonly deps: RelayDeps,
     private readonly peer: Peer,
   ) {
-    this.client = new RemotingClient(deps.host, { fallback: deps.fallback, relaysResponses: true });
+    this.client = new RemotingClient(deps.host, { fallback: deps.fallback, isRelay: true });
     this.registration = new Registration(deps.host.clock, this.client, (request) => deps.payerOf(request, peer));
     for (const type of deps.catalog.values())
       if (type.servedBy === 'client')

@@ -67,7 +67,7 @@ export class RemotingPort implements Lifecycle {
       hasConsumers: async (group) =>
         deps.sessions.consumersOf(group).length > 0 || (await this.siblings?.haveConsumers(group)) === true,
     });
-    const options = { host: config.bindAddress, port: config.remotingListenPort };
+    const options = { host: config.bindAddress, port: config.remotingListenPort, isRelay: true };
     const { enableRemotingLocalProxyGrpc: isShared } = config;
     this.server = new RemotingServer(
       host,

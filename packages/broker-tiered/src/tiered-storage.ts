@@ -19,6 +19,8 @@ import { Uploader } from './upload/uploader';
 /** Slaves and idle masters make no other requests, so wrong credentials would show only when they are needed. */
 const PROBE_MS = 30_000;
 const MIN_SECRET_LENGTH = 16;
+/** More than a queue takes in its topic's row of the catalog. A row that exceeds one record would stop all uploads. */
+const QUEUE_BYTES = 256;
 
 type Core = Pick<
   BrokerCore,
@@ -44,6 +46,7 @@ function enable(core: Core, settings: TieredSettings, openObjectStore: OpenObjec
   const { host, config } = core;
   validate(config, settings);
   const catalog = new Catalog(core);
+  core.topics.maxQueues = Math.floor(Math.min(config.maxMessageSize, config.mappedFileSizeCommitLog) / QUEUE_BYTES);
   const health = new Health(host);
   const cache = new ReadCache(settings.tieredReadCacheSize);
   const bucket = new Bucket(host, settings, config);

@@ -119,6 +119,30 @@ describe('messages that only the object store has', () => {
     expect(again.sort()).toEqual(numbered(60).sort());
   });
 
+  it('do not hold up the retries of other groups, however many are to be redelivered', async () => {
+    const { tiered, group } = await archived(() => ({ MORE: PADDING }), {
+      reviveQueueNum: '1',
+      tieredStoreGroupCommitSize: '1024',
+    });
+    await group.createTopic('Local');
+    await group.send('Local');
+    await pop(tiered);
+    tiered.bucket.fault = 'slow';
+    const forged = {
+      consumerGroup: 'poppers',
+      topic: 'Orders',
+      queueId: 0,
+      invisibleTime: 0,
+      extraInfo: '0 1 1 0 0 b 0',
+    };
+    for (let offset = 59; offset >= 0; offset--)
+      await group.invoke(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, { ...forged, offset });
+    const other = { consumerGroup: 'others', topic: 'Local' };
+    expect(bodiesOf(await pop(tiered, other))).toEqual(['m']);
+    await tiered.cluster.world.run(15_000);
+    expect(bodiesOf(await pop(tiered, other))).toEqual(['m']);
+  });
+
   it('are read through their LMQs', async () => {
     const properties = (n: number) => ({ INNER_MULTI_DISPATCH: `%LMQ%all,%LMQ%room-${n % 20}` });
     const { tiered } = await archived(properties, { enableLmq: 'true', enableMultiDispatch: 'true' });

@@ -252,3 +252,15 @@ it('brokers that start with their clocks ahead do not expire the uploads', async
   expect(startsOf(tiered)[0]).toBe(0);
   expect(bodies(await tiered.readAll('Orders'))).toEqual(numbered(5));
 });
+
+it('allows a topic only as many queues as its row of the catalog can hold', async () => {
+  const { tiered, group } = await withOrders();
+  for (const queues of [32, 200]) {
+    const header = { topic: 'Wide', defaultTopic: 'TBW102', perm: 6, readQueueNums: queues, writeQueueNums: queues };
+    await group.invoke(RequestCode.UPDATE_AND_CREATE_TOPIC, header);
+  }
+  for (let queueId = 0; queueId < 200; queueId++) await group.trySend('Wide', {}, { queueId });
+  expect(group.store.maxOffsetInQueue('Wide', 31)).toBe(1);
+  await group.fill();
+  await tiered.uploaded();
+});

@@ -8,7 +8,7 @@ import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
 import type { GroupOffsets } from '../in-flight/in-flight-batches';
 import type { PopCounts } from '../pop-metrics';
 import type { QueueReader } from '../read/message-reader';
-import type { CheckPoint } from '../records/check-point';
+import { reviveTime, type CheckPoint } from '../records/check-point';
 import { toRetryMessage } from './retry-message';
 import type { RetryTopicDeps, RetryTopics } from './retry-topics';
 
@@ -48,6 +48,8 @@ const BACKOFF_SECONDS = [10, 20, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540,
 
 /** For this long after a failed load, archived messages are postponed, so that they do not block local ones. */
 const ARCHIVE_BACKOFF_MS = 30_000;
+/** So are those that are this late: all groups share a revive queue, and one can fill it with messages that need a load each. */
+const MAX_ARCHIVE_DELAY_MS = 10_000;
 
 /** Copies unacked messages to their retry topic. */
 export class Redelivery {
@@ -70,14 +72,15 @@ export class Redelivery {
       const outcome = this.copy(expired, offset);
       return typeof outcome === 'string' ? this.postpone(expired.point, offset, reviveQueueId, outcome) : outcome;
     } catch (error) {
-      if (error instanceof NotLoaded && this.waitsFor(error)) return undefined;
+      if (error instanceof NotLoaded && this.waitsFor(error, expired.point)) return undefined;
       return this.postpone(expired.point, offset, reviveQueueId, textOf(error));
     }
   }
 
-  private waitsFor({ loaded }: NotLoaded): boolean {
+  private waitsFor({ loaded }: NotLoaded, point: CheckPoint): boolean {
     const { host, onLoaded } = this.deps;
     void loaded.catch(() => (this.loadFailedMs = host.clock.monotonicMs())).then(onLoaded);
+    if (host.clock.wallMs() - reviveTime(point) > MAX_ARCHIVE_DELAY_MS) return false;
     return host.clock.monotonicMs() - this.loadFailedMs > ARCHIVE_BACKOFF_MS;
   }
 

@@ -100,7 +100,9 @@ async function deleteTopics(deps: TopicRequestDeps, names: readonly string[]): P
   masterOnly(deps.role);
   if (names.length === 0) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, 'the list of topics is empty');
   for (const topic of names) {
-    if ((deps.topics.get(topic) === undefined && topicNameProblem(topic) !== undefined) || isOwn(deps, topic))
+    // Every LMQ name exists implicitly, and becomes part of the paths that a deletion removes.
+    const isValid = deps.topics.get(topic) === undefined ? topicNameProblem(topic) === undefined : !/[/\\]/.test(topic);
+    if (!isValid || isOwn(deps, topic))
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `the topic "${topic}" cannot be deleted`);
     rejectSharedRetryTopic(deps, topic);
   }
@@ -169,9 +171,10 @@ export async function changeTopics(
         `The topic[${topic.topicName}] is conflict with system topic.`,
       );
     }
-    const isCount = (queues: number): boolean => queues >= 0 && queues <= MAX_QUEUES;
+    const maxQueues = Math.min(MAX_QUEUES, deps.topics.maxQueues);
+    const isCount = (queues: number): boolean => queues >= 0 && queues <= maxQueues;
     if (!isCount(topic.readQueueNums) || !isCount(topic.writeQueueNums) || topic.perm < 0 || topic.perm > 7) {
-      const remark = `queue numbers must be from 0 to ${MAX_QUEUES} and perm from 0 to 7`;
+      const remark = `queue numbers must be from 0 to ${maxQueues} and perm from 0 to 7`;
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
     }
     if (Buffer.byteLength(JSON.stringify(topic)) > MAX_TOPIC_BYTES)

@@ -54,6 +54,8 @@ export class TopicTable {
   readonly extensions: TopicExtension[] = [];
   readonly tombstones: Tombstones;
   readonly changes: TopicChanges;
+  /** A capability's limit on the queues that a request may give a topic. */
+  maxQueues = Infinity;
   private readonly table: MetadataTable<TopicConfig>;
   private readonly version: TableVersion;
   private readonly dependents: ((topic: string) => Iterable<string>)[] = [];

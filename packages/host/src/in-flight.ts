@@ -22,6 +22,10 @@ export class InFlight<T extends object> {
     return id;
   }
 
+  has(id: number): boolean {
+    return this.slots.has(id);
+  }
+
   /** Removes an operation. @returns undefined if the id is unknown */
   take(id: number): T | undefined {
     const slot = this.slots.get(id);

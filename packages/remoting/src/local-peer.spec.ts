@@ -36,6 +36,30 @@ describe('a server in the same process', () => {
     expect(echo.body).toBe(body);
   });
 
+  it('defers requests to later ticks, in order, after large responses', async () => {
+    const { world, router, invoke } = setUp();
+    const served: unknown[] = [];
+    const body = Buffer.alloc(3 << 20);
+    router.handle(1, ({ extFields }) => (served.push(extFields['n']), { code: ResponseCode.SUCCESS, body }));
+    await invoke(2); // connects
+    const responses = [0, 1, 2, 3, 4].map((n) => invoke(1, { header: { n } }));
+    await responses[1];
+    expect(served).toEqual([0, 1]);
+    await world.run(10);
+    expect([served, (await responses[4])?.code]).toEqual([[0, 1, 2, 3, 4], ResponseCode.SUCCESS]);
+  });
+
+  it('closes a connection whose suspended requests get too much at once', async () => {
+    const { world, router, invoke, gone } = setUp();
+    const body = Buffer.alloc(8 << 20);
+    const wakes: (() => void)[] = [];
+    router.handle(1, (request, peer) => void wakes.push(() => peer.respond(request, { code: 0, body })));
+    const outcomes = Promise.allSettled(Array.from({ length: 100 }, () => invoke(1)));
+    await world.run(10);
+    for (const wake of wakes) wake();
+    expect([(await outcomes).filter(({ status }) => status === 'fulfilled').length, gone.length]).toEqual([65, 1]);
+  });
+
   it('rejects, fails and times out like a remote server', async () => {
     const { world, router, invoke } = setUp();
     router.handle(1, () => {

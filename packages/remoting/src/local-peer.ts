@@ -32,13 +32,26 @@ interface Pending {
 
 type LocalPeerHost = { readonly clock: Clock; readonly timers: Timers; readonly log: Logger };
 
-/** One end of an in-process connection. Commands are passed by reference, without encoding. */
+/** Smaller responses are not counted. */
+const SMALL_BYTES = 32 << 10;
+const HIGH_WATER_BYTES = 4 << 20;
+/** Responses to suspended requests cannot be deferred. Beyond this the connection is closed, as a socket would be. */
+const MAX_TICK_BYTES = 512 << 20;
+
+/**
+ * One end of an in-process connection. Commands are passed by reference, without encoding. Responses count as unread until the
+ * end of the tick, by when the caller has charged them to its own budget.
+ */
 export class LocalPeer implements Peer {
   readonly id = nextPeerId();
-  readonly busy = false;
+
   closed = false;
   private other: LocalPeer | undefined;
   private readonly pending = new InFlight<Pending>();
+  /** The size of the large responses that this end has sent in the current tick. */
+  private respondedBytes = 0;
+  /** The requests that arrived while it was busy, in order. */
+  private readonly deferred = new Set<RemotingCommand>();
 
   private constructor(
     private readonly host: LocalPeerHost,
@@ -57,6 +70,10 @@ export class LocalPeer implements Peer {
     clientEnd.other = new LocalPeer(host, server.address, server.router, (peer) => server.peerClosed(peer));
     clientEnd.other.other = clientEnd;
     return clientEnd;
+  }
+
+  get busy(): boolean {
+    return this.respondedBytes > HIGH_WATER_BYTES;
   }
 
   get lastActiveMs(): number {
@@ -100,6 +117,10 @@ export class LocalPeer implements Peer {
       serializeType: 'JSON',
       body: whole?.length === 0 ? undefined : whole,
     });
+    if (whole === undefined || whole.length <= SMALL_BYTES) return;
+    if (this.respondedBytes === 0) this.host.timers.endOfTick(() => this.resume());
+    this.respondedBytes += whole.length;
+    if (this.respondedBytes > MAX_TICK_BYTES) this.close();
   }
 
   fail(request: RemotingCommand, error: unknown): void {
@@ -134,7 +155,18 @@ export class LocalPeer implements Peer {
       body: joined(body),
       arrivedMs: this.host.clock.monotonicMs(),
     };
-    other.router.dispatch(command, other);
+    if (other.busy || other.deferred.size > 0) other.deferred.add(command);
+    else other.router.dispatch(command, other);
+  }
+
+  private resume(): void {
+    this.respondedBytes = 0;
+    for (const request of this.deferred) {
+      if (this.busy) return;
+      this.deferred.delete(request);
+      const isWanted = isOneway(request) ? !this.closed : this.other?.pending.has(request.opaque);
+      if (isWanted) this.router.dispatch(request, this);
+    }
   }
 
   private settle(opaque: number): Pending | undefined {

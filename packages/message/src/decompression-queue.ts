@@ -31,6 +31,7 @@ export class DecompressionQueue {
   ) {}
 
   /**
+   * @param topic or another name for those who share a turn and a limit, such as a user
    * @param bytes the memory that `steps` holds while it waits
    * @throws MessageError TOO_MANY_REQUESTS if 128 MiB of the topic are waiting; whatever `steps` throws
    */

@@ -3,7 +3,7 @@ import type { Host, Lifecycle } from '@batonmq/host';
 import { Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import { internalAddressFallback } from '@batonmq/protocol/internals';
 import { RemotingClient } from '@batonmq/remoting';
-import { MemoryBudget, signAsNode, type LocalServer } from '@batonmq/remoting/internals';
+import { MemoryBudget, newRequestBudget, signAsNode, type LocalServer } from '@batonmq/remoting/internals';
 import type { ClientAuthenticator } from './access/client-authenticator';
 import { CallAuthorizer } from './access/call-authorizer';
 import { ownCredentials } from './access/own-credentials';
@@ -91,8 +91,9 @@ export class Messaging implements Lifecycle {
     const own = ownCredentials(config);
     const sign = own && signAsNode(host.checksums, own);
     const fallback = internalAddressFallback(host.timers, (address) => nameServers.internalAddressOf(address), sign);
-    const createClient = (): RemotingClient => {
-      const client = new RemotingClient(host, { local, fallback, maxPending: MAX_PENDING });
+    const requestBudget = newRequestBudget();
+    const createClient = (user?: string): RemotingClient => {
+      const client = new RemotingClient(host, { local, fallback, maxPending: MAX_PENDING, requestBudget, user });
       client.handle(Requests.NotifyUnsubscribeLite, ({ header }) => void this.liteConsumers.evicted(header));
       return client;
     };
@@ -116,7 +117,7 @@ export class Messaging implements Lifecycle {
     const consuming = { deliveries, renewals, receiptLookup, clientBodies };
     const shared = { host, config, client: this.client, brokers, routes, metadataCache, sessions, ...consuming };
     const transactions = (this.transactions = new TransactionProducers(shared));
-    const liteConsumers = (this.liteConsumers = new LiteConsumers(shared));
+    const liteConsumers = (this.liteConsumers = new LiteConsumers({ ...shared, memory }));
     sessions.onLeave((session, isSilent) => void (isSilent || liteConsumers.remove(session)));
     const deps = { ...shared, transactions, liteConsumers };
     const orphans = new OrphanedTransactions({ ...deps, access });
@@ -126,6 +127,7 @@ export class Messaging implements Lifecycle {
     const operators = new OperatorRequests({ host, brokers, sessions, clientCommands, clientBodies, access });
     this.remoting = {
       fallback,
+      requestBudget,
       catalog,
       brokers,
       nameServers,

@@ -90,3 +90,6 @@ export class BufferBudget {
     throw new Error('all frames are below their average size');
   }
 }
+
+/** A `requestBudget` for all connections on which a node passes on the requests of clients. */
+export const newRequestBudget = (): BufferBudget => new BufferBudget(1 << 30, 'unsent requests');

@@ -55,6 +55,16 @@ export interface PeerOptions {
   readonly outputBudget?: BufferBudget | undefined;
   /** Memory limit for requests that the other end has not read, shared between connections. Default: none. */
   readonly pushBudget?: MemoryBudget | undefined;
+  /**
+   * Memory limit for the unsent requests of a client that sends for others: a request that has timed out stays in the output buffer.
+   * @internal
+   */
+  readonly requestBudget?: BufferBudget | undefined;
+  /**
+   * Whose share of `requestBudget` the connections use.
+   * @internal
+   */
+  readonly user?: string | undefined;
   /** Shared by the connections of a server: one large JSON body is read at a time. */
   readonly largeBodyParser?: LargeBodyParser | undefined;
   /**
@@ -127,6 +137,7 @@ export class RemotingPeer implements Peer, FrameHolder {
       },
       options.isRelay,
     );
+    this.user = options.user;
     this.maxPending = options.maxPending ?? 65535;
     this.highWaterBytes = options.highWaterBytes ?? 4 * 1024 * 1024;
     this.lastActiveMs = host.clock.monotonicMs();
@@ -265,11 +276,14 @@ export class RemotingPeer implements Peer, FrameHolder {
       this.unread = { bytes, reservation };
     }
     for (const part of parts) this.send(part);
+    const { bufferedBytes } = this.connection;
+    if (bufferedBytes > SMALL_OUTPUT_BYTES) this.options.requestBudget?.hold(this, bufferedBytes);
     return true;
   }
 
   private releaseUnread(): void {
     this.options.outputBudget?.release(this);
+    this.options.requestBudget?.release(this);
     this.unread?.reservation.release();
     this.unread = undefined;
   }

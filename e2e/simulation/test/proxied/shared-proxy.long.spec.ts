@@ -112,3 +112,21 @@ it("keeps relaying while the name server lists no broker, although another user'
   expect(await hostile(heartbeat)).toBe(ResponseCode.SYSTEM_ERROR);
   expect(await honest(send(TOPIC.name))).toBe(ResponseCode.SUCCESS);
 });
+
+it('limits the requests that a broker has not read, at the expense of the user who has most', async () => {
+  const at = await startTenants({ mappedFileSizeCommitLog: String(8 << 20), maxMessageSize: String(1 << 20) });
+  const { cluster, clientHost, proxy } = at;
+  const budget = proxy.messaging.remoting.requestBudget!;
+  Object.assign(budget, { maxBytes: 2 << 20 });
+  const hold = jest.spyOn(budget, 'hold');
+  const sign = signWith(clientHost.checksums, { accessKey: 'hostile', secretKey: 'hostile-secret' });
+  const hostile = new RemotingClient(clientHost, { sign });
+  const flood = () => hostile.invoke(proxy.nameServer, send('hostile', { bytes: 1 << 19 }), 20_000);
+  await settle(cluster, flood());
+  cluster.master?.machine.freeze(1000);
+  const flooded = Promise.all(Array.from({ length: 12 }, flood));
+  expect(await connect(at, 'honest')(send(TOPIC.name))).toBe(ResponseCode.SUCCESS);
+  await settle(cluster, flooded);
+  expect(hold.mock.calls[0]?.[0]).toMatchObject({ user: 'hostile', closed: true });
+  await cluster.until('the budget is free', 10_000, () => budget.usedBytes === 0);
+});

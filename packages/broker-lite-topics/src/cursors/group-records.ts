@@ -6,7 +6,7 @@ import type { DeletionLog } from '../topics/deletion-log';
 
 export const CURSOR_TOPIC = `${SYSTEM_PREFIX}BATON_LITE_CURSORS`;
 
-const MAX_LMQ_NAME = 255;
+export const MAX_LMQ_NAME = 255;
 const MAX_CACHED = 50_000;
 
 /** No topic name contains `@`, so these LMQs cannot be lite topics. */

@@ -1,6 +1,6 @@
 import type { BrokerCore } from '@batonmq/broker/internals';
 import { PROPERTY, decodeMessages } from '@batonmq/message';
-import type { GroupRecords } from '../cursors/group-records';
+import { MAX_LMQ_NAME, type GroupRecords } from '../cursors/group-records';
 import type { BoundGroup } from '../topics/catalog';
 
 /** The name under which the scan's position is stored. No lite topic can have it. */
@@ -54,7 +54,9 @@ export class WildcardScan {
       if (status === 'DAMAGED') continue;
       const names = messages
         .flatMap(decodeMessages)
-        .flatMap(({ properties }) => properties.get(PROPERTY.liteTopic) ?? []);
+        .flatMap(({ properties }) => properties.get(PROPERTY.liteTopic) ?? [])
+        // A send is validated by the first occurrence of the property, and this is the last.
+        .filter((name) => name.length <= MAX_LMQ_NAME);
       release?.();
       for (const name of names) if (!this.open.has(name)) this.open.set(name, before);
       const next = Math.max(from + 1, nextBeginOffset);

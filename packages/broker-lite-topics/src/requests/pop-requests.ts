@@ -173,21 +173,19 @@ export class PopRequests {
   /** The consumer may start only when every possible next master knows of its batches. */
   private async respond(request: RemotingCommand, peer: Peer, call: PopCall, popped: Popped): Promise<void> {
     const { popTime, batches, failures } = popped;
+    const body = batches.flatMap(({ records }) => records);
+    const bytes = body.reduce((sum, { length }) => sum + length, 0);
     try {
-      await call.state.confirmed();
+      const held = this.service.core.tenants.holderOf(request, peer).reserve(bytes);
+      await call.state.confirmed().finally(() => held.release());
     } catch (error) {
       this.popper.withdraw(call, popped);
       return peer.fail(request, error);
     }
     if (peer.closed) return this.popper.withdraw(call, popped);
-    const body = batches.flatMap(({ records }) => records);
+
     const { parent, name } = call.session.group;
-    this.service.core.traffic.out(
-      parent,
-      name,
-      body.length,
-      body.reduce((sum, { length }) => sum + length, 0),
-    );
+    this.service.core.traffic.out(parent, name, body.length, bytes);
     const fields = { popTime, invisibleTime: call.invisibleMs, reviveQid: ORDERED, orderCountInfo: failures.join(';') };
     peer.respond(request, {
       code: ResponseCode.SUCCESS,

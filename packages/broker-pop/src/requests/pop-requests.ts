@@ -61,7 +61,7 @@ export interface PopRequestDeps {
 const MAX_COUNT = 32;
 /** As many as the queue locks of pull consumers. Applies with access control. */
 const MAX_FIFO_LOCKS = 500_000;
-/** An attempt id is stored with each change of a FIFO lock. */
+/** An attempt id is stored as JSON with each change of a FIFO lock. */
 const MAX_ATTEMPT_ID = 256;
 /** A request this far past its deadline is rejected, because the client has timed out. */
 const LATE_MS = 500;
@@ -95,7 +95,7 @@ export class PopRequests {
       throw new RequestRejected(ResponseCode.POLLING_TIMEOUT, `the request arrived ${-waitMs} ms too late`);
     if (header.maxMsgNums > MAX_COUNT)
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `the pop message's num is greater than ${MAX_COUNT}`);
-    if ((header.attemptId?.length ?? 0) > MAX_ATTEMPT_ID)
+    if (JSON.stringify(header.attemptId ?? '').length - 2 > MAX_ATTEMPT_ID)
       throw new RequestRejected(
         ResponseCode.INVALID_PARAMETER,
         `attemptId is longer than ${MAX_ATTEMPT_ID} characters`,
@@ -133,11 +133,18 @@ export class PopRequests {
     this.deps.traffic.out(topic, group, popped.count, popped.bytes);
     if (popped.rest > 0) suspended.wakeOne(topic, group, queueId);
     if (!call.order) return responseOf(ResponseCode.SUCCESS, call, popped);
+    const withdraw = (): void => popped.locked.forEach((id) => ordered.withdraw(topic, group, id, call.popTime));
+    const held = this.deps.tenants.holderOf(request, peer).tryReserve(popped.bytes);
+    if (held === undefined) {
+      withdraw();
+      throw new RequestRejected(ResponseCode.SYSTEM_BUSY, 'too many popped messages wait for their FIFO locks; retry');
+    }
     // The consumer may start only when every possible next master knows of its lock.
     this.deps.whenConfirmed(logEnd, (problem) => {
+      held.release();
       if (problem === undefined && !peer.closed)
         return peer.respond(request, responseOf(ResponseCode.SUCCESS, call, popped));
-      for (const id of popped.locked) ordered.withdraw(topic, group, id, call.popTime);
+      withdraw();
       peer.respond(request, { code: ResponseCode.SYSTEM_BUSY, remark: `the FIFO lock is not confirmed: ${problem}` });
       suspended.wakeOne(topic, group, queueId);
     });

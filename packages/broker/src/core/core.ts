@@ -16,6 +16,7 @@ import { MetricRegistry } from '@batonmq/metrics';
 import { standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import { internalAddressFallback } from '@batonmq/protocol/internals';
 import { RemotingClient, RequestRouter } from '@batonmq/remoting';
+import { newRequestBudget } from '@batonmq/remoting/internals';
 import { StateRuntime } from '../state/state-runtime';
 import { ClientRegistry } from './clients/client-registry';
 import { notifyGroup } from './clients/notify-group';
@@ -172,7 +173,7 @@ export class BrokerCore implements Lifecycle {
     this.clients = new ClientRegistry(clock, (group) => notifyGroup(this, group), this.config);
     this.locks = new QueueLocks(clock);
     const fallback = internalAddressFallback(host.timers, (address) => internalAddresses.lookup(address));
-    this.remoting = new RemotingClient(host, { fallback });
+    this.remoting = new RemotingClient(host, { fallback, requestBudget: newRequestBudget() });
     const internalAddresses: InternalAddresses = new InternalAddresses(this);
     this.admission = new Admission(this);
     const { group, replication } = replicaGroupOf(host, this.config, this.store, this.remoting);

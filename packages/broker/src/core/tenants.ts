@@ -8,6 +8,8 @@ import { SharedTable, type SharedTableDefinition } from './shared-table';
 /** Bounds how long a revoked user receives messages. RocketMQ's clients and proxy wait no longer by default. */
 const MAX_AUTHORIZED_WAIT_MS = 20_000;
 
+/** A user's share must have room for the largest response. */
+const MIN_UNCONFIRMED_BYTES = 64 << 20;
 const ANYONE: Principal = { username: undefined, isStillAllowed: () => true };
 
 /** Ties what the broker keeps after a request, such as a long poll or a registration, to the sender of that request. */
@@ -15,6 +17,7 @@ export class Tenants {
   readonly memory: MemoryBudget;
   /** Set by access control, if it is enabled. */
   access: Pick<NodeAccess['authorizer'], 'principalOf' | 'originOf'> | undefined;
+  private readonly unconfirmed: MemoryBudget;
   private readonly tables: SharedTable[] = [];
 
   constructor(
@@ -22,11 +25,15 @@ export class Tenants {
     private readonly clock: Pick<Clock, 'monotonicMs'>,
   ) {
     this.memory = new MemoryBudget(maxClientStateBytes);
+    this.unconfirmed = new MemoryBudget(Math.max(maxClientStateBytes, MIN_UNCONFIRMED_BYTES));
   }
 
   /** Rejections by the memory budget and by all shared tables. */
   get rejections(): number {
-    return this.tables.reduce((sum, table) => sum + table.rejections, this.memory.rejections);
+    return this.tables.reduce(
+      (sum, table) => sum + table.rejections,
+      this.memory.rejections + this.unconfirmed.rejections,
+    );
   }
 
   /** Limits each user's part of a table, if access control is enabled. */
@@ -44,6 +51,14 @@ export class Tenants {
   /** Who is charged for what an admitted request leaves in memory. */
   payerOf(request: RemotingCommand, peer: Peer): Payer {
     return this.memory.payer(this.access?.originOf(request), peer.id);
+  }
+
+  /**
+   * Who is charged for the stored messages that a request holds until replicas confirm its change. Such a request is small and has
+   * no response yet, so its connection applies no backpressure. The budget is separate, so that a full `memory` stops no consumer.
+   */
+  holderOf(request: RemotingCommand, peer: Peer): Payer {
+    return this.unconfirmed.payer(this.access?.originOf(request), peer.id);
   }
 
   /** How long a poll that asks for `wantedMs` may be suspended. It is authorized only on arrival. */

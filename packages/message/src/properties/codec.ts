@@ -1,3 +1,5 @@
+import { valueIn } from './text';
+
 /** Encodes each pair as `name 0x01 value 0x02`, like RocketMQ 5.2 and later. Omits undefined and empty values. */
 export function encodeProperties(
   properties: Iterable<readonly [string, string]> | Readonly<Record<string, string | undefined>>,
@@ -23,7 +25,7 @@ export function decodeProperties(text: string): Map<string, string> {
     // Searching again for each pair without a value would take quadratic time.
     if (middle < start) middle = text.indexOf('\u0001', start);
     if (middle < 0) break;
-    if (middle > start && middle + 1 < end) properties.set(text.slice(start, middle), text.slice(middle + 1, end));
+    if (middle > start && middle + 1 < end) properties.set(text.slice(start, middle), valueIn(text, middle + 1, end));
     start = end + 1;
   }
   return properties;

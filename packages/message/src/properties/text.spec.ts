@@ -1,3 +1,6 @@
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { decodeProperties } from './codec';
 import { appendProperties, pair, propertyOf, withoutProperty } from './text';
 
 const TEXT = pair('TAGS', 'red') + pair('MY_TAGS', 'blue') + pair('EMPTY', '') + pair('KEYS', 'a b');
@@ -38,4 +41,16 @@ it('appends, closing an unfinished pair first', () => {
   expect(appendProperties('', more)).toBe(more);
   expect(appendProperties(pair('A', '1'), more)).toBe(pair('A', '1') + more);
   expect(appendProperties(pair('A', '1').slice(0, -1), more)).toBe(pair('A', '1') + more);
+});
+
+it('returns values that do not keep a long text in memory', () => {
+  setFlagsFromString('--expose-gc');
+  const heapBytes = (): number => (runInNewContext('gc()'), process.memoryUsage().heapUsed);
+  const before = heapBytes();
+  const values = Array.from({ length: 1000 }, (_, n) => {
+    const text = pair('ID', `a rather long id, ${n}`) + pair('PADDING', 'x'.repeat(30_000));
+    return [propertyOf(text, 'ID'), decodeProperties(text).get('ID')];
+  });
+  expect(heapBytes() - before).toBeLessThan(5_000_000);
+  expect(values[7]).toEqual(Array(2).fill('a rather long id, 7'));
 });

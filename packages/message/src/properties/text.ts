@@ -5,12 +5,23 @@
 const NAME_END = '\u0001';
 const PAIR_END = '\u0002';
 
+const MAX_SHARED_LENGTH = 1024;
+
+/**
+ * Like `slice`. In V8 a slice keeps its whole source alive, so a table of short values would hold all that clients have sent
+ * around them. A value of a long text is therefore copied, which the concatenation forces.
+ */
+export function valueIn(properties: string, start: number, end: number): string {
+  const value = properties.slice(start, end);
+  return properties.length > MAX_SHARED_LENGTH ? ` ${value}`.slice(1) : value;
+}
+
 /** Returns the first value of a property; undefined if absent or empty. */
 export function propertyOf(properties: string, name: string): string | undefined {
   const at = startOf(properties, name);
   if (at < 0) return undefined;
   const end = properties.indexOf(PAIR_END, at);
-  const value = properties.slice(at, end < 0 ? properties.length : end);
+  const value = valueIn(properties, at, end < 0 ? properties.length : end);
   return value === '' ? undefined : value;
 }
 

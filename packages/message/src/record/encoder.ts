@@ -1,4 +1,4 @@
-import { PROPERTY_CRC_BYTES, looksUnwritten, writePropertyCrc } from './property-crc';
+import { PROPERTY_CRC, PROPERTY_CRC_BYTES, looksUnwritten, writePropertyCrc } from './property-crc';
 import { MAGIC_V1, MAGIC_V2, SYS_FLAG } from './layout';
 
 const PAIR_END = 2;
@@ -39,7 +39,7 @@ export class RecordEncoder {
 
   /**
    * @param storeHost the result of `hostBytes`
-   * @param crc if given, a record whose properties look like a torn write gets its CRC as the last property
+   * @param crc if given, a record whose properties look like a torn write or end like a CRC gets its CRC as the last property
    * @param isCrcForAll every record does (`enabledAppendPropCRC`)
    */
   constructor(
@@ -79,7 +79,7 @@ export class RecordEncoder {
     this.textBytes = Buffer.byteLength(text, 'utf8');
     this.separator = own !== undefined && ownEnd > ownStart && this.textBytes > 0 && own[ownEnd - 1] !== PAIR_END;
     this.propertiesBytes = ownEnd - ownStart + (this.separator ? 1 : 0) + this.textBytes;
-    this.hasCrc = this.crc !== undefined && (this.isCrcForAll || this.hasZeros());
+    this.hasCrc = this.crc !== undefined && (this.isCrcForAll || this.hasZeros() || endsLikeCrc(text));
     if (this.hasCrc) this.measureCrc();
     this.size =
       74 +
@@ -181,6 +181,9 @@ export function hostBytes(ip: Buffer, port: number): Buffer {
   bytes.writeInt32BE(port | 0, ip.length);
   return bytes;
 }
+
+/** Readers take these bytes for the CRC, even if they are only the end of another name or value. */
+const endsLikeCrc = (text: string): boolean => text.startsWith(PROPERTY_CRC, text.length - PROPERTY_CRC_BYTES);
 
 function setInt64(view: DataView, at: number, value: number): void {
   view.setInt32(at, Math.floor(value / 0x1_0000_0000));

@@ -9,11 +9,11 @@ export class UserClients {
   private readonly byUser = new Map<string, RemotingClient>();
   private isStopped = false;
 
-  constructor(private readonly create: () => RemotingClient) {}
+  constructor(private readonly create: (user: string) => RemotingClient) {}
 
   of(user: string): RemotingClient {
     let client = this.byUser.get(user);
-    if (client === undefined) this.byUser.set(user, (client = this.create()));
+    if (client === undefined) this.byUser.set(user, (client = this.create(user)));
     if (this.isStopped) void client.stop();
     return client;
   }

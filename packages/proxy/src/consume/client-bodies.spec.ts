@@ -27,3 +27,20 @@ it('decompresses one slow body per tick, none for a cancelled call, and does not
     'order,order',
   ]);
 });
+
+it('limits the responses that wait for one user, across its topics', async () => {
+  const due: (() => void)[] = [];
+  const timers = { endOfTick: (task: () => void) => due.push(task) };
+  const bodies = new ClientBodies({
+    clock: { monotonicMs: () => 0 },
+    timers,
+    compression: nodeCompression,
+  } as unknown as Host);
+  const body = Buffer.concat([zlib.body], 8 << 20).subarray(0, zlib.body.length);
+  const users = [...Array<string>(17).fill('hostile'), 'honest'];
+  const results = Promise.allSettled(
+    users.map((user, n) => bodies.of([{ ...zlib, topic: `t${n}`, body }], { cancelled: false, user })),
+  );
+  for (const tick of due) tick();
+  expect((await results).slice(15).map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
+});

@@ -2,6 +2,7 @@ import type { Host } from '@batonmq/host';
 import type { Steps } from '@batonmq/host/internals';
 import type { ReceivedMessage } from '@batonmq/message';
 import { DecompressionQueue, decompressInSteps } from '@batonmq/message/internals';
+import { userOf, type Call } from '../call';
 import { Encoding } from '../proto/messaging.gen';
 
 const COMPRESSED = 1;
@@ -38,11 +39,14 @@ export class ClientBodies {
    * @returns the bodies of as many leading messages as fit the budget of one call: at least one, unless it is cancelled
    * @throws MessageError TOO_MANY_REQUESTS
    */
-  async of(messages: readonly Stored[], call: { readonly cancelled: boolean }): Promise<ClientBody[]> {
+  async of(messages: readonly Stored[], call: Pick<Call, 'cancelled' | 'user' | 'credentials'>): Promise<ClientBody[]> {
     const first = messages.find(needsDecompression);
     if (first === undefined) return messages.map(unchanged);
     const bytes = messages.reduce((sum, { body }) => sum + MESSAGE_BYTES + body.length, 0);
-    return this.queue.run(first.topic, bytes, this.decompress(messages, call));
+    // A user may have any number of topics, and a body keeps the whole response alive, with the messages that were filtered out.
+    const user = userOf(call);
+    const owner = user === undefined ? first.topic : `user ${user}`;
+    return this.queue.run(owner, Math.max(bytes, first.body.buffer.byteLength), this.decompress(messages, call));
   }
 
   /** @throws MessageError TOO_MANY_REQUESTS */

@@ -35,3 +35,9 @@ it('gives no place to calls that wait for their authentication, and reports the 
   expect(await start('known')).toBe('served');
   expect(authenticated.mock.calls).toEqual([['known']]);
 });
+
+it('rejects a long client id', async () => {
+  const call = { header: () => 'x'.repeat(513) } as unknown as GrpcCall;
+  const admission = new AdmissionControl(nodeHost(silentLog), undefined, 2);
+  expect(await admission.admit(call, async () => 'served').catch(codeOf)).toBe('BAD_REQUEST');
+});

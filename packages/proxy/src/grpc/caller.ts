@@ -6,6 +6,8 @@ import type { GrpcCall } from './transport';
 
 /** For callers without a deadline. */
 const DEFAULT_TIMEOUT_MS = 30_000;
+/** It is kept with every message that the proxy renews. */
+const MAX_CLIENT_ID = 512;
 
 /**
  * The caller of an RPC, from its metadata. Rarely used headers are read lazily. A class, because object literals with
@@ -17,7 +19,7 @@ export class Caller implements Call {
   readonly remote: string;
   credentials: Credentials | undefined = undefined;
 
-  /** @throws StatusError CLIENT_ID_REQUIRED */
+  /** @throws StatusError CLIENT_ID_REQUIRED, BAD_REQUEST */
   constructor(
     private readonly call: GrpcCall,
     clock: Clock,
@@ -28,6 +30,11 @@ export class Caller implements Call {
         hint: 'use a RocketMQ 5.x client, or set it',
       });
     }
+    if (this.clientId.length > MAX_CLIENT_ID)
+      throw new StatusError(
+        'BAD_REQUEST',
+        `the client id has ${this.clientId.length} characters, at most ${MAX_CLIENT_ID}`,
+      );
     this.deadlineMs = Number.isFinite(call.deadlineMs) ? call.deadlineMs : clock.monotonicMs() + DEFAULT_TIMEOUT_MS;
     this.remote = call.remote;
   }

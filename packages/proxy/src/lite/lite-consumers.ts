@@ -1,8 +1,9 @@
 import { LiteSubscriptions, type InvokeBroker } from '@batonmq/cluster-client/internals';
 import type { Cancel, Host } from '@batonmq/host';
 import { ResponseCode } from '@batonmq/remoting';
-import { SharedCount } from '@batonmq/remoting/internals';
+import { SharedCount, entryBytes, type MemoryBudget, type Reservation } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
+import { userOf, type Call } from '../call';
 import type { Session, Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import type { Routes } from '../cluster/routes';
@@ -13,6 +14,8 @@ const MAX_CONSUMERS = 100_000;
 const IDLE_MS = 180_000;
 const SWEEP_MS = 30_000;
 const UNREGISTER_MS = 3000;
+/** A name of the maximum length in a set. */
+const NAME_BYTES = 128;
 
 /** What this proxy knows of one lite consumer. */
 export interface LiteConsumer {
@@ -26,6 +29,7 @@ export interface LiteConsumer {
   readonly changedMs: Map<string, number>;
   seenMs: number;
   credentials: CallContext['credentials'];
+  reservation?: Reservation;
 }
 
 interface Deps {
@@ -33,6 +37,7 @@ interface Deps {
   readonly brokers: Pick<Brokers, 'invoke'>;
   readonly routes: Pick<Routes, 'of'>;
   readonly sessions: Pick<Sessions, 'consumer'>;
+  readonly memory: MemoryBudget;
 }
 
 const keyOf = (clientId: string, group: string): string => `${group} ${clientId}`;
@@ -92,6 +97,22 @@ export class LiteConsumers {
     return consumer;
   }
 
+  /** Call after each change. @throws StatusError TOO_MANY_REQUESTS if the copy exceeds the memory budget; it is then dropped */
+  charge(call: Call, group: string): void {
+    const key = keyOf(call.clientId, group);
+    const consumer = this.known.get(key);
+    if (consumer === undefined) return;
+    const bytes = entryBytes(key) + NAME_BYTES * (consumer.subscriptions.names.size + consumer.changedMs.size);
+    const reservation = this.deps.memory.payer(userOf(call), call.remote).tryReserve(bytes, consumer.reservation);
+    if (reservation === undefined) {
+      this.forget(key);
+      throw new StatusError('TOO_MANY_REQUESTS', `there is no room for ${bytes} B of lite subscriptions`, {
+        hint: 'add another proxy, or raise maxClientStateBytes',
+      });
+    }
+    consumer.reservation = reservation;
+  }
+
   /** Makes the brokers forget a client that has shut down. Never rejects. */
   async remove({ clientId, group = '' }: Pick<Session, 'clientId' | 'group'>): Promise<void> {
     const consumer = this.of(clientId, group);
@@ -130,6 +151,7 @@ export class LiteConsumers {
   private forget(key: string): void {
     const consumer = this.known.get(key);
     if (consumer !== undefined) this.count.add(consumer.user, -1);
+    consumer?.reservation?.release();
     this.known.delete(key);
   }
 }

@@ -35,7 +35,10 @@ export class SyncLiteSubscription {
 
   constructor(private readonly deps: Deps) {}
 
-  readonly respond = async (request: SyncLiteSubscriptionRequest, call: Call): Promise<object> => {
+  readonly respond = (request: SyncLiteSubscriptionRequest, call: Call): Promise<object> =>
+    this.sync(request, call).finally(() => this.deps.liteConsumers.charge(call, request.group?.name ?? ''));
+
+  private async sync(request: SyncLiteSubscriptionRequest, call: Call): Promise<object> {
     const { config, routes, metadataCache, liteConsumers, host } = this.deps;
     const [topic, group] = [topicName(request.topic), groupName(request.group)];
     const names = request.liteTopicSet.map((name) => liteTopicName(name, config));
@@ -86,7 +89,7 @@ export class SyncLiteSubscription {
         throw new StatusError('BAD_REQUEST', `unknown action ${request.action}`);
     }
     return { status: OK };
-  };
+  }
 
   private async change({ changedMs }: LiteConsumer, names: readonly string[], work: Promise<void>): Promise<void> {
     await work;

@@ -19,6 +19,7 @@ import {
   relayedRequest,
   relayedResponse,
   type AddressFallback,
+  type BufferBudget,
   type Payer,
 } from '@batonmq/remoting/internals';
 import type { ProxyAccess } from '../access/proxy-access';
@@ -50,6 +51,7 @@ const UNDECLARED = defineRequest({ code: -1, servedBy: 'broker', retry: 'never',
 export interface RelayDeps {
   readonly catalog: RequestCatalog;
   readonly fallback?: AddressFallback;
+  readonly requestBudget?: BufferBudget | undefined;
   readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network'>;
   readonly brokers: Pick<Brokers, 'invoke' | 'nameOf'>;
   readonly nameServers: Pick<NameServers, 'route'>;
@@ -81,7 +83,8 @@ export class Relay {
     private readonly deps: RelayDeps,
     private readonly peer: Peer,
   ) {
-    this.client = new RemotingClient(deps.host, { fallback: deps.fallback, isRelay: true });
+    const { fallback, requestBudget } = deps;
+    this.client = new RemotingClient(deps.host, { fallback, requestBudget, user: peer.user, isRelay: true });
     this.registration = new Registration(deps.host.clock, this.client, (request) => deps.payerOf(request, peer));
     for (const type of deps.catalog.values())
       if (type.servedBy === 'client')

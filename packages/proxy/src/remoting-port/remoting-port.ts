@@ -21,6 +21,7 @@ const DRAIN_MS = 3000;
 export interface RemotingPortDeps {
   readonly catalog: RequestCatalog;
   readonly fallback?: AddressFallback;
+  readonly requestBudget?: RelayDeps['requestBudget'];
   readonly brokers: Brokers;
   readonly nameServers: NameServers;
   readonly sessions: Pick<Sessions, 'consumersOf'>;

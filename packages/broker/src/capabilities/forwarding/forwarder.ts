@@ -22,6 +22,7 @@ import {
 import {
   SharedCount,
   accessKeyOf,
+  contentBytesOf,
   onlyDeclared,
   relayedRequest,
   relayedResponse,
@@ -117,7 +118,7 @@ export class Forwarder {
    * the poll time of `request` has been reduced by the time it was held, and a retried send is marked as such
    */
   async forward(request: RemotingCommand, client = NO_ORIGIN): Promise<Response | undefined> {
-    const bytes = request.body?.length ?? 0;
+    const bytes = contentBytesOf(request);
     const user = accessKeyOf(request);
     if (!this.open.allows(user, MAX_OPEN) || !this.bytes.allows(user, MAX_BYTES, bytes))
       return unavailable('too many requests are waiting for a master');

@@ -8,7 +8,7 @@ import {
   type RequestInterceptor,
   type Response,
 } from '@batonmq/remoting';
-import { PROTOCOL_LANGUAGE, commandOf } from '@batonmq/remoting/internals';
+import { ACCESS_KEY, PROTOCOL_LANGUAGE, accessKeyOf, commandOf, withFields } from '@batonmq/remoting/internals';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { Forwarder, type Origin } from './forwarder';
@@ -127,8 +127,10 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
   /** A slave serves the pull itself and forwards the offset commit in it to the master. */
   function forwardCommit(request: RemotingCommand): void {
     const pull = Requests.PullMessage.header.of(request);
-    if ((pull.sysFlag & COMMIT_FLAG) !== 0 && !core.slaveCommits.isWithoutMaster)
-      void forwarder.forward(commandOf(Requests.UpdateConsumerOffset.request(pull)));
+    if ((pull.sysFlag & COMMIT_FLAG) === 0 || core.slaveCommits.isWithoutMaster) return;
+    const commit = commandOf(Requests.UpdateConsumerOffset.request(pull));
+    // It counts against the shares of the pull's user, here and at the master.
+    void forwarder.forward(withFields(commit, { [ACCESS_KEY]: accessKeyOf(request) }));
   }
 
   let wasMaster = false;

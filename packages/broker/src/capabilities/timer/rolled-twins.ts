@@ -3,6 +3,8 @@ import { originMarkOf, originOf } from '../../core/record-marks';
 
 /** Beyond this, messages are delivered twice. */
 const MAX_KEYS = 200_000;
+/** A producer chooses the length of UNIQ_KEY. */
+const MAX_VALUE_LENGTH = 512;
 
 /**
  * A message at the end of the window can be in its slot twice: itself (`TimerStore.isLinkedTwice`) and its rolled copy,
@@ -29,6 +31,8 @@ export class RolledTwins {
 
 const contentKey = ({ properties, bornTimestamp, bodyCrc }: StoredMessage, moreRolls: number): string =>
   [
-    ...['REAL_TOPIC', 'REAL_QID', 'UNIQ_KEY', 'TIMER_OUT_MS'].map((name) => propertyOf(properties, name)),
+    ...['REAL_TOPIC', 'REAL_QID', 'UNIQ_KEY', 'TIMER_OUT_MS'].map((name) =>
+      propertyOf(properties, name)?.slice(0, MAX_VALUE_LENGTH),
+    ),
     ...[bornTimestamp, bodyCrc, (numberOf(properties, 'TIMER_ROLL_TIMES') ?? 0) + moreRolls],
   ].join(' ');

@@ -6,6 +6,7 @@ import { SYSTEM_PREFIX, TIMER_TOPIC } from '@batonmq/message/internals';
 import { isUndecided } from '../../core/put-hooks';
 import { TIMED_BY, wantsTimer } from '../../core/timed-properties';
 import { withDestination } from '../../core/destination';
+import { markerProblem } from './marker-limits';
 
 export interface TimerRules {
   readonly timerWheelEnable: boolean;
@@ -42,6 +43,8 @@ export function redirectTimed(
   // Proxies look up the newest record with such a key in the timer topic, so this one would hide a receipt.
   if (!message.topic.startsWith(`${SYSTEM_PREFIX}REVIVE_LOG_`) && hasReceiptKey(properties))
     return illegal('keys of the form longer@... and ...@ack are reserved');
+  const problem = markerProblem(message);
+  if (problem !== undefined) return illegal(problem);
   const { timerPrecisionMs: precision } = rules;
   const slotMs = dueMs % precision === 0 ? dueMs - precision : dueMs - (dueMs % precision);
   if (isCongested(slotMs)) {

@@ -9,6 +9,7 @@ import { TIMED_BY } from '../../core/timed-properties';
 import { wheelShape } from './files/slot-assignment';
 import { encodeTimerCheckpoint } from './files/timer-checkpoint';
 import { TimerStore } from './files/timer-store';
+import { MarkerLimits } from './marker-limits';
 import { PendingTimers } from './pending-timers';
 import { TimerDelays, timerInstruments } from './timer-instruments';
 import { TimerJava } from './timer-java';
@@ -104,8 +105,10 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
     const count = wheel.slot(slotMs)?.count ?? 0;
     return count > limit && host.random.next() < (count - limit) / limit;
   };
+  const markers = new MarkerLimits();
   putHooks.add({
     triggerProperties: TIMED_BY,
+    charge: (placed, { user }) => markers.charge(placed, user, host.clock.wallMs()),
     place: (message) => {
       const now = host.clock.wallMs();
       const placed = redirectTimed(message, settings, now, isCongested);

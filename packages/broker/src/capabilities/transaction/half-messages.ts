@@ -7,6 +7,8 @@ import type { PutHooks, PutMessageHook } from '../../core/put-hooks';
 import { isTransactional, toHalf } from './half-message';
 import type { TransactionService } from './transaction-service';
 
+/** The limit of RocketMQ's clients. Measured as JSON, because every snapshot has the groups of all open transactions. */
+const MAX_GROUP_LENGTH = 255;
 const TOO_MANY = '[TRANSACTIONS]broker busy: too many transactions are open';
 
 export interface HalfMessageRules {
@@ -61,8 +63,9 @@ export class HalfMessages implements PutMessageHook {
       const remark = `the broker ${brokerName} does not accept transactional messages`;
       return { code: ResponseCode.NO_PERMISSION, remark };
     }
-    if (propertyOf(properties, 'PGROUP') === undefined) {
-      const remark = 'a half message requires a producer group (PGROUP) for transaction checks';
+    const group = propertyOf(properties, 'PGROUP');
+    if (group === undefined || JSON.stringify(group).length - 2 > MAX_GROUP_LENGTH) {
+      const remark = `a half message requires a producer group (PGROUP) of at most ${MAX_GROUP_LENGTH} characters for transaction checks`;
       return { code: ResponseCode.MESSAGE_ILLEGAL, remark };
     }
     if (!this.service.isFull) return undefined;

@@ -9,6 +9,8 @@ const TOPIC = `${SYSTEM_PREFIX}QUEUE_LOCKS`;
 /** Clients trust a lock for 30 s after its last renewal (rocketmq.client.rebalance.lockMaxLiveTime). */
 const INHERITED_LIVES_MS = 35_000;
 const MAX_NAME = 512;
+/** Snapshots have the names as JSON, in which a control character takes six. */
+const isTooLong = (name: string): boolean => JSON.stringify(name).length - 2 > MAX_NAME;
 /** The broker name of a static topic's queues. @source MixAll.LOGICAL_QUEUE_MOCK_BROKER_PREFIX */
 const STATIC_BROKER = '__syslo__global__';
 const MAX_STATIC_QUEUES = 4096;
@@ -85,7 +87,7 @@ export class ReplicatedLocks {
   }
 
   private log(group: string, { topic, brokerName, queueId }: MessageQueue, clientId: string | undefined): void {
-    if (!this.isRestored || group.length > MAX_NAME) return;
+    if (!this.isRestored || isTooLong(group)) return;
     const key = `${topic}@${brokerName}@${queueId}@${group}`;
     if (clientId === undefined) {
       if (this.logged.delete(key)) this.journal.append(key, null);
@@ -100,7 +102,7 @@ export class ReplicatedLocks {
         : brokerName === STATIC_BROKER && localQueues > 0
           ? MAX_STATIC_QUEUES
           : 0;
-    if (queueId < 0 || queueId >= queueCount || clientId.length > MAX_NAME) return;
+    if (queueId < 0 || queueId >= queueCount || isTooLong(clientId)) return;
     const end = this.journal.append(key, { topic, brokerName, queueId, group, clientId });
     // On a full disk the lock is held in memory only, so that consumers keep running.
     if (typeof end === 'string') return;

@@ -1,5 +1,8 @@
 import { Count } from './count';
 
+/** No topic or group has a longer name, but a property or an ack can claim one. Such pairs are aggregated. */
+const MAX_NAME = 255;
+
 /** Cumulative message, byte and request counters per topic and group pair. */
 export class PairCounts {
   private readonly byTopic = new Map<string, Map<string, Count>>();
@@ -32,7 +35,8 @@ export class PairCounts {
   }
 
   private made(asked: string, from: string): Count {
-    const [topic, group] = this.size < this.maxPairs ? [asked, from] : ['', ''];
+    const fits = this.size < this.maxPairs && Math.max(asked.length, from.length) <= MAX_NAME;
+    const [topic, group] = fits ? [asked, from] : ['', ''];
     let groups = this.byTopic.get(topic);
     if (groups === undefined) this.byTopic.set(topic, (groups = new Map()));
     let count = groups.get(group);

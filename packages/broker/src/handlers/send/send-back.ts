@@ -25,6 +25,8 @@ type Header = ReturnType<typeof Requests.ConsumerSendMsgBack.header.decode>;
 
 /** The first retry uses delay level 3 (10 s); each further retry adds one level. */
 const FIRST_DELAY_LEVEL = 3;
+/** The memory of a waiting copy besides its content. */
+const COPY_BYTES = 512;
 
 /**
  * CONSUMER_SEND_MSG_BACK (36): copies a failed message to the retry topic or the dead-letter queue. Unlike in RocketMQ,
@@ -57,9 +59,14 @@ export class SendBack {
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'no master available along with this broker');
 
     const payer = this.deps.tenants.payerOf(request, peer);
-    return Promise.all(this.build(header, request).map((message) => this.put(message, header.group, payer))).then(
-      (responses) => responses.find(({ code }) => code !== ResponseCode.SUCCESS) ?? { code: ResponseCode.SUCCESS },
-    );
+    const copies = this.build(header, request);
+    const bytes = copies.reduce((sum, { body, properties }) => sum + COPY_BYTES + body.length + properties.length, 0);
+    const held = this.deps.tenants.holderOf(request, peer).reserve(bytes);
+    return Promise.all(copies.map((message) => this.put(message, header.group, payer)))
+      .finally(() => held.release())
+      .then(
+        (responses) => responses.find(({ code }) => code !== ResponseCode.SUCCESS) ?? { code: ResponseCode.SUCCESS },
+      );
   }
 
   private async put(message: MessageInput, group: string, payer: Payer): Promise<Response> {

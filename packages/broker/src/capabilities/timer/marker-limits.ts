@@ -1,0 +1,56 @@
+import type { MessageInput } from '@batonmq/broker-store';
+import { SYS_FLAG, numberOf, propertyOf } from '@batonmq/message';
+import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { RequestRejected, ResponseCode } from '@batonmq/remoting';
+import { SharedCount } from '@batonmq/remoting/internals';
+import { DELETE_BODY_CRC } from '../../core/timed-properties';
+
+const MAX_KEY_LENGTH = 512;
+const MAX_PER_SLOT = 1_000_000;
+const SWEEP_MS = 60_000;
+
+/** @returns why a delete marker is illegal; undefined if it is not, and for other messages */
+export function markerProblem({ properties, sysFlag }: MessageInput): string | undefined {
+  const key = propertyOf(properties, 'TIMER_DEL_UNIQKEY');
+  if (key === undefined) return undefined;
+  // Nobody is charged for a commit.
+  if ((sysFlag & SYS_FLAG.transactionMask) !== 0) return 'a delete marker cannot be transactional';
+  const length = key.length + (propertyOf(properties, DELETE_BODY_CRC)?.length ?? 0);
+  return length > MAX_KEY_LENGTH
+    ? `the key to delete has ${length} characters, at most ${MAX_KEY_LENGTH} are allowed`
+    : undefined;
+}
+
+/**
+ * Limits the delete markers of each slot. Its delivery keeps all their keys in memory, and a slot that does not fit would
+ * stop one master after the other.
+ */
+export class MarkerLimits {
+  private readonly bySlot = new Map<number, SharedCount>();
+  private sweptMs = 0;
+
+  constructor(private readonly maxPerSlot = MAX_PER_SLOT) {}
+
+  /** Counts a redirected message if it is a delete marker. @throws RequestRejected SYSTEM_BUSY */
+  charge(
+    { topic, properties }: Pick<MessageInput, 'topic' | 'properties'>,
+    user: string | undefined,
+    nowMs: number,
+  ): undefined {
+    if (topic !== TIMER_TOPIC || propertyOf(properties, 'TIMER_DEL_UNIQKEY') === undefined) return;
+    const { bySlot, maxPerSlot } = this;
+    if (Math.abs(nowMs - this.sweptMs) > SWEEP_MS) {
+      this.sweptMs = nowMs;
+      for (const pastMs of bySlot.keys()) if (pastMs < nowMs - SWEEP_MS) bySlot.delete(pastMs);
+    }
+    const slotMs = numberOf(properties, 'TIMER_OUT_MS') ?? 0;
+    const count = bySlot.get(slotMs) ?? new SharedCount();
+    if (!count.allows(user, maxPerSlot))
+      throw new RequestRejected(
+        ResponseCode.SYSTEM_BUSY,
+        `${maxPerSlot} messages with one delivery time can be recalled, and by one user at most half`,
+      );
+    count.add(user, 1);
+    bySlot.set(slotMs, count);
+  }
+}

@@ -7,6 +7,7 @@ import type { Resource } from './proto/messaging.gen';
 const NAME = /^[%|a-zA-Z0-9_-]+$/;
 const MAX_TOPIC = 127;
 const MAX_GROUP = 120;
+const MAX_NAMESPACE = 255;
 
 /** @throws StatusError ILLEGAL_TOPIC */
 export function topicName(topic: Resource | null | undefined): string {
@@ -41,6 +42,9 @@ function checked(resource: Resource | null | undefined, what: string, max: numbe
   if (name === '') throw new StatusError(code, `the ${what} has no name`);
   if (name.length > max)
     throw new StatusError(code, `the name of the ${what} has ${name.length} characters, at most ${max}`);
+  // Responses repeat it for every queue or message.
+  if ((resource?.resourceNamespace?.length ?? 0) > MAX_NAMESPACE)
+    throw new StatusError(code, `the namespace of the ${what} has more than ${MAX_NAMESPACE} characters`);
   if (!NAME.test(name)) {
     throw new StatusError(code, `invalid ${what} name ${JSON.stringify(name)}`, {
       hint: 'letters, digits, %, |, _ and - only',

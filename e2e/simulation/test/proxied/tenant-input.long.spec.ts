@@ -69,6 +69,56 @@ describe('a tenant', () => {
 });
 
 describe('a tenant cannot fill the memory', () => {
+  it('by asking for queues that its compacted topic does not have', async () => {
+    const { at, hostile } = await startTenants({}, { topic: '+cleanup.policy=COMPACTION', group: () => ({}) });
+    const list = jest.spyOn(at.cluster.master!.service!.core.host.files, 'list');
+    for (const queueId of [-777, 777])
+      expect(
+        (await hostile.invoke({ code: RequestCode.GET_MIN_OFFSET, header: { topic: 'hostile', queueId } })).code,
+      ).toBe(SUCCESS);
+    expect(list.mock.calls.filter(([path]) => path.endsWith('777'))).toEqual([]);
+  });
+
+  it("with its own consumers' responses to a status request", async () => {
+    const { at, hostile } = await startTenants({ maxClientStateBytes: String(BUDGET) });
+    await at.user(
+      'hostile',
+      ...['Topic:hostile', 'Group:hostile'].map((resource) => ({
+        resource,
+        actions: ['Sub', 'Get'],
+        decision: 'Allow',
+      })),
+    );
+    await hostile.invoke({
+      code: RequestCode.HEART_BEAT,
+      body: writeJson({ clientID: 'c', consumerDataSet: [{ groupName: 'hostile' }] }),
+    });
+    const sizes = [2 << 20, 600_000, 600_000];
+    hostile.client.handle(RequestCode.GET_CONSUMER_STATUS_FROM_CLIENT, () => ({
+      code: SUCCESS,
+      body: writeJson({ padding: 'x'.repeat(sizes.shift() ?? 0) }),
+    }));
+    const ask = {
+      code: RequestCode.INVOKE_BROKER_TO_GET_CONSUMER_STATUS,
+      header: { topic: 'hostile', group: 'hostile' },
+    };
+    for (const code of [SYSTEM_BUSY, SUCCESS, SUCCESS]) expect((await hostile.invoke(ask)).code).toBe(code);
+  });
+
+  it('of a proxy with text that a response repeats for every queue', async () => {
+    const { at } = await startTenants({});
+    const route = (resourceNamespace: string, count: number) =>
+      at.client('hostile').invoke('QueryRoute', {
+        topic: { name: 'hostile', resourceNamespace },
+        endpoints: { addresses: Array(count).fill({ host: '192.168.100.100', port: 8081 }) },
+      });
+    expect([await route('shop', 64), await route(LONG, 1), await route('', 1000)]).toEqual([
+      'OK',
+      'ILLEGAL_TOPIC',
+      'BAD_REQUEST',
+    ]);
+  });
+
   it('with the names in traffic counters', async () => {
     const { at, hostile } = await startTenants(STORE);
     await hostile.invoke(deadLetter(await hostile.invoke(send('hostile', pair('RETRY_TOPIC', LONG)))));

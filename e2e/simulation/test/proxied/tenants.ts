@@ -37,7 +37,7 @@ export async function startTenants(
     const invoke = (request: OutgoingRequest) => settle(at.cluster, start(request));
     const join = (clientID: string, groupName: string) =>
       invoke({ code: RequestCode.HEART_BEAT, body: writeJson({ clientID, producerDataSet: [{ groupName }] }) });
-    return { pushed, start, invoke, join };
+    return { client, pushed, start, invoke, join };
   };
   return { at, world: at.cluster.world, connect, honest: connect('honest'), hostile: connect('hostile') };
 }

@@ -95,7 +95,8 @@ export class PopRequests {
       throw new RequestRejected(ResponseCode.POLLING_TIMEOUT, `the request arrived ${-waitMs} ms too late`);
     if (header.maxMsgNums > MAX_COUNT)
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `the pop message's num is greater than ${MAX_COUNT}`);
-    if (JSON.stringify(header.attemptId ?? '').length - 2 > MAX_ATTEMPT_ID)
+    const { attemptId = '' } = header;
+    if ((header.order ? JSON.stringify(attemptId).length - 2 : attemptId.length) > MAX_ATTEMPT_ID)
       throw new RequestRejected(
         ResponseCode.INVALID_PARAMETER,
         `attemptId is longer than ${MAX_ATTEMPT_ID} characters`,

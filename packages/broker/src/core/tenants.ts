@@ -54,7 +54,7 @@ export class Tenants {
   }
 
   /**
-   * Who is charged for the stored messages that a request holds until replicas confirm its change. Such a request is small and has
+   * Who is charged for what a request holds while it waits for replicas or clients, such as messages. Such a request is small and has
    * no response yet, so its connection applies no backpressure. The budget is separate, so that a full `memory` stops no consumer.
    */
   holderOf(request: RemotingCommand, peer: Peer): Payer {

@@ -65,7 +65,16 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
     marks.removeTopic(topic);
     files.removeTopic(topic);
   });
-  queues.add((topic, queueId) => (isCompacted(topic) ? copier.caughtUpQueue(topic, queueId) : undefined));
+  /** An opened queue stays in memory and in the checkpoint, and a request can name any id. */
+  const hasQueue = (topic: string, queueId: number): boolean => {
+    const { readQueueNums = 0, writeQueueNums = 0 } = topics.get(topic) ?? {};
+    return (
+      queueId >= 0 && (queueId < Math.max(readQueueNums, writeQueueNums) || store.maxOffsetInQueue(topic, queueId) > 0)
+    );
+  };
+  queues.add((topic, queueId) =>
+    isCompacted(topic) && hasQueue(topic, queueId) ? copier.caughtUpQueue(topic, queueId) : undefined,
+  );
   putHooks.addValidator((message, isBatch) =>
     isCompacted(message.topic) && !hasKeys(message, isBatch)
       ? { code: ResponseCode.MESSAGE_ILLEGAL, remark: `the topic ${message.topic} is compacted: a message needs KEYS` }

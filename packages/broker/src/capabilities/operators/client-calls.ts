@@ -7,7 +7,7 @@ import {
   type RequestRouter,
   type Response,
 } from '@batonmq/remoting';
-import { onlyDeclared, relayedResponse } from '@batonmq/remoting/internals';
+import { onlyDeclared, relayedResponse, type Reservation } from '@batonmq/remoting/internals';
 import { parseOffsetMessageId } from '@batonmq/message';
 import type { ClientConnection } from '../../core/clients/client-registry';
 import { readThrough } from '../../core/archive';
@@ -15,15 +15,17 @@ import type { BrokerCore } from '../../core/core';
 
 const TIMEOUT_MS = 10_000;
 const STATUS_TIMEOUT_MS = 5000;
+/** The most memory that a byte of JSON takes once it is parsed. */
+const PARSED_BYTES = 32;
 
-type Deps = Pick<BrokerCore, 'clients' | 'queues' | 'config'>;
+type Deps = Pick<BrokerCore, 'clients' | 'queues' | 'config' | 'tenants'>;
 
 /**
  * Forwards admin requests to consumers over their existing connections (broker.md 10). Each is encoded anew from
  * its declaration, so that the caller's credentials stay here.
  * @source Broker2Client
  */
-export function clientCalls(router: RequestRouter, { clients, queues, config }: Deps): void {
+export function clientCalls(router: RequestRouter, { clients, queues, config, tenants }: Deps): void {
   const membersOf = (group: string): ClientConnection[] => [
     ...(clients.consumerGroup(group)?.connections.values() ?? []),
   ];
@@ -61,16 +63,22 @@ export function clientCalls(router: RequestRouter, { clients, queues, config }: 
       );
     }),
   );
-  router.handle(Requests.InvokeBrokerToGetConsumerStatus, async ({ header: { group, topic, clientAddr }, reply }) => {
+  router.handle(Requests.InvokeBrokerToGetConsumerStatus, async (incoming) => {
+    const { group, topic, clientAddr } = incoming.header;
     const members = membersOf(group).filter(({ clientId }) => !clientAddr || clientId === clientAddr);
     if (members.length === 0) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `no consumer of ${group} is online`);
     const request = Requests.GetConsumerStatusFromClient.request({ topic, group });
-    const tables = await Promise.all(
-      members.map(async ({ clientId, peer }) => {
-        const response = await peer.invoke(request, STATUS_TIMEOUT_MS);
-        return [clientId, Requests.GetConsumerStatusFromClient.response.body.of(response).messageQueueTable] as const;
-      }),
+    const holder = tenants.holderOf(incoming.request, incoming.peer);
+    const held: Reservation[] = [];
+    const tables = members.map(async ({ clientId, peer }) => {
+      const response = await peer.invoke(request, STATUS_TIMEOUT_MS);
+      held.push(holder.reserve(PARSED_BYTES * (response.body?.length ?? 0)));
+      return [clientId, Requests.GetConsumerStatusFromClient.response.body.of(response).messageQueueTable] as const;
+    });
+    void Promise.allSettled(tables).then(() => held.forEach((one) => one.release()));
+    return incoming.reply(
+      {},
+      { consumerTable: Object.fromEntries(await Promise.all(tables)), messageQueueTable: new Map() },
     );
-    return reply({}, { consumerTable: Object.fromEntries(tables), messageQueueTable: new Map() });
   });
 }

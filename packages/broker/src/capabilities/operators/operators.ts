@@ -41,6 +41,7 @@ type Core = Pick<
   | 'requests'
   | 'queues'
   | 'limits'
+  | 'tenants'
 >;
 
 /**

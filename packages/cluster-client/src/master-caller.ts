@@ -216,10 +216,12 @@ export class MasterCaller {
       this.checkActive(call);
       const type = (this.options.catalog ?? standardRequests).get(request.code);
       const attempt = (active.attempt = { target, sinceMs, isLongPoll: pollTimeOf(type, request.header) > 0 });
-      active.interrupt = (reason) => {
+      // Not assigned directly, which would keep the request alive until a full collection (decision 21).
+      const interrupt = (reason: unknown): void => {
         active.attempt = undefined;
         reject(reason);
       };
+      active.interrupt = interrupt;
       call.client.invoke(target.address, request, timeoutMs).then((response) => {
         if (active.attempt === attempt && !call.isAbandoned?.()) return resolve(response);
         reject(new RemotingError('CONNECTION_CLOSED', 'the caller has disconnected'));

@@ -69,8 +69,8 @@ function withTextValues(fields: ExtFields): ExtFields {
   for (const name in fields) {
     const value = fields[name];
     if (value === undefined || typeof value === 'string') continue;
-    if (texts === fields) texts = Object.assign({}, fields);
-    texts[name] = String(value);
+    if (texts === fields) texts = { ...fields };
+    texts[name] = `${value}`;
   }
   return texts;
 }

@@ -49,7 +49,7 @@ class Fixture {
     if (proposal === undefined) throw new Error('no proposal');
     return proposal;
   }
-  schedulePump(ms: number): this {
+  advance(ms: number): this {
     this.nowMs += ms;
     return this;
   }
@@ -155,7 +155,7 @@ describe('expand-window', () => {
     fixture.connect(2, 1000);
     fixture.set.proposalCompleted(fixture.propose(), { kind: 'unknown' }, fixture.nowMs);
     fixture.set.closed(2, 20);
-    fixture.schedulePump(LOST_PROPOSAL_MS);
+    fixture.advance(LOST_PROPOSAL_MS);
     fixture.set.adopt([1], 7, fixture.nowMs);
     expect(fixture.set.union).toEqual([1]);
   });
@@ -165,9 +165,9 @@ describe('expand-window', () => {
     fixture.connect(2, 1000);
     fixture.set.proposalCompleted(fixture.propose(), { kind: 'rejected' }, fixture.nowMs);
     expect(fixture.set.union).toEqual([1]);
-    fixture.schedulePump(RETRY_PROPOSAL_MS);
+    fixture.advance(RETRY_PROPOSAL_MS);
     fixture.set.proposalCompleted(fixture.propose(), { kind: 'unknown' }, fixture.nowMs);
-    fixture.schedulePump(RETRY_PROPOSAL_MS);
+    fixture.advance(RETRY_PROPOSAL_MS);
     fixture.set.proposalCompleted(fixture.propose(), { kind: 'rejected' }, fixture.nowMs);
     expect(fixture.set.union).toEqual([1, 2]);
   });
@@ -177,7 +177,7 @@ describe('expand-window', () => {
     fixture.connect(2, 990);
     expect(fixture.set.takeProposal(fixture.nowMs)).toBeUndefined();
     fixture.write(1010);
-    fixture.schedulePump(10).ack(2, 1010);
+    fixture.advance(10).ack(2, 1010);
     fixture.set.appended(1100);
     expect([fixture.set.union, fixture.set.confirmOffset]).toEqual([[1, 2], 1010]);
     expect(fixture.propose().ids).toEqual([1, 2]);
@@ -199,11 +199,11 @@ describe('candidates', () => {
     const first = fixture.propose();
     expect(first.ids).toEqual([1, 8]);
     fixture.set.proposalCompleted(first, { kind: 'rejected' }, fixture.nowMs);
-    const second = fixture.schedulePump(RETRY_PROPOSAL_MS).propose();
+    const second = fixture.advance(RETRY_PROPOSAL_MS).propose();
     expect(second.ids).toEqual([1, 2]);
     fixture.accepted(second);
     const triesMs: number[] = [];
-    for (const beganMs = fixture.nowMs; fixture.nowMs < beganMs + 20_000; fixture.schedulePump(100)) {
+    for (const beganMs = fixture.nowMs; fixture.nowMs < beganMs + 20_000; fixture.advance(100)) {
       fixture.ack(8, 1000);
       fixture.ack(2, 1000);
       const again = fixture.set.takeProposal(fixture.nowMs);
@@ -227,17 +227,17 @@ describe('hung-slave-stalls', () => {
       fixture.connect(2, fixture.set.written);
       if (found.length === 0) fixture.connect(3, fixture.set.written);
       else fixture.ack(3, fixture.set.written);
-      fixture.schedulePump(quietMs).set.takeProposal(fixture.nowMs);
+      fixture.advance(quietMs).set.takeProposal(fixture.nowMs);
       fixture.write(end);
       const beganMs = fixture.nowMs;
       let proposal: Proposal | undefined;
       while (proposal === undefined) {
-        fixture.schedulePump(50).ack(2, end);
+        fixture.advance(50).ack(2, end);
         proposal = fixture.set.takeProposal(fixture.nowMs);
       }
       found.push(fixture.nowMs - beganMs);
       fixture.accepted(proposal);
-      fixture.schedulePump(responsesAfterMs);
+      fixture.advance(responsesAfterMs);
     }
     return found;
   }
@@ -299,17 +299,17 @@ describe('shrinking', () => {
       fixture.connect(2, 1000);
       fixture.connect(3, 1000);
       fixture.write(1100);
-      fixture.schedulePump(afterMs - 1).ack(3, 1100);
+      fixture.advance(afterMs - 1).ack(3, 1100);
       expect(fixture.set.takeProposal(fixture.nowMs)).toBeUndefined();
-      fixture.schedulePump(1);
+      fixture.advance(1);
       expect(fixture.propose().ids).toEqual([1, 3]);
     }
   });
 
   it('members of a resumed mastership get a moment to connect', () => {
     const fixture = new Fixture([1, 2]);
-    expect(fixture.schedulePump(3000).set.takeProposal(fixture.nowMs)).toBeUndefined();
-    expect(fixture.schedulePump(1).propose().ids).toEqual([1]);
+    expect(fixture.advance(3000).set.takeProposal(fixture.nowMs)).toBeUndefined();
+    expect(fixture.advance(1).propose().ids).toEqual([1]);
   });
 
   it('below minInSyncReplicas, sends are neither accepted nor acknowledged', () => {

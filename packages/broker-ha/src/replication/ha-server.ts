@@ -205,7 +205,6 @@ export class HaServer implements Lifecycle {
         this.authenticator.closed(link);
         if (link.admitted) this.serving?.watcher.closed(link.slaveId, link.id);
       },
-      schedulePump: (link) => host.timers.endOfTick(() => link.pump()),
     };
   }
 }

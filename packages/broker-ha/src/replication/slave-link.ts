@@ -35,14 +35,14 @@ export interface LinkContext {
   /** @returns false if the offset is invalid */
   reported(link: SlaveLink, offset: number): boolean;
   closed(link: SlaveLink, reason: Error | undefined): void;
-  /** Resumes sending at the end of this tick. */
-  schedulePump(link: SlaveLink): void;
 }
 
 /** Sending pauses while this many bytes are buffered on the socket. */
 const HIGH_WATER_BYTES = 2 * 1024 * 1024;
 /** Per-slave limit, so that a slave that is catching up does not delay the others. */
 const MAX_BYTES_PER_TICK = 4 * 1024 * 1024;
+/** What a slave that sends do not depend on gets at a time, besides new writes. Every request waits while it is read and verified. */
+const BACKLOG_STEP_BYTES = 128 * 1024;
 
 /** Master side of one slave connection. A packet never spans two epochs or two files. */
 export class SlaveLink {
@@ -69,6 +69,9 @@ export class SlaveLink {
   private early = -1;
   private sentConfirm = -1;
   private sentEpoch = -1;
+  private writtenAtLastPump = 0;
+  /** The budget of this tick is used up. */
+  private isYielding = false;
   private readonly reader = new SlaveMessageReader({
     handshake: (handshake) => this.onHandshake(handshake),
     report: (offset) => this.onReport(offset),
@@ -128,19 +131,32 @@ export class SlaveLink {
 
   /** Sends pending log data, subject to backpressure and flow control. */
   pump(): void {
-    if (!this.transferring || this.connection.closed) return;
+    if (this.isYielding || !this.transferring || this.connection.closed) return;
     if (this.next < 0 && !this.chooseStart()) return;
     const end = this.limit.sendableEnd(this.next, this.context.written());
-    let budget = MAX_BYTES_PER_TICK;
+    let budget = this.takeBudget();
     while (this.next < end && this.connection.bufferedBytes < HIGH_WATER_BYTES) {
-      if (budget <= 0) {
-        this.context.schedulePump(this);
-        return;
-      }
-      const bytes = this.sendChunk(end);
+      if (budget <= 0) return this.pumpLater();
+      const bytes = this.sendChunk(Math.min(end, this.next + budget));
       if (bytes === 0) return;
       budget -= bytes;
     }
+  }
+
+  private pumpLater(): void {
+    this.isYielding = true;
+    this.context.host.timers.endOfTick(() => {
+      this.isYielding = false;
+      this.pump();
+    });
+  }
+
+  private takeBudget(): number {
+    const newBytes = Math.max(0, this.context.written() - this.writtenAtLastPump);
+    this.writtenAtLastPump += newBytes;
+    return this.context.isNeeded(this)
+      ? MAX_BYTES_PER_TICK
+      : Math.min(MAX_BYTES_PER_TICK, newBytes + BACKLOG_STEP_BYTES);
   }
 
   /** Sends an empty packet with the epoch and confirm offset. */

@@ -8,6 +8,11 @@ import type { QueueTable } from '../queue/queue-table';
 import type { Contents } from './manifest';
 import type { LogScanner } from './scan-log';
 
+export interface ExpectedQueue extends QueueEnd {
+  /** An offset at or below which the queue must begin; Infinity if unknown. */
+  readonly minOffset: number;
+}
+
 /**
  * Finds the queues that lack messages at their start or end, where no read would notice it: by the manifest, and by the
  * records that were dispatched after it.
@@ -19,22 +24,25 @@ export function incompleteQueues(
   scanner: LogScanner,
   { logStart, position, queues: rows }: Contents,
   dispatched: number,
-): Map<string, QueueEnd> {
-  const names = new Map<string, QueueEnd>();
-  const add = (topic: string, queueId: number, maxOffset: number): void =>
-    void names.set(`${topic}/${queueId}`, { topic, queueId, maxOffset, isBatch: false });
+): Map<string, ExpectedQueue> {
+  const names = new Map<string, ExpectedQueue>();
+  const add = (topic: string, queueId: number, min: number, maxOffset: number): void => {
+    const name = `${topic}/${queueId}`;
+    const minOffset = Math.min(min, names.get(name)?.minOffset ?? Infinity);
+    names.set(name, { topic, queueId, minOffset, maxOffset, isBatch: false });
+  };
   // The last unit decides which records the queue accepts next, and in a batch queue their offsets.
   for (const queue of queues.all())
     if (
       queue.maxPhysic > log.end ||
-      (queue instanceof BatchQueue && (queue.hasGap || !endsWithItsRecord(queue, log, scanner)))
+      (queue instanceof BatchQueue && (queue.hasGap || !endsWithItsRecord(queue, log, scanner, damage)))
     )
-      add(queue.topic, queue.queueId, 0);
+      add(queue.topic, queue.queueId, Infinity, 0);
   if (position > dispatched || position < log.min) return names;
   const expect = (topic: string, queueId: number, min: number, max: number): void => {
     const queue = queues.bounds(topic, queueId);
     const isComplete = queue !== undefined && queue.minOffset <= min && queue.maxOffset >= max;
-    if (!isComplete || (names.size > 0 && names.has(`${topic}/${queueId}`))) add(topic, queueId, max);
+    if (!isComplete || (names.size > 0 && names.has(`${topic}/${queueId}`))) add(topic, queueId, min, max);
   };
   queues.correctMin(log.min);
   for (const [topic, queueId, min, max] of rows)
@@ -53,8 +61,15 @@ export function incompleteQueues(
   return names;
 }
 
-function endsWithItsRecord({ lastPhy, maxOffset }: BatchQueue, log: CommitLog, scanner: LogScanner): boolean {
+/** The unit of a record that is damaged or was given up counts as right: the log could not bring it back. */
+function endsWithItsRecord(
+  { lastPhy, maxOffset }: BatchQueue,
+  log: CommitLog,
+  scanner: LogScanner,
+  damage: LogDamage,
+): boolean {
   if (lastPhy < log.min) return true;
   const { header, cursor } = scanner;
-  return scanner.at(lastPhy, log.end) > 0 && header.queueOffset + messagesIn(cursor.buffer, header) === maxOffset;
+  if (scanner.at(lastPhy, log.end) <= 0) return damage.checkAround(lastPhy) !== undefined;
+  return !takesQueueOffset(header.sysFlag) || header.queueOffset + messagesIn(cursor.buffer, header) === maxOffset;
 }

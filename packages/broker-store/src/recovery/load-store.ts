@@ -36,7 +36,8 @@ async function takeOver(
   { checksums, checkpoint, manifest }: StoreComponents,
   directoryLock: DirectoryLock,
 ): Promise<void> {
-  manifest.discard();
+  // An operator who deletes `lock` often deletes queues too, and only the manifest shows that.
+  if (directoryLock.wasJavas) manifest.discard();
   await checksums.truncate(0);
   if (checkpoint.lowerDurableEnd(0)) await checkpoint.save();
   directoryLock.markOurs();

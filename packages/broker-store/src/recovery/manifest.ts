@@ -28,16 +28,11 @@ export class Manifest {
     private readonly root: string,
     private readonly contents: () => Contents,
   ) {
-    this.path = `${root}/manifest.json`;
+    this.path = pathIn(root);
   }
 
   read(): Contents | undefined {
-    const text = this.host.files.readAll(this.path)?.toString('utf8');
-    if (text === undefined) return undefined;
-    const json = text.slice(text.indexOf(',') + 1, -1);
-    if (text === this.sealed(json)) return JSON.parse(json) as Contents;
-    this.host.log.warn({ path: this.path }, 'ignoring a damaged manifest');
-    return undefined;
+    return readManifest(this.host, this.root);
   }
 
   /** Calls must not overlap. The rename is not synced, because the previous version is still true. */
@@ -47,7 +42,7 @@ export class Manifest {
     const contents = this.contents();
     if (!this.isDue && contents.position === this.savedPosition) return;
     this.isDue = false;
-    const bytes = Buffer.from(this.sealed(JSON.stringify(contents)));
+    const bytes = Buffer.from(sealed(this.host, JSON.stringify(contents)));
     const file = files.open(`${this.path}.new`, 'create');
     try {
       file.truncateSync(0);
@@ -73,8 +68,23 @@ export class Manifest {
     this.discard();
     this.host.files.syncDir(this.root);
   }
+}
 
-  private sealed(json: string): string {
-    return `[${this.host.checksums.crc32(Buffer.from(json))},${json}]`;
-  }
+/** @returns undefined if it is missing or damaged @throws HostError */
+export function readManifest(host: Pick<Host, 'files' | 'checksums' | 'log'>, root: string): Contents | undefined {
+  const path = pathIn(root);
+  const text = host.files.readAll(path)?.toString('utf8');
+  if (text === undefined) return undefined;
+  const json = text.slice(text.indexOf(',') + 1, -1);
+  if (text === sealed(host, json)) return JSON.parse(json) as Contents;
+  host.log.warn({ path }, 'ignoring a damaged manifest');
+  return undefined;
+}
+
+function pathIn(root: string): string {
+  return `${root}/manifest.json`;
+}
+
+function sealed({ checksums }: Pick<Host, 'checksums'>, json: string): string {
+  return `[${checksums.crc32(Buffer.from(json))},${json}]`;
 }

@@ -7,9 +7,8 @@ import type { Dispatcher } from '../dispatch/dispatcher';
 import type { IndexService } from '../index-file/index-service';
 import type { CommitLog } from '../log/commit-log';
 import type { QueueTable } from '../queue/queue-table';
-import { incompleteQueues } from './incomplete-queues';
+import { type ExpectedQueue, incompleteQueues } from './incomplete-queues';
 import type { Contents } from './manifest';
-import type { QueueEnd } from '../queue/queue-ends';
 import { backUpTail } from './tail-backup';
 import { ProgressLogger } from './progress-logger';
 import { rebuildQueues } from './rebuild-queues';
@@ -140,7 +139,9 @@ export async function recover(
   // Damage can end the log below the written mark.
   dispatcher.position = controllerMode || isWaiting ? Math.min(dispatched, end) : end;
   const { listed } = deps;
-  const damaged = listed ? incompleteQueues(deps, scanner, listed, dispatcher.position) : new Map<string, QueueEnd>();
+  const damaged = listed
+    ? incompleteQueues(deps, scanner, listed, dispatcher.position)
+    : new Map<string, ExpectedQueue>();
   if (damaged.size > 0) rebuildQueues(deps, scanner, damaged, dispatcher.position);
   // Rebuilt units are still in memory, where a sync does not reach them.
   queues.flushAll();
@@ -214,7 +215,9 @@ function chooseStart(
 ): Start {
   const { log, queues, checkpoint, logger } = deps;
   const last = queues.lastDispatched();
-  const confirmed = controllerMode ? Math.max(checkpoint.confirmOffset, last.end) : Infinity;
+  // Without a checkpoint, dispatch must still reach the manifest, or the queues could not be compared with it.
+  const saved = checkpoint.confirmOffset || (clean ? (deps.listed?.position ?? 0) : 0);
+  const confirmed = controllerMode ? Math.max(saved, last.end) : Infinity;
   const from = chooseStartFile(
     new LogScanner(log, deps.check, HEAD_BYTES).heads(),
     log.series.first as number,

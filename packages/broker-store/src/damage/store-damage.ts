@@ -88,10 +88,12 @@ export class StoreDamage {
     const path = backUpRange(host.files, options.storePathRootDir, commitLog, range);
     const before = damage.finder.recordBefore(range.from);
     const timestamp = before === undefined ? 0 : decodeMessage(before).storeTimestamp;
-    if (!(await this.rangeRepair.fill(range, timestamp, this.placesIn(range))) || !this.resolve(range))
+    if (!(await this.rangeRepair.fill(range, timestamp, this.placesIn(range))) || !this.mayWrite)
       throw new StoreError('STORE_FAILED', `the range ${range.from} to ${range.to} cannot be rewritten now`, {
         hint: 'try again when the store is running and writable',
       });
+    // A repair attempt may have found the range valid during the sync.
+    this.resolve(range);
     host.log.warn({ ...range, path }, 'gave up a corrupt range of the commit log');
   }
 

@@ -229,6 +229,8 @@ export class UnitRepair {
     if (finder.sizeAt(unit.phy) !== unit.size || !this.isOf(queue, finder.cursor.buffer, finder.header))
       return undefined;
     if (finder.header.queueOffset === offset) return unit;
+    // A misdirected write leaves a run of copied units, which are in order among themselves.
+    if (this.unitAt(queue, finder.header.queueOffset)?.phy === unit.phy) return undefined;
     const before = offset === queue.minOffset ? -1 : this.unitAt(queue, offset - 1)?.phy;
     const after = offset === queue.maxOffset - 1 ? Infinity : this.unitAt(queue, offset + 1)?.phy;
     return before !== undefined && after !== undefined && before < unit.phy && unit.phy < after ? unit : undefined;

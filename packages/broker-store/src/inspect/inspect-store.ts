@@ -6,6 +6,7 @@ import { StoreError } from '../errors';
 import { startOffsetOf } from '../format/file-name';
 import { rejectUnsupportedStores } from '../unsupported-stores';
 import { HEADER_BYTES } from '../index-file/index-file';
+import { readManifest } from '../recovery/manifest';
 import { readBatchQueueFiles, readQueueFiles } from './queue-reader';
 import type { IndexReport, QueueReport, SegmentReport, StoreProblem, StoreReport } from './report';
 import { SegmentReader } from './segment-reader';
@@ -42,9 +43,10 @@ export function inspectStore(host: InspectHost, directory: string, options: Insp
   const segments = inspectSegments(host, directory, { ...options, logDirectories }, problems);
   const minOffset = segments[0]?.start ?? -1;
   const maxOffset = (segments.findLast((each) => each.records > 0) ?? segments.at(-1))?.endOffset ?? 0;
-  if (options.wasOurs === true) checkDurableEnd(host, directory, segments.at(-1), maxOffset, problems);
+  if (options.wasOurs === true) checkLogEnds(host, directory, segments, maxOffset, problems);
   if (foreign !== undefined) problems.push(foreign);
   const queues = foreign === undefined ? inspectQueues(files, directory, minOffset, maxOffset, problems) : [];
+  if (options.wasOurs === true && foreign === undefined) checkQueueEnds(host, directory, queues, minOffset, problems);
   const epochs = inspectEpochs(host, directory, maxOffset, problems);
   const indexFiles = inspectIndex(files, directory, maxOffset, problems);
   return {
@@ -73,15 +75,47 @@ function findUnsupportedData(files: Files, root: string): StoreProblem | undefin
   }
 }
 
-function checkDurableEnd(
+function checkQueueEnds(
   host: InspectHost,
   root: string,
-  last: SegmentReport | undefined,
+  queues: readonly QueueReport[],
+  logMin: number,
+  problems: StoreProblem[],
+): void {
+  // After a crash, recovery adds the last units anyway.
+  if (host.files.stat(`${root}/abort`) !== undefined) return;
+  const listed = readManifest({ ...host, log: silentLog }, root);
+  const found = new Map(queues.map((queue) => [`${queue.topic}/${queue.queueId}`, queue]));
+  for (const [topic, queueId, min, max] of listed?.queues ?? []) {
+    const name = `${topic}/${queueId}`;
+    const { minOffset = 0, maxOffset = 0 } = found.get(name) ?? {};
+    if (maxOffset >= max && (minOffset <= min || listed?.logStart !== logMin)) continue;
+    if (problems.some(({ file }) => file.includes(`consumequeue/${name}/`))) continue;
+    problems.push({
+      file: `consumequeue/${name}`,
+      what: `the queue reaches from ${minOffset} to ${maxOffset}, but had the offsets from ${min} to ${max}`,
+      advice: 'the next start rebuilds it from the log',
+    });
+  }
+}
+
+function checkLogEnds(
+  host: InspectHost,
+  root: string,
+  segments: readonly SegmentReport[],
   maxOffset: number,
   problems: StoreProblem[],
 ): void {
   const checkpoint = new Checkpoint(host, `${root}/checkpoint`);
   checkpoint.load();
+  const [first, last] = [segments[0], segments.at(-1)];
+  if (first !== undefined && checkpoint.durableEnd > 0 && first.start > checkpoint.logStart)
+    problems.push({
+      file: 'commitlog',
+      offset: checkpoint.logStart,
+      what: `the log begins at ${first.start}, but retention has deleted it only up to ${checkpoint.logStart}`,
+      advice: 'in controller mode, the next start fetches a single missing file from another replica',
+    });
   // The mark can be at the end of a file, behind its blank record.
   if (checkpoint.durableEnd <= maxOffset || checkpoint.durableEnd === (last?.start ?? 0) + (last?.bytes ?? 0)) return;
   problems.push({

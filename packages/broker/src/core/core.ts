@@ -17,12 +17,14 @@ import { standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import { internalAddressFallback } from '@batonmq/protocol/internals';
 import { RemotingClient, RequestRouter } from '@batonmq/remoting';
 import { newRequestBudget } from '@batonmq/remoting/internals';
+import { BrokerError } from '../errors';
 import { StateRuntime } from '../state/state-runtime';
 import { ClientRegistry } from './clients/client-registry';
 import { notifyGroup } from './clients/notify-group';
 import { SubscriptionGroups } from './groups/subscription-groups';
 import { QueueLocks } from './locks/queue-locks';
 import { JsonFile } from './metadata/json-file';
+import { LOST_TABLES_HINT, hasLostTables } from './metadata/lost-tables';
 import { Metadata } from './metadata/metadata';
 import { MetadataApplier } from './metadata/metadata-applier';
 import { MetadataLog } from './metadata/metadata-log';
@@ -257,7 +259,14 @@ export class BrokerCore implements Lifecycle {
   async start(): Promise<void> {
     this.replication?.checkIdentity();
     await this.store.takeLock();
-    const sealed = [this.tables.directory, storePaths(this.config).compaction];
+    const paths = storePaths(this.config);
+    // A classic slave can receive records before it has any table.
+    const mayLead = this.config.enableControllerMode || this.config.brokerRole !== 'SLAVE';
+    if (mayLead && this.store.wasOurs && hasLostTables(this.host.files, paths))
+      throw new BrokerError('METADATA_UNREADABLE', `${paths.config} has no topics.json, but the store has had topics`, {
+        hint: LOST_TABLES_HINT,
+      });
+    const sealed = [this.tables.directory, paths.compaction];
     if (!this.store.wasOurs) for (const directory of sealed) unseal(this.host, directory);
     this.tables.open();
     // Topics come first: store recovery needs their queue types.

@@ -3,6 +3,7 @@ import { wasLastUsedByUs, type StoreProblem } from '@batonmq/broker-store/intern
 import { storePaths } from '@batonmq/config';
 import type { StoreConfig } from '@batonmq/config/internals';
 import type { Host } from '@batonmq/host';
+import { LOST_TABLES_HINT, hasLostTables } from './metadata/lost-tables';
 import { changedFiles } from './metadata/sealed-file';
 
 /**
@@ -21,6 +22,11 @@ export async function verifyStore(
   const lock = host.files.stat(paths.lock) === undefined ? undefined : await host.files.lock(paths.lock);
   try {
     const { problems } = inspectStore(host, paths.root, { logDirectories: paths.commitLogs, wasOurs, onProgress });
+    if (wasOurs && hasLostTables(host.files, paths))
+      return [
+        ...problems,
+        { file: 'config/topics.json', what: 'it and its copy are missing', advice: LOST_TABLES_HINT },
+      ];
     const changed = (wasOurs ? changedFiles(host, paths.config) : []).map((name) => ({
       file: `config/${name}`,
       what: 'it is not as the broker wrote it',

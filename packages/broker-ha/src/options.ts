@@ -42,6 +42,8 @@ export interface HaOptions {
   readonly haServerAddr: string;
   readonly storePathEpochFile: string;
   readonly storePathBrokerIdentity: string;
+  /** BatonMQ extension: the settings that give the log its meaning, as text. A slave follows no master with another. */
+  readonly sharedSettings?: string;
   /** BatonMQ extension: allows truncating below the confirm offset. Default false. */
   readonly haTruncateBelowConfirm?: boolean;
   /**

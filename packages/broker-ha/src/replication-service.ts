@@ -360,6 +360,7 @@ export class ReplicationService implements ReplicaGroup {
       masterAddress: this.options.brokerAddr,
       sendsHeldLog: true,
       commitLogFileSize: this.log.fileSize,
+      sharedSettings: this.options.sharedSettings,
       commonChecksum: commonOffset === undefined ? undefined : this.log.checksumBefore?.(commonOffset),
       haTls: true,
     });
@@ -429,8 +430,9 @@ export class ReplicationService implements ReplicaGroup {
       masterHaAddress: haAddress,
       sendsHeldLog = false,
       commitLogFileSize,
+      sharedSettings,
     } = Requests.ExchangeBrokerHaInfo.response.header.of(response);
-    return haAddress ? { haAddress, sendsHeldLog, commitLogFileSize } : undefined;
+    return haAddress ? { haAddress, sendsHeldLog, commitLogFileSize, sharedSettings } : undefined;
   }
 
   private makeSession(): ControllerSession {

@@ -16,6 +16,7 @@ export type HaClientOptions = Pick<
   HaOptions,
   | 'allAckInSyncStateSet'
   | 'haTruncateBelowConfirm'
+  | 'sharedSettings'
   | 'asyncLearner'
   | 'syncFromLastFile'
   | 'haSendHeartbeatInterval'
@@ -36,6 +37,7 @@ export interface HaInfo {
   readonly sendsHeldLog: boolean;
   /** Undefined for a Java master, which cannot be asked for checksums either. */
   readonly commitLogFileSize: number | undefined;
+  readonly sharedSettings?: string | undefined;
 }
 
 export interface HaClientPorts {
@@ -192,6 +194,7 @@ export class HaClient {
     }
     this.haAddress = address as string;
     requireSameFileSize(haInfo?.commitLogFileSize, this.log.fileSize);
+    requireSameSettings(haInfo?.sharedSettings, this.options.sharedSettings);
     const security = await this.ports.securityFor(this.haAddress, master.address);
     scope.throwIfEnded();
     await this.truncateTail();
@@ -300,7 +303,7 @@ export class HaClient {
       if (ownConfirmed !== undefined && ownConfirmed === (await this.ports.fetchChecksum(address, confirmed)))
         return confirmed;
       throw new HaError('HA_FOREIGN_HISTORY', `the epochs are equal up to ${point}, but the records there differ`, {
-        hint: 'this store is from another installation, and is left as it is; to let it join, empty the store directory',
+        hint: 'one of the two stores is damaged or from another installation; if the master is right, move this one away',
       });
     });
   }
@@ -316,6 +319,13 @@ export class HaClient {
     const fields = { master: this.master?.id, address: this.master?.address, ha: this.haAddress, error: textOf(error) };
     this.host.log.warn(fields, 'failed to replicate from the master; retrying');
   }
+}
+
+function requireSameSettings(masters: string | undefined, own: string | undefined): void {
+  if (masters === undefined || masters === own) return;
+  throw new HaError('HA_SETTINGS_DIFFER', `the settings are ${own}, but ${masters} on the master`, {
+    hint: "use the master's values; to change them, stop all replicas of the group",
+  });
 }
 
 function requireSameFileSize(masters: number | undefined, own: number): void {

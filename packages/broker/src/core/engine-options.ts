@@ -33,6 +33,8 @@ export function haOptions(config: BrokerConfig): HaOptions {
     get maxHaTransferByteInSecond() {
       return config.maxHaTransferByteInSecond;
     },
+    // Timer progress names slots, so a replica with other slots would take pending messages for delivered.
+    sharedSettings: `timerPrecisionMs=${config.timerPrecisionMs}, timerRollWindowSlot=${config.timerRollWindowSlot}`,
     haBindAddress: addresses.haBindAddress,
     haListenPort: addresses.haPort,
     brokerAddr: addresses.address,

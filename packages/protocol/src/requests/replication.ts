@@ -22,6 +22,8 @@ const exchangeHaInfoFields = {
   haTls: optional(flag(false)),
   /** BatonMQ extension, in a master's response: its `mappedFileSizeCommitLog`, which a slave must have too. */
   commitLogFileSize: optional(int64()),
+  /** BatonMQ extension, in a master's response: the other settings that a slave must have too, as text. */
+  sharedSettings: optional(text()),
   /** BatonMQ extension, slave to master: the offset up to which their epochs say that their logs are equal. */
   commonOffset: optional(int64()),
   /** BatonMQ extension, in the response: CRC-32 of the last record before `commonOffset`, if the master has it intact. */

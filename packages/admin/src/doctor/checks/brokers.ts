@@ -74,6 +74,8 @@ const SHARED: Readonly<Record<string, string>> = {
   tieredStorageLevel: 'after a failover, consumers skip the messages that only the object store has',
   objectStoreBucket: 'after a failover, the messages in the object store cannot be read',
   tieredStoreFileReservedTime: 'retention in the object store changes after a failover',
+  timerPrecisionMs: 'timer messages are not delivered after a failover',
+  timerRollWindowSlot: 'timer messages are not delivered after a failover',
   timerWheelEnable: 'timer messages are not delivered after a failover',
 };
 

@@ -1,6 +1,8 @@
 import { Broker } from '@batonmq/broker';
 import { verifyStore } from '@batonmq/broker/internals';
-import type { Files } from '@batonmq/host';
+import type { BrokerConfig } from '@batonmq/config';
+import type { Files, Host } from '@batonmq/host';
+import { decodeMessages } from '@batonmq/message';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
 import { allowErrorLogs } from '../error-logs';
 import { settle } from '../raw-client';
@@ -11,7 +13,7 @@ const RECOMMENDED = { ...DEFAULTS, allAckInSyncStateSet: 'true', minInSyncReplic
 const FIRST_SEGMENT = `/store/commitlog/${'0'.repeat(20)}`;
 
 /** Three replicas with 30 messages in two epochs, stopped cleanly. The last to stop is the only electable one. */
-async function stopped(keys: Record<string, string>) {
+async function stopped(keys: Record<string, string>, sendMore?: (group: Group) => Promise<unknown>) {
   const group = await Group.start(keys, { brokers: 3 });
   const { cluster } = group;
   await group.createTopic('Orders');
@@ -21,6 +23,7 @@ async function stopped(keys: Record<string, string>) {
   first.start();
   await group.inSync(3);
   await group.send('Orders', 20);
+  await sendMore?.(group);
   await cluster.world.run(1500);
   const { master } = group;
   const { config } = master.service!.core;
@@ -36,6 +39,11 @@ async function stopped(keys: Record<string, string>) {
 function onDisk(node: BrokerNode, change: (files: Files) => void): void {
   change(node.machine.boot().files);
   node.kill();
+}
+
+function verify({ cluster }: Group, host: Host, config: BrokerConfig): ReturnType<typeof verifyStore> {
+  const problems = verifyStore(host, config, () => {});
+  return settle(cluster, problems);
 }
 
 function flip(files: Files, path: string, at: number): void {
@@ -89,6 +97,24 @@ describe('a start is rejected, and the store stays usable,', () => {
     await group.inSync(1);
     expect(group.count('Orders')).toBe(30);
   });
+});
+
+it.each([
+  ['all of config', /./],
+  ['topics.json and its copies', /^topics/],
+])('a last master that has lost %s does not start, and so deletes no topic elsewhere', async (_name, lost) => {
+  const { group, cluster, master, config } = await stopped(DEFAULTS);
+  const host = master.machine.boot();
+  const names = host.files.list('/store/config').filter((name) => lost.test(name) && name !== 'state');
+  for (const name of names) host.files.rename(`/store/config/${name}`, `/store/${name}`);
+  expect(await verify(group, host, config)).toMatchObject([{ file: 'config/topics.json' }]);
+  const broker = new Broker(host, config, []);
+  await expect(settle(cluster, broker.start())).rejects.toMatchObject({ code: 'METADATA_UNREADABLE' });
+  for (const name of names) host.files.rename(`/store/${name}`, `/store/config/${name}`);
+  master.kill();
+  master.start();
+  await group.inSync(1);
+  expect(master.service!.core.topics.get('Orders')).toBeDefined();
 });
 
 const startAll = async ({ cluster }: Group): Promise<void> => {
@@ -147,6 +173,97 @@ describe('damage on a running master', () => {
   });
 });
 
+it('a range is given up although a repair attempt sees the fillers first', async () => {
+  const { group, cluster, early } = await damagedWhileRunning(true);
+  const { damage } = group.store;
+  expect(damage.isAt(early)).toBe(true);
+  const range = damage.ranges[0]!;
+  await settle(cluster, Promise.all([damage.giveUp(range), damage.repair(range, async () => undefined)]));
+  expect(damage.ranges).toEqual([]);
+});
+
+describe('a batch queue whose last record is damaged', () => {
+  async function damagedBatch(onAll: boolean) {
+    let last = 0;
+    const { group, cluster, master } = await stopped(DEFAULTS, async (running) => {
+      await running.createTopic('Batches', '+queue.type=BatchCQ');
+      await running.send('Batches', 3, { INNER_NUM: '2' }, { sysFlag: 0x80 });
+      last = running.store.logOffsetOf('Batches', 0, 5);
+      await running.send('Orders');
+    });
+    allowErrorLogs(/corrupt range in the commit log/);
+    for (const node of onAll ? cluster.brokers : [master])
+      onDisk(node, (files) => flip(files, FIRST_SEGMENT, last + 88));
+    await startAll(group);
+    return { group, cluster, master, last };
+  }
+
+  it('has it again after the repair', async () => {
+    const { group, cluster } = await damagedBatch(false);
+    await cluster.until('the repair', 10_000, () => group.store.damage.ranges.length === 0);
+    expect([group.count('Batches'), group.store.maxOffsetInQueue('Batches', 0)]).toEqual([3, 6]);
+  });
+
+  it('does not use its offsets again after it was given up', async () => {
+    const { group, cluster, master, last } = await damagedBatch(true);
+    expect(await group.invoke(RequestCode.GIVE_UP_DAMAGE, { offset: String(last) })).toMatchObject({ code: 0 });
+    await settle(cluster, master.stop());
+    master.start();
+    await cluster.world.run(3000);
+    expect(master.service!.store.maxOffsetInQueue('Batches', 0)).toBe(6);
+  });
+});
+
+it('units that were written to the wrong place of their queue do not replace its messages', async () => {
+  const { group, master } = await stopped({ ...DEFAULTS, mappedFileSizeConsumeQueue: '100' });
+  allowErrorLogs(/corrupt queue units/);
+  const pathOf = (start: number): string => `/store/consumequeue/Orders/0/${String(start).padStart(20, '0')}`;
+  onDisk(master, (files) => files.replace(pathOf(0), files.readAll(pathOf(100))!));
+  await startAll(group);
+  expect(decodeMessages((await pull(group, 2)).body!)).toMatchObject([{ queueOffset: 2 }]);
+});
+
+it.each([0, 29])('a queue that is rebuilt while its record %d is damaged has it after the repair', async (offset) => {
+  let at = 0;
+  const { group, cluster, master } = await stopped(DEFAULTS, async (running) => {
+    await running.fill();
+    at = running.store.logOffsetOf('Orders', 0, offset);
+  });
+  allowErrorLogs(/corrupt/);
+  onDisk(master, (files) => {
+    flip(files, FIRST_SEGMENT, at + 88);
+    files.removeTree('/store/consumequeue/Orders');
+  });
+  await startAll(group);
+  await group.send('Orders');
+  await cluster.until('all messages', 10_000, () => group.count('Orders') === 31);
+  expect(group.store.maxOffsetInQueue('Orders', 0)).toBe(31);
+});
+
+it.each(['checkpoint', 'lock'])('a queue that is deleted together with the %s is rebuilt', async (name) => {
+  const { group, master } = await stopped(DEFAULTS, async (running) => {
+    await running.fill();
+    await running.send('Orders');
+  });
+  onDisk(master, (files) => {
+    files.removeTree('/store/consumequeue/Orders');
+    files.remove(`/store/${name}`);
+  });
+  await startAll(group);
+  expect(group.count('Orders')).toBe(31);
+});
+
+it.each([
+  [FIRST_SEGMENT, 'commitlog'],
+  ['/store/consumequeue/Orders', 'consumequeue/Orders/0'],
+])('verifyStore finds that %s is missing', async (path, file) => {
+  const { group, master, config } = await stopped(DEFAULTS, (running) => running.fill());
+  const host = master.machine.boot();
+  expect(await verify(group, host, config)).toEqual([]);
+  host.files.removeTree(path);
+  expect(await verify(group, host, config)).toMatchObject([{ file }]);
+});
+
 it('a slave with damage that it cannot repair loses the election to an intact one', async () => {
   const { group, cluster } = await damagedWhileRunning(false);
   const slaves = cluster.brokers.filter((node) => node !== group.master);
@@ -163,12 +280,7 @@ it('a changed topics.json on the last master is found by verifyStore, and undone
   const host = master.machine.boot();
   const path = '/store/config/topics.json';
   host.files.replace(path, String(host.files.readAll(path)).replaceAll('"Orders"', '"Offers"'));
-  expect(
-    await settle(
-      cluster,
-      verifyStore(host, config, () => {}),
-    ),
-  ).toMatchObject([{ file: 'config/topics.json' }]);
+  expect(await verify(group, host, config)).toMatchObject([{ file: 'config/topics.json' }]);
   master.kill();
   await startAll(group);
   await group.inSync(3);
@@ -208,6 +320,7 @@ describe('a replica stays out of the SyncStateSet, untruncated,', () => {
   it.each([
     ['with the log of another installation', {}, /records there differ/],
     ['with another size of commit log files', { mappedFileSizeCommitLog: 1 << 20 }, /mappedFileSizeCommitLog is/],
+    ['with other timer slots', { timerPrecisionMs: 100 }, /timerPrecisionMs=100,.* on the master/],
   ])('%s', async (_name, change, reason) => {
     const [group, other] = [await Group.start(DEFAULTS), await Group.start(DEFAULTS, { seed: 2 })];
     const { cluster, slave } = group;

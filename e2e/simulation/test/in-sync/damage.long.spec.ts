@@ -264,6 +264,14 @@ it.each([
   expect(await verify(group, host, config)).toMatchObject([{ file }]);
 });
 
+it('verifyStore does not advise removing the intact queues of a damaged log', async () => {
+  const { group, master, config, early } = await stopped(DEFAULTS);
+  const host = master.machine.boot();
+  flip(host.files, FIRST_SEGMENT, early + 88);
+  const problems = await verify(group, host, config);
+  expect(new Set(problems.map(({ file }) => file.split('/')[0]))).toEqual(new Set(['commitlog']));
+});
+
 it('a slave with damage that it cannot repair loses the election to an intact one', async () => {
   const { group, cluster } = await damagedWhileRunning(false);
   const slaves = cluster.brokers.filter((node) => node !== group.master);

@@ -43,12 +43,16 @@ export function inspectStore(host: InspectHost, directory: string, options: Insp
   const segments = inspectSegments(host, directory, { ...options, logDirectories }, problems);
   const minOffset = segments[0]?.start ?? -1;
   const maxOffset = (segments.findLast((each) => each.records > 0) ?? segments.at(-1))?.endOffset ?? 0;
-  if (options.wasOurs === true) checkLogEnds(host, directory, segments, maxOffset, problems);
+  const marks = new Checkpoint(host, `${directory}/checkpoint`);
+  if (options.wasOurs === true) marks.load();
+  checkLogEnds(marks, segments, maxOffset, problems);
+  // Recovery keeps the log up to the mark, so what points behind a damaged record is not wrong.
+  const keptEnd = Math.max(maxOffset, marks.durableEnd);
   if (foreign !== undefined) problems.push(foreign);
-  const queues = foreign === undefined ? inspectQueues(files, directory, minOffset, maxOffset, problems) : [];
+  const queues = foreign === undefined ? inspectQueues(files, directory, minOffset, keptEnd, problems) : [];
   if (options.wasOurs === true && foreign === undefined) checkQueueEnds(host, directory, queues, minOffset, problems);
-  const epochs = inspectEpochs(host, directory, maxOffset, problems);
-  const indexFiles = inspectIndex(files, directory, maxOffset, problems);
+  const epochs = inspectEpochs(host, directory, keptEnd, problems);
+  const indexFiles = inspectIndex(files, directory, keptEnd, problems);
   return {
     directory,
     cleanStop: files.stat(`${directory}/abort`) === undefined,
@@ -100,14 +104,11 @@ function checkQueueEnds(
 }
 
 function checkLogEnds(
-  host: InspectHost,
-  root: string,
+  checkpoint: Checkpoint,
   segments: readonly SegmentReport[],
   maxOffset: number,
   problems: StoreProblem[],
 ): void {
-  const checkpoint = new Checkpoint(host, `${root}/checkpoint`);
-  checkpoint.load();
   const [first, last] = [segments[0], segments.at(-1)];
   if (first !== undefined && checkpoint.durableEnd > 0 && first.start > checkpoint.logStart)
     problems.push({

@@ -153,6 +153,15 @@ describe('known-losses: busy-is-not-dead: the controller stalls for longer than 
     host.pass(1001);
     expect([lost, liveness.isAlive(key)]).toEqual([[1], false]);
   });
+  test('a second stall gets a grace period too, but an endless series does not', () => {
+    const { host, lost } = setUp();
+    const lostAfterStall = (): number => {
+      host.stall(30_000);
+      host.pass(0);
+      return lost.length;
+    };
+    expect(Array.from({ length: 4 }, lostAfterStall)).toEqual([0, 0, 0, 1]);
+  });
   test('a broker that really was silent is lost a second later', () => {
     const { host, lost } = setUp();
     host.stall(30_000);

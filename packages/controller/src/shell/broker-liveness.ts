@@ -10,6 +10,8 @@ import { staleReplicas, markStale, type StaleReplica } from '../core/stale-repli
 /** A timer delayed by more than this indicates a process stall; heartbeats may be unread. */
 const STALL_MS = 200;
 const LONGEST_GRACE_MS = 1000;
+/** A process can stall again before it has read them. One that is always late must still expire brokers. */
+const MAX_GRACES = 3;
 const MAX_LAST_HEARTBEATS = 20_000;
 
 export interface LivenessListener {
@@ -39,6 +41,7 @@ export class BrokerLiveness {
   private checkDueMs = Number.POSITIVE_INFINITY;
   /** After a stall, liveness is evaluated as of this time until pending heartbeats are read. */
   private frozenMs: number | undefined;
+  private graces = 0;
   /** Brokers reconnect to a controller that does not respond, so these closes count only after the stall. */
   private readonly closedDuringStall = new Set<number>();
   private stopped = false;
@@ -248,14 +251,15 @@ export class BrokerLiveness {
 
   private check(): void {
     const lateMs = this.now() - this.checkDueMs;
-    if (lateMs > STALL_MS && this.frozenMs === undefined) {
-      this.frozenMs = this.checkDueMs;
+    if (lateMs > STALL_MS && this.graces++ < MAX_GRACES) {
+      this.frozenMs ??= this.checkDueMs;
       const fields = { lateMs: Math.round(lateMs) };
       this.host.log.warn(fields, 'event loop stalled; reading pending heartbeats before expiring brokers');
       this.armCheck(Math.min(lateMs, LONGEST_GRACE_MS));
       return;
     }
     this.frozenMs = undefined;
+    this.graces = 0;
     const closed = [...this.closedDuringStall].flatMap((id) => this.table.connectionClosed(id, this.now()));
     this.closedDuringStall.clear();
     const expired = this.table.expire(this.now());

@@ -71,6 +71,12 @@ describe('MasterCaller', () => {
     expect(second?.header).toEqual({ ...first?.header, [RESEND_FLAG]: 'true' });
   });
 
+  it('keeps the id of a relayed send', async () => {
+    const request = { code: RequestCode.SEND_MESSAGE_V2, header: { [SEND_ID]: 'of-the-client' } };
+    const { sent } = await call(request.code, 'REQUEST_TIMEOUT', { request: () => request });
+    expect(sent.map(({ header }) => header?.[SEND_ID])).toEqual(['of-the-client', 'of-the-client']);
+  });
+
   it('names the previous rejection if the last attempt times out', async () => {
     const busy = { code: ResponseCode.SYSTEM_BUSY, remark: 'too few replicas' } as RemotingCommand;
     const invoke = async (address: string): Promise<RemotingCommand> =>

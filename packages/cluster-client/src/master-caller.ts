@@ -173,7 +173,8 @@ export class MasterCaller {
         if (header[SIGNATURE] === undefined) {
           // Not a spread: V8 is slow to add properties to the result of one.
           const fields: ExtFields = Object.assign({}, header, remainingPollTime(type, header, nowMs - begunMs));
-          sendId ??= this.sendIds.nextFor(code);
+          // A relayed send keeps its id, so that the client's own retries are recognized too.
+          sendId ??= header[SEND_ID]?.toString() ?? this.sendIds.nextFor(code);
           if (sendId !== undefined) fields[SEND_ID] = sendId;
           // Even a rejecting broker may have forwarded the request with an unknown outcome.
           if (attempts > 0) fields[RESEND_FLAG] = 'true';

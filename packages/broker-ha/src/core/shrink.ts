@@ -25,7 +25,9 @@ export function memberVerdict(member: Replica, rule: ShrinkRule): MemberVerdict 
   if (member.connection < 0) return member.sent >= 0 || quietMs > FIRST_CONNECT_MS ? 'disconnected' : 'stay';
   if (member.learner) return 'learner';
   if (quietMs > rule.maxNotCaughtUpMs) return 'behind';
-  const stalledMs = rule.stalledMs * member.stallFactor.valueAt(rule.nowMs);
+  // Without its round trip, one retransmission would evict a distant member. A longer delay was a stall.
+  const roundTripMs = member.lastDelay.ms < rule.stalledMs ? member.lastDelay.ms : 0;
+  const stalledMs = roundTripMs + rule.stalledMs * member.stallFactor.valueAt(rule.nowMs);
   if (member.ack < rule.written && rule.nowMs - member.lastProgressMs > stalledMs) return 'stalled';
   return member.lateness.isLate ? 'late' : 'stay';
 }

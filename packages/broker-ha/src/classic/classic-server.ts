@@ -49,7 +49,6 @@ export class ClassicServer implements Lifecycle {
       written: () => this.writtenEnd,
       reported: () => this.changed(),
       closed: (slave, reason) => this.closed(slave, reason),
-      schedulePump: (slave) => host.timers.endOfTick(() => slave.pump()),
     };
   }
 

@@ -1,7 +1,8 @@
 import type { Connection, Host } from '@batonmq/host';
 import { HaError } from '../errors';
 import type { ReplicaLog } from '../replica-log';
-import { CatchUpLimit, type FlowControlOptions } from '../replication/catch-up-limit';
+import type { FlowControlOptions } from '../replication/catch-up-limit';
+import { LogPump } from '../replication/log-pump';
 import { Rate } from '../replication/rate';
 import { ClassicReportReader, encodeClassicHeader, MAX_CLASSIC_BODY } from './packets';
 
@@ -17,14 +18,8 @@ export interface ClassicContext {
   written(): number;
   reported(slave: ClassicSlave): void;
   closed(slave: ClassicSlave, reason: Error | undefined): void;
-  /** Resumes sending at the end of this tick. */
-  schedulePump(slave: ClassicSlave): void;
 }
 
-/** Sending pauses while this many bytes are buffered on the socket. */
-const HIGH_WATER_BYTES = 2 * 1024 * 1024;
-/** Per-slave limit, so that a slave that is catching up does not delay the others. */
-const MAX_BYTES_PER_TICK = 4 * 1024 * 1024;
 /** First field of a handshake in controller mode, read as the upper half of an offset. */
 const OTHER_PROTOCOL = 1;
 
@@ -37,7 +32,7 @@ export class ClassicSlave {
   lastReadMs: number;
   lastWriteMs: number;
   readonly rate: Rate;
-  private readonly limit: CatchUpLimit;
+  private readonly logPump: LogPump;
   private readonly reports = new ClassicReportReader();
 
   constructor(
@@ -45,12 +40,11 @@ export class ClassicSlave {
     private readonly context: ClassicContext,
   ) {
     this.rate = new Rate(context.host.clock);
-    this.limit = new CatchUpLimit(
-      context.host,
-      context.flowControl,
-      () => context.isNeeded(this),
-      () => this.pump(),
-    );
+    this.logPump = new LogPump(context, connection, {
+      next: () => this.next,
+      isNeeded: () => context.isNeeded(this),
+      sendChunk: (end) => this.sendChunk(end),
+    });
     this.lastReadMs = this.lastWriteMs = context.host.clock.monotonicMs();
   }
 
@@ -63,7 +57,7 @@ export class ClassicSlave {
       },
       drain: () => this.pump(),
       close: (reason) => {
-        this.limit.stop();
+        this.logPump.stop();
         this.context.closed(this, reason);
       },
     });
@@ -79,15 +73,7 @@ export class ClassicSlave {
 
   /** Sends pending log data, subject to backpressure and flow control. */
   pump(): void {
-    if (this.ack < 0 || this.connection.closed) return;
-    const end = this.limit.sendableEnd(this.next, this.context.written());
-    let budget = MAX_BYTES_PER_TICK;
-    while (this.next < end && this.connection.bufferedBytes < HIGH_WATER_BYTES) {
-      if (budget <= 0) return this.context.schedulePump(this);
-      const bytes = this.sendChunk(end);
-      if (bytes === 0) return;
-      budget -= bytes;
-    }
+    if (this.ack >= 0) this.logPump.run();
   }
 
   heartbeat(): void {

@@ -11,7 +11,8 @@ import {
   type Handshake,
 } from '../wire/ha-codec';
 import { SlaveMessageReader } from '../wire/slave-message-reader';
-import { CatchUpLimit, type FlowControlOptions } from './catch-up-limit';
+import type { FlowControlOptions } from './catch-up-limit';
+import { LogPump } from './log-pump';
 import { Rate } from './rate';
 
 /** What a link needs from the mastership it serves. */
@@ -37,13 +38,6 @@ export interface LinkContext {
   closed(link: SlaveLink, reason: Error | undefined): void;
 }
 
-/** Sending pauses while this many bytes are buffered on the socket. */
-const HIGH_WATER_BYTES = 2 * 1024 * 1024;
-/** Per-slave limit, so that a slave that is catching up does not delay the others. */
-const MAX_BYTES_PER_TICK = 4 * 1024 * 1024;
-/** What a slave that sends do not depend on gets at a time, besides new writes. Every request waits while it is read and verified. */
-const BACKLOG_STEP_BYTES = 128 * 1024;
-
 /** Master side of one slave connection. A packet never spans two epochs or two files. */
 export class SlaveLink {
   slaveId = -1;
@@ -63,15 +57,12 @@ export class SlaveLink {
   lastReadMs: number;
   lastWriteMs: number;
   readonly rate: Rate;
-  private readonly limit: CatchUpLimit;
+  private readonly logPump: LogPump;
   private handshake: Handshake | undefined;
   /** Last report before it was admitted. */
   private early = -1;
   private sentConfirm = -1;
   private sentEpoch = -1;
-  private writtenAtLastPump = 0;
-  /** The budget of this tick is used up. */
-  private isYielding = false;
   private readonly reader = new SlaveMessageReader({
     handshake: (handshake) => this.onHandshake(handshake),
     report: (offset) => this.onReport(offset),
@@ -85,12 +76,11 @@ export class SlaveLink {
     private readonly context: LinkContext,
   ) {
     this.rate = new Rate(context.host.clock);
-    this.limit = new CatchUpLimit(
-      context.host,
-      context.flowControl,
-      () => context.isNeeded(this),
-      () => this.pump(),
-    );
+    this.logPump = new LogPump(context, connection, {
+      next: () => this.next,
+      isNeeded: () => context.isNeeded(this),
+      sendChunk: (end) => this.sendChunk(end),
+    });
     this.lastReadMs = this.lastWriteMs = context.host.clock.monotonicMs();
   }
 
@@ -102,7 +92,7 @@ export class SlaveLink {
       },
       drain: () => this.pump(),
       close: (reason) => {
-        this.limit.stop();
+        this.logPump.stop();
         this.context.closed(this, reason);
       },
     });
@@ -131,32 +121,9 @@ export class SlaveLink {
 
   /** Sends pending log data, subject to backpressure and flow control. */
   pump(): void {
-    if (this.isYielding || !this.transferring || this.connection.closed) return;
+    if (!this.transferring || this.connection.closed) return;
     if (this.next < 0 && !this.chooseStart()) return;
-    const end = this.limit.sendableEnd(this.next, this.context.written());
-    let budget = this.takeBudget();
-    while (this.next < end && this.connection.bufferedBytes < HIGH_WATER_BYTES) {
-      if (budget <= 0) return this.pumpLater();
-      const bytes = this.sendChunk(Math.min(end, this.next + budget));
-      if (bytes === 0) return;
-      budget -= bytes;
-    }
-  }
-
-  private pumpLater(): void {
-    this.isYielding = true;
-    this.context.host.timers.endOfTick(() => {
-      this.isYielding = false;
-      this.pump();
-    });
-  }
-
-  private takeBudget(): number {
-    const newBytes = Math.max(0, this.context.written() - this.writtenAtLastPump);
-    this.writtenAtLastPump += newBytes;
-    return this.context.isNeeded(this)
-      ? MAX_BYTES_PER_TICK
-      : Math.min(MAX_BYTES_PER_TICK, newBytes + BACKLOG_STEP_BYTES);
+    this.logPump.run();
   }
 
   /** Sends an empty packet with the epoch and confirm offset. */

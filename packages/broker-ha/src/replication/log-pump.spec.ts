@@ -1,0 +1,32 @@
+import { World } from '@batonmq/simulator';
+import { LogPump } from './log-pump';
+
+const KIB = 1024;
+
+it.each([
+  ['that sends depend on gets 4 MiB per tick', true, [4096, 4096]],
+  ['that catches up gets the new writes and 128 KiB per tick', false, [128, 1128]],
+])('a slave %s, however often the pump is started', (_, isNeeded, expected) => {
+  const { clock, timers } = new World({ seed: 1 }).machine('master').boot();
+  const due: (() => void)[] = [];
+  const host = { clock, timers: { ...timers, endOfTick: (task: () => void) => void due.push(task) } };
+  const flowControl = { haFlowControlEnable: false, maxHaTransferByteInSecond: 1 };
+  let [next, written] = [0, 1 << 30];
+  const sendChunk = (end: number): number => {
+    const bytes = end - next;
+    next = end;
+    return bytes;
+  };
+  const target = { next: () => next, isNeeded: () => isNeeded, sendChunk };
+  const pump = new LogPump({ host, flowControl, written: () => written }, { closed: false, bufferedBytes: 0 }, target);
+  pump.run();
+  const sentInTick = (writtenKib: number): number => {
+    const before = next;
+    written += writtenKib * KIB;
+    pump.run();
+    for (const task of due.splice(0)) task();
+    pump.run();
+    return (next - before) / KIB;
+  };
+  expect([0, 1000].map(sentInTick)).toEqual(expected);
+});

@@ -13,7 +13,10 @@ const eventName = v.picklist(['error', 'connect', 'disconnect', 'rebalance', 'de
 export abstract class Client<Event extends keyof ClientEvents = 'error' | 'connect' | 'disconnect'> {
   protected readonly session: Session;
   protected readonly stopTimeoutMs: number;
-  /** Calls that have not settled. They keep the process alive. */
+  /**
+   * Calls that have not settled. They keep the process alive.
+   * @internal
+   */
   protected readonly pending = new InFlight<Promise<unknown>>();
   private releaseProcess: Cancel | undefined;
   private stopping: Promise<void> | undefined;

@@ -31,6 +31,23 @@ describe('ClientRegistry', () => {
     changes = [];
   });
 
+  it('expires the producer group of a proxy without closing the connection that its users share', () => {
+    const registry = make();
+    const proxy = peer(1);
+    const data = { clientID: 'proxy', producerDataSet: [{ groupName: 'Dropped' }], consumerDataSet: [] };
+    registry.heartbeat(
+      readHeartbeat(Buffer.from(JSON.stringify(data))),
+      { ...sentBy(proxy), isProxy: true },
+      () => true,
+    );
+    registry.expire();
+    expect(registry.producerGroup('Dropped')).toBeDefined();
+    now = 120_001;
+    registry.expire();
+    expect(proxy.close).not.toHaveBeenCalled();
+    expect(registry.producerGroup('Dropped')).toBeUndefined();
+  });
+
   it('notifies only when members or topics change', () => {
     const registry = make();
     const [one, two] = [peer(1), peer(2)];

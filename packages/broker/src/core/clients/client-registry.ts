@@ -116,6 +116,10 @@ export class ClientRegistry {
   /** Closes the connections whose heartbeats have timed out. */
   expire(): void {
     const limit = this.clock.monotonicMs() - this.settings.channelExpiredTimeout;
+    // A proxy stops reporting a topic when its last producer leaves, but other users still need the connection.
+    for (const [group, members] of this.producers)
+      for (const { peer, isProxy, lastSeenMs } of members.values())
+        if (isProxy === true && lastSeenMs < limit) this.removeProducer(group, peer.id);
     const groups = [...this.producers.values(), ...[...this.consumers.values()].map((state) => state.connections)];
     for (const members of groups) {
       for (const member of [...members.values()]) if (member.lastSeenMs < limit) member.peer.close();

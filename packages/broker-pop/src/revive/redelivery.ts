@@ -72,8 +72,11 @@ export class Redelivery {
       const outcome = this.copy(expired, offset);
       return typeof outcome === 'string' ? this.postpone(expired.point, offset, reviveQueueId, outcome) : outcome;
     } catch (error) {
-      if (error instanceof NotLoaded && this.waitsFor(error, expired.point)) return undefined;
-      return this.postpone(expired.point, offset, reviveQueueId, textOf(error));
+      if (!(error instanceof NotLoaded)) return this.postpone(expired.point, offset, reviveQueueId, textOf(error));
+      if (this.waitsFor(error, expired.point)) return undefined;
+      // Never the last attempt: another group's backlog can be the cause.
+      const rePutTimes = Math.min(expired.point.rePutTimes, BACKOFF_SECONDS.length - 1);
+      return this.postpone({ ...expired.point, rePutTimes }, offset, reviveQueueId, textOf(error));
     }
   }
 

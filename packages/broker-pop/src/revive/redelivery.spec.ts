@@ -1,0 +1,26 @@
+import { NotLoaded } from '@batonmq/broker/internals';
+import { Redelivery } from './redelivery';
+
+it.each([
+  ['keeps a late message that is only waiting for its download', new NotLoaded(Promise.resolve()), 1],
+  ['drops a message that cannot be read', new Error('damaged'), 0],
+])('after the last attempt, skipWhenCKRePutReachMaxTimes %s', (_, error, checkpoints) => {
+  const putPoint = jest.fn(() => 1);
+  const table = { get: () => ({}), deletedAt() {} };
+  const getMessages = (): never => {
+    throw error;
+  };
+  const deps = {
+    host: { clock: { wallMs: () => 60_000, monotonicMs: () => 0 }, log: { warn() {} } },
+    topics: table,
+    groups: table,
+    offsets: { lastReset() {} },
+    readers: [{ getMessages }],
+    points: { putPoint },
+    onLoaded() {},
+  };
+  const settings = { skipWhenCKRePutReachMaxTimes: true, useSeparateRetryQueue: false };
+  const point = { topic: 'Orders', group: 'readers', queueId: 0, popTime: 0, invisibleTime: 1000, rePutTimes: 17 };
+  new Redelivery(deps as never, () => settings).revive({ point, writtenAt: 0 } as never, 0, 0);
+  expect(putPoint).toHaveBeenCalledTimes(checkpoints);
+});

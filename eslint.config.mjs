@@ -247,6 +247,22 @@ export default [
     rules: { 'no-restricted-syntax': hostOnlyRules['no-restricted-syntax'].filter((one) => one !== ownRecovery) },
   },
   {
+    // State machines and their leaders.
+    files: [
+      'packages/broker*/src/**/*-leader.ts',
+      'packages/broker/src/capabilities/timer/{*-timers,slot-delivery,timer-output}.ts',
+      'packages/broker/src/capabilities/transaction/{open-transactions,transaction-check}.ts',
+      'packages/broker-pop/src/revive/*.ts',
+    ],
+    ignores: ['**/*.spec.ts'],
+    rules: {
+      'no-restricted-properties': [
+        ...hostOnlyRules['no-restricted-properties'],
+        { property: 'clock', message: "Take the time from the runtime: step's argument or LeaderLog.now()." },
+      ],
+    },
+  },
+  {
     // The AWS SDK has its own sockets and is loaded on demand. Simulations use another ObjectStore.
     files: ['packages/broker-tiered/src/s3/open-s3.ts'],
     rules: { 'no-restricted-syntax': ['error', rawHeaderFields] },

@@ -66,6 +66,13 @@ const violations = [
     code: `import type { BrokerCore } from '@batonmq/broker';\nexport const violation = (core: BrokerCore): unknown => core.store.onTruncate(() => {});\n`,
   },
   {
+    project: 'broker-pop',
+    folder: 'revive/',
+    rule: 'no-restricted-properties',
+    what: 'a leader reads a clock by itself',
+    code: `import type { Host } from '@batonmq/host';\nexport const violation = (host: Host): number => host.clock.wallMs();\n`,
+  },
+  {
     project: 'broker-lite-topics',
     rule: 'no-restricted-syntax',
     what: 'a retention hold outside the runtime',

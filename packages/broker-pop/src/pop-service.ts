@@ -230,9 +230,9 @@ export class PopService {
     const revivers = Array.from({ length }, (_, queueId) => {
       // A queue that has expired and lost its files restarts at 0.
       const from = Math.min(progress?.[queueId] ?? 0, store.queueOffsetAt(topic, queueId, log.inheritedEnd));
-      return new Reviver({ host, store, counts, redelivery }, topic, queueId, from);
+      return new Reviver({ log, store, counts, redelivery }, topic, queueId, from);
     });
-    const future = new FutureCheckpoints({ store, points, redelivery }, topic);
+    const future = new FutureCheckpoints({ log, store, points, redelivery }, topic);
     const options = { intervalMs: () => settings().reviveInterval, revivedCount: () => redelivery.count };
     return new ReviveLeader({ logger: host.log, log, timersPendingFrom, ...options }, revivers, future, progress);
   }

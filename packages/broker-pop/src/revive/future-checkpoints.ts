@@ -1,4 +1,4 @@
-import { readQueue, type Now } from '@batonmq/broker';
+import { readQueue, type LeaderLog, type Now } from '@batonmq/broker';
 import { Countdown, MAX_CLOCK_SKEW_MS, aheadByMs } from '@batonmq/broker/internals';
 import type { MessageStore } from '@batonmq/broker-store';
 import { numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
@@ -13,6 +13,7 @@ const PER_TICK = 256;
 const MAX_OPEN = 200_000;
 
 interface Deps {
+  readonly log: Pick<LeaderLog, 'now'>;
   readonly store: Pick<MessageStore, 'scan' | 'maxOffsetInQueue' | 'offsetByTime' | 'queryByKey'>;
   readonly points: CheckpointWriter;
   readonly redelivery: Redelivery;
@@ -105,7 +106,7 @@ export class FutureCheckpoints {
   private revive(open: Open): boolean {
     const { point, left, reviveQueueId } = open;
     for (const offset of left) {
-      if (this.deps.redelivery.revive(open, offset, reviveQueueId) === undefined) return false;
+      if (this.deps.redelivery.revive(open, offset, reviveQueueId, this.deps.log) === undefined) return false;
       left.delete(offset);
       // Keeps the timer's copy of the checkpoint, and the next master, from reviving the message again.
       this.deps.points.ack({ ...point, offsets: [offset] }, reviveQueueId, reviveTime(point));

@@ -1,3 +1,4 @@
+import type { LeaderLog } from '@batonmq/broker';
 import { NotLoaded, isForeignRetry } from '@batonmq/broker/internals';
 import type { MessageStore } from '@batonmq/broker-store';
 import { textOf, type Host } from '@batonmq/host';
@@ -13,7 +14,7 @@ import { toRetryMessage } from './retry-message';
 import type { RetryTopicDeps, RetryTopics } from './retry-topics';
 
 export interface RedeliveryDeps extends Pick<RetryTopicDeps, 'topics' | 'groups'> {
-  readonly host: Pick<Host, 'clock' | 'log'>;
+  readonly host: Pick<Host, 'log'>;
   readonly store: Pick<MessageStore, 'put'>;
   /** Tried in order: compaction and retention each remove messages that the other keeps. */
   readonly readers: readonly QueueReader[];
@@ -32,6 +33,8 @@ export interface RedeliverySettings {
   /** A retry keeps its queue id, and so its priority. */
   readonly useSeparateRetryQueue: boolean;
 }
+
+type Time = Pick<LeaderLog, 'now'>;
 
 /** A checkpoint whose invisible time is over. */
 export interface ExpiredCheckpoint {
@@ -66,25 +69,26 @@ export class Redelivery {
    * @returns the log end offset of what was written, 0 if nothing was; undefined if the store is rejecting writes,
    *   or the message is being loaded
    */
-  revive(expired: ExpiredCheckpoint, offset: number, reviveQueueId: number): number | undefined {
+  revive(expired: ExpiredCheckpoint, offset: number, reviveQueueId: number, time: Time): number | undefined {
     if (this.isObsolete(expired, offset)) return 0;
     try {
       const outcome = this.copy(expired, offset);
-      return typeof outcome === 'string' ? this.postpone(expired.point, offset, reviveQueueId, outcome) : outcome;
+      return typeof outcome === 'string' ? this.postpone(expired.point, offset, reviveQueueId, outcome, time) : outcome;
     } catch (error) {
-      if (!(error instanceof NotLoaded)) return this.postpone(expired.point, offset, reviveQueueId, textOf(error));
-      if (this.waitsFor(error, expired.point)) return undefined;
+      if (!(error instanceof NotLoaded))
+        return this.postpone(expired.point, offset, reviveQueueId, textOf(error), time);
+      if (this.waitsFor(error, expired.point, time)) return undefined;
       // Never the last attempt: another group's backlog can be the cause.
       const rePutTimes = Math.min(expired.point.rePutTimes, BACKOFF_SECONDS.length - 1);
-      return this.postpone({ ...expired.point, rePutTimes }, offset, reviveQueueId, textOf(error));
+      return this.postpone({ ...expired.point, rePutTimes }, offset, reviveQueueId, textOf(error), time);
     }
   }
 
-  private waitsFor({ loaded }: NotLoaded, point: CheckPoint): boolean {
-    const { host, onLoaded } = this.deps;
-    void loaded.catch(() => (this.loadFailedMs = host.clock.monotonicMs())).then(onLoaded);
-    if (host.clock.wallMs() - reviveTime(point) > MAX_ARCHIVE_DELAY_MS) return false;
-    return host.clock.monotonicMs() - this.loadFailedMs > ARCHIVE_BACKOFF_MS;
+  private waitsFor({ loaded }: NotLoaded, point: CheckPoint, time: Time): boolean {
+    const { onLoaded } = this.deps;
+    void loaded.catch(() => (this.loadFailedMs = time.now().monotonicMs)).then(onLoaded);
+    if (time.now().wallMs - reviveTime(point) > MAX_ARCHIVE_DELAY_MS) return false;
+    return time.now().monotonicMs - this.loadFailedMs > ARCHIVE_BACKOFF_MS;
   }
 
   private isObsolete({ point, writtenAt }: ExpiredCheckpoint, offset: number): boolean {
@@ -142,13 +146,19 @@ export class Redelivery {
     return undefined;
   }
 
-  private postpone(point: CheckPoint, offset: number, reviveQueueId: number, reason: string): number | undefined {
+  private postpone(
+    point: CheckPoint,
+    offset: number,
+    reviveQueueId: number,
+    reason: string,
+    time: Time,
+  ): number | undefined {
     const { host, points } = this.deps;
     const { topic, queueId, group, rePutTimes } = point;
     host.log.warn({ topic, queueId, offset, group, reason }, 'failed to revive popped message');
     if (rePutTimes >= BACKOFF_SECONDS.length && this.settings().skipWhenCKRePutReachMaxTimes) return 0;
     const invisibleTime = (BACKOFF_SECONDS[Math.min(rePutTimes, BACKOFF_SECONDS.length - 1)] as number) * 1000;
-    const times = { popTime: host.clock.wallMs(), invisibleTime, rePutTimes: rePutTimes + 1 };
+    const times = { popTime: time.now().wallMs, invisibleTime, rePutTimes: rePutTimes + 1 };
     const end = points.putPoint({ ...point, ...times, startOffset: offset, offsets: [offset] }, reviveQueueId);
     return typeof end === 'string' ? undefined : end;
   }

@@ -1,7 +1,6 @@
-import { originOf, readQueue } from '@batonmq/broker';
+import { originOf, readQueue, type LeaderLog } from '@batonmq/broker';
 import { MAX_CLOCK_SKEW_MS } from '@batonmq/broker/internals';
 import type { MessageStore } from '@batonmq/broker-store';
-import type { Host } from '@batonmq/host';
 import { numberOf, type StoredMessage } from '@batonmq/message';
 import type { PopCounts } from '../pop-metrics';
 import { decodeReviveRecord } from '../records/revive-message';
@@ -9,7 +8,7 @@ import type { Redelivery } from './redelivery';
 import { ReviveTracker } from './revive-tracker';
 
 export interface ReviverDeps {
-  readonly host: Pick<Host, 'clock' | 'timers' | 'log'>;
+  readonly log: Pick<LeaderLog, 'now'>;
   readonly store: Pick<MessageStore, 'scan' | 'maxOffsetInQueue'>;
   readonly counts: PopCounts;
   readonly redelivery: Redelivery;
@@ -37,7 +36,7 @@ export class Reviver {
 
   /** How overdue the oldest open checkpoint is; 0 if there is none. */
   lagMs(): number {
-    return Math.max(0, this.deps.host.clock.wallMs() - this.dueMs);
+    return Math.max(0, this.deps.log.now().wallMs - this.dueMs);
   }
 
   /** The queue offset below which all checkpoints are processed. */
@@ -63,7 +62,7 @@ export class Reviver {
     const { tracker } = this;
     const read = this.read();
     // The timer delivers a checkpoint just before it expires, so a later time comes from a wrong clock or a bad record.
-    tracker.expireBy(this.deps.host.clock.wallMs() + MAX_CLOCK_SKEW_MS);
+    tracker.expireBy(this.deps.log.now().wallMs + MAX_CLOCK_SKEW_MS);
     if (read === 'all') this.reviveDue(ackedUntilMs);
     return read === 'more';
   }
@@ -109,7 +108,7 @@ export class Reviver {
   private reviveDue(ackedUntilMs?: number): boolean {
     for (let due = this.tracker.due(ackedUntilMs); due !== undefined; due = this.tracker.due(ackedUntilMs)) {
       for (const offset of due.left) {
-        if (this.deps.redelivery.revive(due, offset, this.queueId) === undefined) return false;
+        if (this.deps.redelivery.revive(due, offset, this.queueId, this.deps.log) === undefined) return false;
         due.left.delete(offset);
       }
       this.tracker.close(due);

@@ -4,7 +4,7 @@ import type { AckWaiter } from '../core/ack-waiter';
 import { originOf } from '../core/record-marks';
 import type { LogApplier } from './log-applier';
 import { readQueue } from './log-reader';
-import type { Leader, LeaderLog, PutOutcome, StateMachine } from './state-machine';
+import type { Leader, LeaderLog, Now, PutOutcome, StateMachine } from './state-machine';
 import { systemRecord } from './system-record';
 
 const OUTPUTS_PER_STEP = 256;
@@ -57,6 +57,11 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
     return this.outputs < OUTPUTS_PER_STEP && this.bytes < BYTES_PER_STEP;
   }
 
+  now(): Now {
+    const { clock } = this.deps.host;
+    return { wallMs: clock.wallMs(), monotonicMs: clock.monotonicMs() };
+  }
+
   /** Creates the leader if the inherited log is applied. */
   begin(): void {
     if (this.leader !== undefined || this.appliedOffset < this.inheritedEnd) return;
@@ -73,11 +78,10 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
   step(): number {
     const { leader } = this;
     if (leader === undefined) return Infinity;
-    const { clock } = this.deps.host;
     this.outputs = this.bytes = 0;
     let waitMs: number;
     try {
-      waitMs = leader.step({ wallMs: clock.wallMs(), monotonicMs: clock.monotonicMs() });
+      waitMs = leader.step(this.now());
     } finally {
       const { progress } = leader;
       if (progress !== this.logged && this.append(progress)) this.logged = progress;

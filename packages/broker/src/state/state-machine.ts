@@ -91,6 +91,8 @@ export interface LeaderLog {
   readonly appliedOffset: number;
   /** False once this step has put as much as a step should. */
   readonly hasBudget: boolean;
+  /** The current time, also between steps. A leader has no clock of its own. */
+  now(): Now;
   /** Appends an output, unless `isInherited` finds it. */
   put(output: MessageInput): PutOutcome;
   /**

@@ -76,7 +76,7 @@ export class TimerLeader implements Leader<TimerProgress> {
     const targets = targetsOf(store, marker);
     const topic = propertyOf(marker.properties, 'REAL_TOPIC') ?? '';
     if (targets.some((message) => isDelivered(store, message, topic, false))) return false;
-    const mayBeBegun = slotMs === this.firstInheritedMs && slotMs < this.deps.host.clock.wallMs() + MAX_CLOCK_SKEW_MS;
+    const mayBeBegun = slotMs === this.firstInheritedMs && slotMs < this.log.now().wallMs + MAX_CLOCK_SKEW_MS;
     if (slotMs >= deliveredBeforeMs(this.progress) && !mayBeBegun) return true;
     // A clock was ahead, so only the message's offset tells. If the key index lacks it, the recall fails.
     return targets.map(timedRecordOf).some((record) => record !== undefined && this.isPending(record));

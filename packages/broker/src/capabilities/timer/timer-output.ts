@@ -18,7 +18,7 @@ const JAVA_DOUBT_MS = 60_000;
 const REPAIR_MS = 5000;
 
 export interface TimerOutputDeps {
-  readonly host: Pick<Host, 'clock' | 'log'>;
+  readonly host: Pick<Host, 'log'>;
   readonly store: MessageStore;
   readonly topics: TopicDeletions;
   readonly timers: TimerStore;
@@ -37,7 +37,7 @@ export class TimerOutput implements SlotPorts {
     private readonly deps: TimerOutputDeps,
     private readonly log: LeaderLog,
   ) {
-    this.javaDoubtUntilMs = log.inheritsFromJava ? deps.host.clock.wallMs() + JAVA_DOUBT_MS : 0;
+    this.javaDoubtUntilMs = log.inheritsFromJava ? log.now().wallMs + JAVA_DOUBT_MS : 0;
   }
 
   get hasBudget(): boolean {
@@ -60,12 +60,12 @@ export class TimerOutput implements SlotPorts {
   }
 
   postpone(entry: TimerEntry): boolean {
-    const { clock, log } = this.deps.host;
+    const { wallMs, monotonicMs } = this.log.now();
     const reminder = this.read(entry.phy);
     const target = (reminder && postponedBy(reminder)) ?? entry;
-    const hasWaited = clock.monotonicMs() - (this.damagedSinceMs ??= clock.monotonicMs()) >= REPAIR_MS;
-    if ((target === entry && !hasWaited) || this.log.put(reminderOf(target, clock.wallMs())) !== 'stored') return false;
-    log.warn({ phy: target.phy }, 'a timer message is damaged; postponed until it is repaired');
+    const hasWaited = monotonicMs - (this.damagedSinceMs ??= monotonicMs) >= REPAIR_MS;
+    if ((target === entry && !hasWaited) || this.log.put(reminderOf(target, wallMs)) !== 'stored') return false;
+    this.deps.host.log.warn({ phy: target.phy }, 'a timer message is damaged; postponed until it is repaired');
     return true;
   }
 
@@ -98,7 +98,7 @@ export class TimerOutput implements SlotPorts {
 
   private put(message: StoredMessage, roll: boolean, enqueueMs: string): boolean {
     const { host, store, counts } = this.deps;
-    const copy = copyOf(message, roll, enqueueMs, host.clock.wallMs());
+    const copy = copyOf(message, roll, enqueueMs, this.log.now().wallMs);
     if (this.mayHaveJavaCopy(message) && isDelivered(store, message, copy.topic, roll)) return true;
     let outcome = this.log.put(copy);
     if (outcome === 'illegal') outcome = this.log.put(bareCopyOf(message, roll));

@@ -1,4 +1,4 @@
-import { textOf, type Cancel, type Scope } from '@batonmq/host';
+import { textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { OutgoingRequest } from '@batonmq/remoting';
 import { decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
@@ -6,6 +6,7 @@ import { HALF_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC, readdressed } from '@batonmq/me
 import type { ClientConnection } from '../../core/clients/client-registry';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';
+import type { Now } from '../../state/state-machine';
 import { toDiscarded, type Half } from './half-message';
 import type { Checks, TransactionLeader } from './transaction-leader';
 import type { TransactionService } from './transaction-service';
@@ -45,7 +46,9 @@ export class TransactionCheck {
   private unsent: Half[] = [];
 
   constructor(
-    private readonly deps: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'clients' | 'acks' | 'publishers'>,
+    private readonly deps: Pick<BrokerCore, 'store' | 'topics' | 'clients' | 'acks' | 'publishers'> & {
+      readonly host: Pick<Host, 'log'>;
+    },
     private readonly transactions: TransactionService,
     private readonly options: TransactionCheckOptions,
   ) {}
@@ -75,7 +78,7 @@ export class TransactionCheck {
       if (next.done === true) return this.resendLater(leader);
       if (leader.hasEnded(next.value)) continue;
       try {
-        checked += this.examine(next.value, leader.checksOf(next.value));
+        checked += this.examine(next.value, leader.checksOf(next.value), leader.log.now());
       } catch (error) {
         this.deps.host.log.error({ error: textOf(error) }, 'transaction check failed; retrying next round');
       }
@@ -89,31 +92,29 @@ export class TransactionCheck {
   }
 
   /** Store timestamps stay in the future after a clock was ahead. */
-  private hasWaited({ storeTimestamp }: Half, { countdown }: Checks, delayMs: number): boolean {
-    const { clock } = this.deps.host;
-    const now = { wallMs: clock.wallMs(), monotonicMs: clock.monotonicMs() };
+  private hasWaited({ storeTimestamp }: Half, { countdown }: Checks, delayMs: number, now: Now): boolean {
     return countdown.remainingMs(storeTimestamp, delayMs, now) <= 0;
   }
 
   /** Older than the retention. The time for all checks must have passed too, or a clock step would discard it. */
-  private isExpired(half: Half, checks: Checks): boolean {
+  private isExpired(half: Half, checks: Checks, now: Now): boolean {
     const { fileReservedTime, transactionCheckMax, transactionCheckInterval } = this.options;
-    const observedMs = this.deps.host.clock.monotonicMs() - checks.seenMs;
+    const observedMs = now.monotonicMs - checks.seenMs;
     return (
-      this.hasWaited(half, checks, fileReservedTime * 3_600_000) &&
+      this.hasWaited(half, checks, fileReservedTime * 3_600_000, now) &&
       observedMs > transactionCheckMax * transactionCheckInterval
     );
   }
 
   /** @returns 1 if it read the log or checked permissions, which counts against the tick's budget; otherwise 0 */
-  private examine(half: Half, checks: Checks): number {
+  private examine(half: Half, checks: Checks, now: Now): number {
     const { store, host, clients, topics } = this.deps;
     if (isForDeletedTopic(topics, half.realTopic, half.physicalOffset)) {
       this.transactions.ended(half.offset);
       return 1;
     }
-    const tooOld = this.isExpired(half, checks);
-    if (!tooOld && !this.hasWaited(half, checks, half.immunityMs ?? this.options.transactionTimeOut)) return 0;
+    const tooOld = this.isExpired(half, checks, now);
+    if (!tooOld && !this.hasWaited(half, checks, half.immunityMs ?? this.options.transactionTimeOut, now)) return 0;
     const shouldDiscard = tooOld || checks.count >= this.options.transactionCheckMax;
     const producer = shouldDiscard ? undefined : this.producerOf(half);
     if (!shouldDiscard && producer === undefined)

@@ -1,5 +1,4 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import type { Clock } from '@batonmq/host';
 import { HALF_TOPIC } from '@batonmq/message/internals';
 import { Countdown } from '../../state/countdown';
 import type { Leader, LeaderLog } from '../../state/state-machine';
@@ -35,7 +34,7 @@ export class TransactionLeader implements Leader<ResolvedBelow> {
   private halvesAtProgress: number;
 
   constructor(
-    private readonly deps: { readonly store: MessageStore; readonly host: { readonly clock: Clock } },
+    private readonly deps: { readonly store: MessageStore },
     private readonly state: OpenTransactions,
     readonly log: LeaderLog,
     public progress: ResolvedBelow | undefined,
@@ -73,7 +72,7 @@ export class TransactionLeader implements Leader<ResolvedBelow> {
     const known = this.state.halves.get(half.offset) ?? half;
     const checks = this.checks.get(known) ?? {
       count: 0,
-      seenMs: this.deps.host.clock.monotonicMs(),
+      seenMs: this.log.now().monotonicMs,
       countdown: new Countdown(),
     };
     this.checks.set(known, checks);
@@ -95,9 +94,9 @@ export class TransactionLeader implements Leader<ResolvedBelow> {
   }
 
   private writeOp(): number | undefined {
-    const { store, host } = this.deps;
+    const { store } = this.deps;
     const offsets = [...this.unwritten].slice(0, MAX_OFFSETS_PER_OP);
-    const result = store.putReserved(opMessage(offsets, { host: '127.0.0.1', port: 0 }, host.clock.wallMs()));
+    const result = store.putReserved(opMessage(offsets, { host: '127.0.0.1', port: 0 }, this.log.now().wallMs));
     if (result.status !== 'PUT_OK') return undefined;
     for (const offset of offsets) {
       this.unwritten.delete(offset);

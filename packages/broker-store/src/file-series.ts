@@ -70,7 +70,7 @@ export class FileSeries {
   }
 
   /**
-   * Lists and validates the files. Unrecognized entries are logged and ignored; an oversized file is an error. A short
+   * Lists and validates the files. Unrecognized entries are logged and ignored; for an oversized file see `trim`. A short
    * file is zero-extended if a crash can explain it: always for the last file, and for any file after an unclean
    * shutdown. Recovery then detects the missing data.
    * @param isRepairable missing data can be fetched or rebuilt, so any short file is accepted and added to `holes`
@@ -144,7 +144,8 @@ export class FileSeries {
     const path = this.path(start);
     const bytes = stat?.bytes ?? 0;
     if (bytes === this.fileSize) return;
-    if (bytes > this.fileSize || (clean && !isLast)) {
+    if (bytes > this.fileSize) return this.trim(start, bytes);
+    if (clean && !isLast) {
       throw this.corrupt(fileName(start), `it has ${bytes} bytes, expected ${this.fileSize}`);
     }
     if (bytes === 0 && isLast) {
@@ -156,6 +157,28 @@ export class FileSeries {
     log.warn({ path, bytes, expected: this.fileSize }, 'extending short file with zeros');
     if (!isLast) this.holes.push({ from: start, to: start + this.fileSize });
     this.open.get(path).truncateSync(this.fileSize);
+  }
+
+  /**
+   * Cuts what was appended to a repairable file. Only an adjacent file of the configured size proves that the setting was
+   * not lowered, in which case the excess would be data.
+   */
+  private trim(start: number, bytes: number): void {
+    const { fileSize, repairLog } = this;
+    const path = this.path(start);
+    const isSizeProven = this.entries().some(
+      ({ directory, name }) =>
+        Math.abs((startOffsetOf(name) ?? start) - start) === fileSize &&
+        this.files.stat(`${directory}/${name}`)?.bytes === fileSize,
+    );
+    if (repairLog === undefined || !isSizeProven)
+      throw new StoreError('STORE_CORRUPT', `${path}: it has ${bytes} bytes, expected ${fileSize}`, {
+        hint: `if the configured file size was changed, change it back; otherwise back up the file and run: truncate -s ${fileSize} ${path}`,
+      });
+    repairLog.warn({ path, bytes, expected: fileSize }, 'truncating oversized file');
+    const file = this.open.get(path);
+    file.truncateSync(fileSize);
+    file.datasyncSync();
   }
 
   private corrupt(name: string, what: string): StoreError {

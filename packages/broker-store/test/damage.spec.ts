@@ -57,6 +57,30 @@ function copyLog(from: MessageStore, to: MessageStore): void {
     to.log.append(to.log.maxOffset(), bytes);
 }
 
+describe('an oversized file', () => {
+  it.each([logFile(0), logFile(2 * LOG_FILE), QUEUE(0), QUEUE(800)])('is cut to its size: %s', async (path) => {
+    const { world } = await stopped();
+    const { length } = world.disk.content(path) as Buffer;
+    world.disk.boot().open(path, 'write').writeSync(Buffer.alloc(100, 0x55), 0, 100, length);
+    const { store } = await world.open();
+    expect(consume(store)).toEqual(ALL);
+    expect(world.disk.content(path)).toHaveLength(length);
+    await world.leave('stop');
+  });
+
+  it.each([
+    ['mappedFileSizeCommitLog', logFile(0), LOG_FILE],
+    ['mappedFileSizeConsumeQueue', QUEUE(0), 400],
+  ])('is kept if %s was lowered', async (key, path, bytes) => {
+    const { world } = await stopped();
+    await expect(world.open({ [key]: bytes / 2 })).rejects.toMatchObject({
+      code: 'STORE_CORRUPT',
+      hint: expect.stringContaining('change it back'),
+    });
+    expect(world.disk.content(path)).toHaveLength(bytes);
+  });
+});
+
 describe('a damaged record', () => {
   it('is neither served nor skipped, whichever of its bytes has changed, and is repaired', async () => {
     const { world, at, replica, flip } = await stopped();

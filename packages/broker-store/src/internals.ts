@@ -19,4 +19,4 @@ export { OpenFiles } from './open-files';
 export { DYNAMIC_STORE_OPTIONS } from './options';
 export type { QueueEnd } from './queue/queue-ends';
 export { hasKey, keyPrefixHash, type KeyKind, type KeyQueryResult } from './read/query-by-key';
-export { wasLastUsedByUs } from './store/directory-lock';
+export { wasLastUsedByJava, wasLastUsedByUs } from './store/directory-lock';

@@ -88,6 +88,26 @@ it.each([
   expect([await group.hasUser('ann'), await group.hasUser('bob')]).toEqual([false, true]);
 });
 
+it.each([
+  ['undoes an edit', 'Orders', '"baton'],
+  ['keeps what a Java broker wrote', 'Edited', '"dropped'],
+])('%s in a store without a lock file', async (_what, topic, fieldPrefix) => {
+  const group = await Group.start();
+  await group.createUser('ann');
+  const { master, slave } = group;
+  await group.stop(slave);
+  const { files, root } = await group.stop(master);
+  for (const path of [`${root}/config/topics.json`, `${root}/config/authUsers.json`]) {
+    const edited = String(files.readAll(path)).replaceAll('Orders', 'Edited').replace('"ann"', '"bob"');
+    files.replace(path, edited.replaceAll('"baton', fieldPrefix));
+  }
+  files.remove(`${root}/lock`);
+  master.start();
+  await group.until(() => group.master === master);
+  expect(['Orders', 'Edited'].filter((name) => coreOf(master).topics.get(name))).toEqual([topic]);
+  expect([await group.hasUser('ann'), await group.hasUser('bob')]).toEqual([true, false]);
+});
+
 it('needs no snapshot for a failover or a restart', async () => {
   const group = await Group.start();
   await group.createUser('ann');

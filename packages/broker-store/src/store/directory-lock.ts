@@ -12,6 +12,11 @@ export function wasLastUsedByUs(files: Files, root: string): boolean {
   return files.readAll(`${root}/lock`)?.subarray(0, OURS.length).equals(OURS) === true;
 }
 
+/** Like `MessageStore.wasJavas`; see `wasLastUsedByUs`. */
+export function wasLastUsedByJava(files: Files, root: string): boolean {
+  return files.readAll(`${root}/lock`)?.subarray(0, JAVAS.length).equals(JAVAS) === true;
+}
+
 /** Manages the `lock` file (exclusive access, last user) and the `abort` file (unclean shutdown detection). */
 export class DirectoryLock {
   /** Whether the last broker that ran on this directory was BatonMQ. Known after `take`. */

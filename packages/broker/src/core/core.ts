@@ -267,7 +267,7 @@ export class BrokerCore implements Lifecycle {
         hint: LOST_TABLES_HINT,
       });
     const sealed = [this.tables.directory, paths.compaction];
-    if (!this.store.wasOurs) for (const directory of sealed) unseal(this.host, directory);
+    if (!this.store.wasOurs) for (const directory of sealed) unseal(this.host, directory, this.store.wasJavas);
     this.tables.open();
     // Topics come first: store recovery needs their queue types.
     this.metadata.load();

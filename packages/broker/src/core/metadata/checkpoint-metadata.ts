@@ -1,4 +1,4 @@
-import { wasLastUsedByUs } from '@batonmq/broker-store/internals';
+import { wasLastUsedByJava, wasLastUsedByUs } from '@batonmq/broker-store/internals';
 import { storePaths } from '@batonmq/config';
 import type { StoreConfig } from '@batonmq/config/internals';
 import type { Host } from '@batonmq/host';
@@ -44,9 +44,10 @@ async function whileStopped(
   const paths = storePaths(config);
   if (host.files.stat(paths.config) === undefined) return [];
   const wasOurs = wasLastUsedByUs(host.files, paths.root);
+  const wasJavas = wasLastUsedByJava(host.files, paths.root);
   const lock = await host.files.lock(paths.lock);
   try {
-    if (!wasOurs) unseal(host, paths.config);
+    if (!wasOurs) unseal(host, paths.config, wasJavas);
     return work(paths.config);
   } finally {
     await lock.release();

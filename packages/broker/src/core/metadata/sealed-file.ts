@@ -159,11 +159,30 @@ export class SealedFile {
   }
 }
 
-/** Makes the next start take the files of a directory as they are. Durable on return. @throws HostError */
-export function unseal({ files }: Pick<Host, 'files'>, directory: string): void {
-  const seals = files.list(directory).filter((name) => name.endsWith(SEAL));
+/**
+ * Makes the next start take the files of a directory as they are. Durable on return.
+ * @param wasJavas false if the store's last user is unknown; files that Java cannot have written then stay sealed
+ * @throws HostError
+ */
+export function unseal({ files }: Pick<Host, 'files'>, directory: string, wasJavas: boolean): void {
+  const seals = files
+    .list(directory)
+    .filter((name) => name.endsWith(SEAL))
+    .filter((name) => wasJavas || !isOurs(files, `${directory}/${name.slice(0, -SEAL.length)}`));
   for (const name of seals) files.remove(`${directory}/${name}`);
   if (seals.length > 0) files.syncDir(directory);
+}
+
+/** Java brokers never write these two files, and drop our fields from the others. */
+function isOurs(files: Host['files'], path: string): boolean {
+  if (/\/(authUsers\.json|metadata\.key)$/.test(path)) return true;
+  try {
+    const bytes = files.readAll(path);
+    return bytes !== undefined && Object.keys(readJson(bytes) as object).some((key) => key.startsWith('baton'));
+  } catch {
+    // `verify` reports an unreadable file, and uses its copy.
+    return false;
+  }
 }
 
 /** The names of the sealed files in a directory that differ from their seal. @throws HostError */

@@ -48,3 +48,31 @@ it('a compacted topic has the last message of each key: without its log, after r
   await cluster.world.run(5000);
   for (const node of cluster.brokers) expect((await topic.read(node.address)).values).toEqual(topic.last);
 }, 120_000);
+
+it('a former master restores the values that its truncated messages had superseded', async () => {
+  const cluster = new SimulatedCluster({
+    seed: 5,
+    brokers: 2,
+    controllerProperties: { enableElectUncleanMaster: 'true' },
+    brokerProperties: { ...brokerProperties, haTruncateBelowConfirm: 'true' },
+  });
+  allowErrorLogs(/moved a segment past the log end/);
+  await cluster.start();
+  const topic = new KeyedTopic(cluster);
+  await topic.create();
+  await topic.send(20, 5);
+  const replicated = new Map(topic.last);
+  const first = cluster.master!;
+  const second = cluster.brokers.find((node) => node !== first)!;
+
+  second.kill();
+  await topic.send(80, 5);
+  await cluster.world.run(4000);
+  expect((await topic.read()).messages).toBeLessThan(50);
+  first.kill();
+  void second.start();
+  await cluster.until('the second is master', 60_000, () => cluster.master === second);
+  void first.start();
+  await cluster.until('the first has rejoined', 60_000, () => cluster.isComplete());
+  expect((await topic.read(first.address)).values).toEqual(replicated);
+});

@@ -11,7 +11,7 @@ it.each([
     throw error;
   };
   const deps = {
-    host: { clock: { wallMs: () => 60_000, monotonicMs: () => 0 }, log: { warn() {} } },
+    host: { log: { warn() {} } },
     topics: table,
     groups: table,
     offsets: { lastReset() {} },
@@ -21,6 +21,8 @@ it.each([
   };
   const settings = { skipWhenCKRePutReachMaxTimes: true, useSeparateRetryQueue: false };
   const point = { topic: 'Orders', group: 'readers', queueId: 0, popTime: 0, invisibleTime: 1000, rePutTimes: 17 };
-  new Redelivery(deps as never, () => settings).revive({ point, writtenAt: 0 } as never, 0, 0);
+  new Redelivery(deps as never, () => settings).revive({ point, writtenAt: 0 } as never, 0, 0, {
+    now: () => ({ wallMs: 60_000, monotonicMs: 0 }),
+  });
   expect(putPoint).toHaveBeenCalledTimes(checkpoints);
 });

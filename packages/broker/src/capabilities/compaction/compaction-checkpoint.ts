@@ -14,6 +14,7 @@ export interface CopiedQueue {
 /** BatonMQ's own members of the file; Java brokers drop them. */
 const SYNCED = 'batonSyncedOffsets';
 const COUNTS = 'batonSyncedCounts';
+const SUPERSEDING = 'batonSupersedingLogOffsets';
 const DAMAGED = 'batonDamagedQueues';
 
 /**
@@ -28,6 +29,8 @@ export class CompactionCheckpoint {
   private synced: Offsets = {};
   /** Each queue has at least this many messages below its synced offset. With fewer, it is damaged. */
   private counts: Offsets = {};
+  /** The commit log offset of the last message that may have superseded a removed one. */
+  private superseding: Offsets = {};
   private damaged = new Set<string>();
   /** Becomes `synced` once the files are synced and the log is durable up to `logEnd`. */
   private next:
@@ -43,6 +46,7 @@ export class CompactionCheckpoint {
     this.compacted = { ...(saved?.['queueOffsetMap'] as Offsets | undefined) };
     this.synced = { ...(saved?.[SYNCED] as Offsets | undefined) };
     this.counts = { ...(saved?.[COUNTS] as Offsets | undefined) };
+    this.superseding = { ...(saved?.[SUPERSEDING] as Offsets | undefined) };
     this.damaged = new Set(saved?.[DAMAGED] as string[] | undefined);
   }
 
@@ -50,8 +54,14 @@ export class CompactionCheckpoint {
     return this.counts[name] ?? 0;
   }
 
-  /** Call before messages are removed from a queue. Synced immediately. */
-  reduceCount(name: string, by: number): void {
+  /** Whether the queue may lack messages that are current again once the log is truncated to `logEnd`. */
+  reliesOnLogFrom(name: string, logEnd: number): boolean {
+    return (this.superseding[name] ?? -1) >= logEnd;
+  }
+
+  /** Call before messages are removed from a queue, because of those up to a commit log offset. Synced immediately. */
+  reduceCount(name: string, by: number, supersedingAt: number): void {
+    if (by > 0) this.superseding[name] = Math.max(supersedingAt, this.superseding[name] ?? -1);
     for (const counts of [this.counts, this.next?.counts ?? {}])
       if (name in counts) counts[name] = Math.max(0, (counts[name] ?? 0) - by);
     this.write();
@@ -71,6 +81,7 @@ export class CompactionCheckpoint {
   setRepaired(name: string, offset: number, count: number): void {
     this.forgetPending(name);
     delete this.compacted[name];
+    delete this.superseding[name];
     this.synced[name] = offset;
     this.counts[name] = count;
     this.damaged.delete(name);
@@ -102,7 +113,7 @@ export class CompactionCheckpoint {
     );
     if (names.length === 0) return;
     for (const name of names) {
-      for (const offsets of [this.compacted, this.synced, this.counts]) delete offsets[name];
+      for (const offsets of [this.compacted, this.synced, this.counts, this.superseding]) delete offsets[name];
       this.damaged.delete(name);
     }
     this.next = undefined;
@@ -129,6 +140,7 @@ export class CompactionCheckpoint {
       queueOffsetMap: this.compacted,
       [SYNCED]: synced,
       [COUNTS]: counts,
+      [SUPERSEDING]: this.superseding,
       [DAMAGED]: [...this.damaged],
     });
     this.counts = counts;

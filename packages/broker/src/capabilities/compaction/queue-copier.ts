@@ -15,7 +15,7 @@ export interface QueueCopierDeps {
   readonly host: Pick<Host, 'log' | 'checksums'>;
   readonly store: Pick<
     MessageStore,
-    'scan' | 'getMessages' | 'queueOffsetAt' | 'minOffsetInQueue' | 'maxOffsetInQueue'
+    'scan' | 'getMessages' | 'queueOffsetAt' | 'minOffsetInQueue' | 'maxOffsetInQueue' | 'logOffsetOf' | 'log'
   >;
   readonly admission: Pick<Admission, 'needsTransfer'>;
   readonly files: CompactedQueues;
@@ -64,7 +64,7 @@ export class QueueCopier {
     const synced = marks.syncedOf(name);
     const trusted = this.trustedEnd(topic, queueId, synced);
     const count = trusted === synced ? marks.countOf(name) : 0;
-    const observer = this.observerOf(name);
+    const observer = this.observerOf(name, topic, queueId);
     const queue = files.load(topic, queueId, trusted, { count, isDamaged: marks.isDamaged(name), observer });
     if (queue.isDamaged) onDamage();
     else marks.lower(name, queue.maxOffset);
@@ -73,10 +73,14 @@ export class QueueCopier {
     return copy;
   }
 
-  private observerOf(name: string): QueueObserver {
-    const { host, marks, onDamage } = this.deps;
+  private observerOf(name: string, topic: string, queueId: number): QueueObserver {
+    const { host, store, marks, onDamage } = this.deps;
     return {
-      onRemoving: (count) => marks.reduceCount(name, count),
+      syncLog: () => store.log.sync(),
+      onRemoving: (count, last) => {
+        const isInLog = last >= store.minOffsetInQueue(topic, queueId) && last < store.maxOffsetInQueue(topic, queueId);
+        marks.reduceCount(name, count, isInLog ? store.logOffsetOf(topic, queueId, last) : -1);
+      },
       onDamage: (reason) => {
         host.log.error(
           { queue: name, reason },
@@ -169,6 +173,7 @@ export class QueueCopier {
   truncate(logEnd: number): void {
     const { store, marks } = this.deps;
     for (const copy of this.copies.values()) {
+      if (marks.reliesOnLogFrom(copy.name, logEnd)) this.refill(copy);
       const end = store.queueOffsetAt(copy.topic, copy.queueId, logEnd);
       if (copy.position <= end && !copy.queue.isDamaged) continue;
       copy.position = Math.min(copy.position, end);
@@ -179,6 +184,14 @@ export class QueueCopier {
         copy.queue.truncateTo(end);
       }
     }
+  }
+
+  private refill({ name, queue }: QueueCopy): void {
+    const { host, marks, onDamage } = this.deps;
+    host.log.warn({ queue: name }, 'truncated messages have superseded others; refilling the compacted queue');
+    queue.isDamaged = true;
+    onDamage();
+    marks.setDamaged(name);
   }
 
   forget(topic: string): void {

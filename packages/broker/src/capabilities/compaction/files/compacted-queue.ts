@@ -21,11 +21,13 @@ const STEP_RECORDS = 500;
 /** What the owner of a queue records durably. The methods may throw HostError. */
 export interface QueueObserver {
   onDamage(reason: string): void;
-  /** A compaction is about to remove this many messages. */
-  onRemoving(count: number): void;
+  /** Makes the log durable: a power loss must not take a message after those that it supersedes have been removed. */
+  syncLog(): Promise<void>;
+  /** A compaction is about to remove this many messages, because of those up to the queue offset `last`. */
+  onRemoving(count: number, last: number): void;
 }
 
-const UNOBSERVED: QueueObserver = { onDamage: () => {}, onRemoving: () => {} };
+const UNOBSERVED: QueueObserver = { onDamage: () => {}, syncLog: () => Promise.resolve(), onRemoving: () => {} };
 
 /**
  * A queue that retains the latest message of each key indefinitely, as copies of commit log records in separate files.
@@ -271,8 +273,9 @@ export class CompactedQueue {
     }
     made.at(-1)?.seal();
     for (const segment of made) await segment.sync();
+    await this.observer.syncLog();
     if (truncations !== this.truncations || this.isDamaged) return done;
-    this.observer.onRemoving(countOf(old) - countOf(made));
+    this.observer.onRemoving(countOf(old) - countOf(made), offsetMap.last);
     this.needsReload = true;
     // Replace in ascending order, so every retained record is in a new or a remaining old segment after a crash.
     const moved = made.map((segment) => segment.moveTo(layout));

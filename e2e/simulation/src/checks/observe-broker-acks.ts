@@ -14,7 +14,11 @@ export function observeBrokerAcks(cluster: SimulatedCluster, history: History): 
         const acceptedMs = world.now();
         inner(endOffset, (outcome) => {
           const ackedMs = world.now();
-          if (outcome === 'ok') history.brokerAcks.push({ broker: node.name, epoch, endOffset, acceptedMs, ackedMs });
+          const record = () => history.brokerAcks.push({ broker: node.name, epoch, endOffset, acceptedMs, ackedMs });
+          // With SYNC_FLUSH the response also waits for the disk.
+          const waitsForDisk = broker.core.config.flushDiskType === 'SYNC_FLUSH';
+          if (outcome === 'ok' && waitsForDisk) broker.store.whenDurable(endOffset).then(record, () => {});
+          else if (outcome === 'ok') record();
           callback(outcome);
         });
       };

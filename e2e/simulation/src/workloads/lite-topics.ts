@@ -162,7 +162,10 @@ export const liteExpiry: Workload = {
           .sort()
           .join(),
       );
-      if (new Set(texts).size > 1) return [`the replicas have different lite topics: ${texts.join(' | ')}`];
+      // A truncation does not restore what a master whose clock was ahead has expired.
+      const mayDiffer = context.disruptions.since(0, 'clock') && context.losses.between(0);
+      if (new Set(texts).size > 1 && !mayDiffer)
+        return [`the replicas have different lite topics: ${texts.join(' | ')}`];
       if (context.disruptions.since(0, 'clock')) return [];
       const overdue = lists.flat().filter(({ lastStoreTimestamp }) => context.wallMs() - lastStoreTimestamp > 65_000);
       return overdue.map(({ name }) => `${name} has not expired`);

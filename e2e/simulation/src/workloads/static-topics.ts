@@ -68,6 +68,8 @@ export const staticTopics: Workload = {
       const message = model.add();
       const { ok } = await producer.to(leader).send(topic, message.body);
       if (ok) message.state = 'confirmed';
+      // An operator has to repeat a move that an unclean election has undone.
+      else if (steps.length === 0 && context.losses.ofMetadata(0)) await map(to, first, second);
       return ok;
     });
     let offset = 0;

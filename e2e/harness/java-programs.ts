@@ -4,7 +4,7 @@ import { delimiter, join } from 'node:path';
 import { E2E_ROOT, cacheDirectory, fingerprint } from './paths';
 import { mustRun } from './run-command';
 
-/** A folder of e2e/java with a pom.xml: one set of RocketMQ artifacts in one version. */
+/** A folder of e2e/java with a pom.xml: one set of artifacts in one version. */
 export type JavaArtifacts =
   | 'client-5.5.0'
   | 'client-5.4.0'
@@ -16,6 +16,7 @@ export type JavaArtifacts =
   | 'grpc-client-5.0.7'
   | 'grpc-client-5.2.0'
   | 'proxy-5.5.0'
+  | 'kafka-4.4.0'
   | 'spring-boot-starter-2.3.6'
   | 'spring-cloud-stream-2023.0.3.3'
   | StoreArtifacts;

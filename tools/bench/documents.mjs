@@ -24,9 +24,10 @@ export function withSection(page, name, text) {
   return `${page.slice(0, from)}${open}\n\n${text}\n\n${page.slice(to)}`;
 }
 
-async function writeFormatted(filepath, text) {
-  writeFileSync(filepath, await format(text, { ...(await resolveConfig(join(DOCS, 'benchmarks.md'))), filepath }));
-}
+export const formatted = async (filepath, text) =>
+  format(text, { ...(await resolveConfig(join(DOCS, 'benchmarks.md'))), filepath });
+
+const writeFormatted = async (path, text) => writeFileSync(path, await formatted(path, text));
 
 /** Writes JSON with four significant digits. */
 export function writeResults(path, results) {

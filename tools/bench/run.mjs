@@ -1,20 +1,20 @@
-// Compares this build with RocketMQ 5.5.0 or with a commit; without --against, measures it alone:
-//   npm run bench -- [--against <java | commit>] [--node PATH] [--row ID] [--rounds 5] [--quick]
-// Against java it rewrites comparison/results.json and docs/benchmarks.md; other results go to .nx/bench/results.
-// Needs Linux, a JDK, Maven, 30 GB of free disk space, and an otherwise idle machine.
-//   --node    a further Node.js executable for our servers; repeatable
+// Compares this build with RocketMQ (java), Kafka, NATS JetStream, all three, or a commit; without --against, measures it alone:
+//   npm run bench -- [--against <all | java | kafka | nats | commit>] [--row ID] [--rounds 5] [--minutes N] [--quick]
+// Against all it rewrites comparison/results.json, docs/benchmarks.md and the READMEs; other results go to .nx/bench/results.
+// Needs Linux, a JDK, Maven, Go, 40 GB of free disk space, and an otherwise idle machine.
+//   --minutes stops after this time, and reports the remaining rows as missing
 //   --row     only the rows whose id starts with this, such as three/ or one/grpc; repeatable. The others keep their results
 //   --quick   checks that everything works: one short round, which is not published
 //   --report  only rewrites the documents from results.json
 //   --case    runs a special case in cases/ instead, for 7 rounds; repeatable
-import { resolve } from 'node:path';
 import { optionsOf } from '../options.mjs';
-import { ROW_IDS, compare, report } from './comparison/compare.mjs';
+import { ROW_IDS, compare } from './comparison/compare.mjs';
+import { report } from './comparison/report/documents.mjs';
 import { CASES, runCases, say } from './run-cases.mjs';
 
 const values = optionsOf(import.meta.url, {
   against: { type: 'string' },
-  node: { type: 'string', multiple: true, default: [] },
+  minutes: { type: 'string', default: 'Infinity' },
   row: { type: 'string', multiple: true, default: [] },
   case: { type: 'string', multiple: true, default: [] },
   rounds: { type: 'string' },
@@ -23,6 +23,7 @@ const values = optionsOf(import.meta.url, {
 });
 const { against, quick, row: prefixes, case: cases } = values;
 const rounds = Number(values.rounds ?? (cases.length > 0 ? 7 : quick ? 1 : 5));
+const minutes = Number(values.minutes);
 
 function expect(holds, what) {
   if (holds) return;
@@ -32,11 +33,12 @@ function expect(holds, what) {
 const isRow = (prefix) => ROW_IDS.some((id) => id.startsWith(prefix));
 const isCase = (name) => CASES.includes(name);
 expect(Number.isInteger(rounds) && rounds > 0, 'a whole number of --rounds');
+expect(minutes > 0, 'a positive number of --minutes');
 expect(prefixes.every(isRow), `a --row of ${ROW_IDS.join(', ')}`);
 expect(cases.every(isCase), `a --case of ${CASES.join(', ')}`);
 expect(
-  cases.length === 0 || (!quick && prefixes.length + values.node.length === 0),
-  'no --node, --row or --quick with --case',
+  cases.length === 0 || (!quick && prefixes.length === 0 && minutes === Infinity),
+  'no --minutes, --row or --quick with --case',
 );
 
 if (values.report) await report();
@@ -44,11 +46,9 @@ else if (cases.length > 0) await runCases(cases, against, rounds);
 else {
   // The exit handlers kill the servers, which may be suspended.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(1));
-  // The official Node.js client leaves its background calls to a suspended or killed proxy unhandled.
-  process.on('unhandledRejection', (error) => say(`         in the background: ${error}`));
   const ids = ROW_IDS.filter((id) => prefixes.length === 0 || prefixes.some((prefix) => id.startsWith(prefix)));
-  const failed = await compare({ against, nodes: values.node.map((path) => resolve(path)), ids, rounds, quick }, say);
-  if (failed.length > 0) say(`to repeat what failed, add: ${failed.map((id) => `--row ${id}`).join(' ')}`);
+  const failed = await compare({ against, ids, rounds, minutes, quick }, say);
+  if (failed.length > 0) say(`to measure what is missing, add: ${failed.map((id) => `--row ${id}`).join(' ')}`);
   process.exitCode = failed.length > 0 ? 1 : 0;
 }
 process.exit();

@@ -1,15 +1,12 @@
 // Send load generator: pipelines one prepared frame on raw connections, so the server is never idle. It patches eight
-// bytes and reads six per message, to keep client cost negligible. Signatures are computed before timing starts.
+// bytes and reads six per message, to keep client cost negligible.
 import { once } from 'node:events';
 import { createConnection } from 'node:net';
 import { createRequire } from 'node:module';
-import { connect as connectTls } from 'node:tls';
 
 const require = createRequire(import.meta.url);
 const { Requests } = require('../../packages/protocol/dist/index.js');
 const { RequestCode, encodeFrame } = require('../../packages/remoting/dist/index.js');
-const { RequestSigner } = require('../../packages/remoting/dist/internals.js');
-const { nodeHost, silentLog } = require('../../packages/host/dist/index.js');
 
 /** With RocketMQ's binary header: length 4, header word 4, code 2, language 1, version 2, then the opaque. */
 const CODE_AT = 8;
@@ -17,9 +14,6 @@ const OPAQUE_AT = 13;
 /** Frames per write; enough to fill one event-loop tick of the server. */
 const BATCH = 64;
 const NO_ID = '0'.repeat(32);
-/** A SHA-1 in base64. */
-const SIGNATURE_BYTES = 28;
-const NO_SIGNATURE = '-'.repeat(SIGNATURE_BYTES);
 const NO_LITE_TOPIC = '_'.repeat(8);
 
 /** The lite topic with this number. */
@@ -27,10 +21,9 @@ export const liteTopicName = (number) => `session-${hex(number)}`;
 
 const hex = (opaque) => opaque.toString(16).padStart(8, '0');
 
-/** @returns the frame and, with credentials, a function that signs it for an opaque */
-function preparedFrame(topic, queueId, bytes, credentials, isLite) {
+function preparedFrame(topic, queueId, bytes, isLite) {
   const lite = isLite ? `__LITE_TOPIC\u0001session-${NO_LITE_TOPIC}\u0002` : '';
-  const fields = Requests.SendMessageV2.header.encode({
+  const header = Requests.SendMessageV2.header.encode({
     producerGroup: 'bench',
     topic,
     defaultTopic: 'TBW102',
@@ -44,18 +37,10 @@ function preparedFrame(topic, queueId, bytes, credentials, isLite) {
     unitMode: false,
     batch: false,
   });
-  const header = credentials ? { ...fields, AccessKey: credentials.accessKey, Signature: NO_SIGNATURE } : fields;
   const parts = [];
   const frame = { code: RequestCode.SEND_MESSAGE_V2, opaque: 0, flag: 0, header, body: Buffer.alloc(bytes, 'x') };
   encodeFrame({ ...frame, serializeType: 'ROCKETMQ' }, (part) => parts.push(part));
-  const whole = Buffer.concat(parts);
-  if (credentials === undefined) return { whole, sign: undefined };
-  const signer = new RequestSigner(nodeHost(silentLog).checksums);
-  const sign = (opaque) => {
-    const extFields = { ...header, i: String(fields.i).replace(NO_ID, NO_ID.slice(8) + hex(opaque)) };
-    return signer.sign(credentials, { code: frame.code, header: extFields, body: frame.body }).header.Signature;
-  };
-  return { whole, sign };
+  return Buffer.concat(parts);
 }
 
 /** Parses the response at `at`. BatonMQ uses the request's header format; RocketMQ always uses JSON. */
@@ -77,21 +62,14 @@ class SendConnection {
   #next = 0;
   #latencies = new Float64Array(0);
   #done = (_error) => {};
-  #sign;
-  #signatureAt;
-  /** Of the messages of this run, and the opaque of the first. */
-  #signatures = Buffer.alloc(0);
-  #first = 0;
   #nextLiteTopic;
   #liteTopicAt;
 
-  constructor(socket, { whole: frame, sign }, window, nextLiteTopic) {
+  constructor(socket, frame, window, nextLiteTopic) {
     this.#nextLiteTopic = nextLiteTopic;
     this.#liteTopicAt = frame.indexOf(NO_LITE_TOPIC);
     this.socket = socket;
     this.#frame = frame;
-    this.#sign = sign;
-    this.#signatureAt = frame.indexOf(NO_SIGNATURE);
     this.#idAt = frame.indexOf(NO_ID) + 24;
     this.#batch = Buffer.concat(Array.from({ length: BATCH }, () => frame));
     this.#window = window;
@@ -99,16 +77,6 @@ class SendConnection {
     socket.on('data', (bytes) => this.#heard(bytes));
     socket.on('error', (error) => this.#done(error));
     socket.on('close', () => this.#done(new Error('the broker closed the connection')));
-  }
-
-  /** Signs the next messages, if they are to be signed. */
-  prepare(count) {
-    if (this.#sign === undefined) return;
-    this.#first = this.#next + 1;
-    this.#signatures = Buffer.from(
-      Array.from({ length: count }, (_, at) => this.#sign(this.#first + at)).join(''),
-      'latin1',
-    );
   }
 
   /** Sends a number of messages. @returns each message's latency in ms */
@@ -132,10 +100,6 @@ class SendConnection {
         this.#batch.writeInt32BE(opaque, at + OPAQUE_AT);
         this.#batch.write(hex(opaque), at + this.#idAt, 'latin1');
         if (this.#nextLiteTopic) this.#batch.write(hex(this.#nextLiteTopic()), at + this.#liteTopicAt, 'latin1');
-        if (this.#sign) {
-          const from = (opaque - this.#first) * SIGNATURE_BYTES;
-          this.#signatures.copy(this.#batch, at + this.#signatureAt, from, from + SIGNATURE_BYTES);
-        }
       }
       this.socket.write(Buffer.from(this.#batch.subarray(0, size * this.#frame.length)));
       count -= size;
@@ -162,26 +126,24 @@ class SendConnection {
 
 /**
  * @param address of the master
- * @param options topic with at least as many queues as connections, bytes of a body; with `tls` the connections are encrypted, with
- * `credentials` each message is signed; `nextLiteTopic` returns the number of each message's lite topic, and excludes `credentials`
+ * @param options topic with at least as many queues as connections, bytes of a body; `nextLiteTopic` returns the number of
+ * each message's lite topic
  */
 export async function sendLoad(address, options) {
-  const { topic, bytes, connections = 4, window = 64, tls = false, credentials, nextLiteTopic } = options;
+  const { topic, bytes, connections = 4, window = 64, nextLiteTopic } = options;
   const port = Number(address.slice(address.lastIndexOf(':') + 1));
   const host = address.slice(0, address.lastIndexOf(':'));
   const workers = [];
   for (let i = 0; i < connections; i++) {
-    const target = { host, port, noDelay: true };
-    const socket = tls ? connectTls({ ...target, rejectUnauthorized: false }) : createConnection(target);
-    await once(socket, tls ? 'secureConnect' : 'connect');
-    const frame = preparedFrame(topic, i, bytes, credentials, nextLiteTopic !== undefined);
+    const socket = createConnection({ host, port, noDelay: true });
+    await once(socket, 'connect');
+    const frame = preparedFrame(topic, i, bytes, nextLiteTopic !== undefined);
     workers.push(new SendConnection(socket, frame, window, nextLiteTopic));
   }
   return {
     /** @returns sends per second, and milliseconds to the acknowledgement */
     async run(count) {
       const each = Math.ceil(count / connections);
-      for (const worker of workers) worker.prepare(each);
       const began = performance.now();
       const all = await Promise.all(workers.map((worker) => worker.run(each)));
       const seconds = (performance.now() - began) / 1000;

@@ -10,6 +10,11 @@ export function cpuMsOf(pid) {
   return (Number(fields[11]) + Number(fields[12])) * 10;
 }
 
+export const mainThreadCpuMsOf = (pid) => cpuMsOf(`${pid}/task/${pid}`);
+
+/** What it has read from storage so far, by system calls or page faults. Hits in the page cache do not count. */
+export const diskReadBytesOf = (pid) => Number(/^read_bytes: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))[1]);
+
 export const residentMbOf = (pid) =>
   Math.round(Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1]) / 1024);
 

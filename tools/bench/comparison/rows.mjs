@@ -1,26 +1,60 @@
-// What is measured. A configuration is one cluster per side, which serves all its rows in this order.
-// A row has an `id`, a `title`, and `open(cluster, topic, javaClients)`, which resolves to a load (see loads.mjs).
-//   paths        the code that it needs compiled; see COLD_SECONDS
-//   isPaced      the rate is fixed, so only latency and cost are compared
-//   isLarge      it writes too much for a long warm-up
-//   hasCeiling   bare-server.mjs is measured too
-import { javaClientLoad, nodeClientLoad } from './client-loads.mjs';
-import { popLoad, pullLoad, sendLoad } from './loads.mjs';
+// What is measured, the most important first. A configuration is one cluster per side, which serves all its rows in this
+// order. A row has an `id`, a `title`, and:
+//   open        for each role of a side that takes part, (cluster, topic, javaClients) => a load; see loads/closed-loop.mjs
+//   paths       the code that it needs compiled; see COLD_SECONDS
+//   warmedBy    a row that runs first on a cold cluster, because this one is unfit for a long warm-up
+//   maxRounds   for long rounds
+//   isPaced     the rate is fixed, so only latency and cost are compared
+//   isFailover  only the longest latency is compared
+import { CLIENT, javaClientLoad, ownProducerLoad } from './loads/clients.mjs';
+import { QUEUES } from './loads/closed-loop.mjs';
+import { peerReadLoad, peerSendLoad } from './loads/peers.mjs';
+import { popLoad, pullLoad, sendLoad } from './loads/remoting.mjs';
+import * as scenarios from './loads/scenarios.mjs';
+import { ACCESS_CONTROL } from './servers/properties.mjs';
 
 /** The least warm-up of a JVM for each code path, when a cluster first uses it. */
-export const COLD_SECONDS = { send: 45, pull: 12, pop: 18, client: 12, push: 12, grpcSend: 36, grpcReceive: 24 };
+export const COLD_SECONDS = {
+  send: 45,
+  batch: 6,
+  pull: 12,
+  pop: 15,
+  proxy: 27,
+  client: 12,
+  push: 12,
+  grpcSend: 36,
+  grpcReceive: 24,
+};
 
-const SIZES = { '128 B': 128, '1 KB': 1024, '64 KB': 64 << 10, '1 MB': 1 << 20 };
+const KB = 1024;
+const CONCURRENT = { bytes: KB, connections: 4, inFlight: 64 };
 
-const send = (size, connections, inFlight) => ({
-  id: `send-${size.replace(' ', '').toLowerCase()}-${connections}x${inFlight}`,
-  title: `send ${size}, ${connections} × ${inFlight}`,
-  paths: ['send'],
-  isLarge: SIZES[size] > 1024,
-  open: (cluster, topic) => sendLoad(cluster, topic, { bytes: SIZES[size], connections, inFlight }),
-});
-const SENDS = [send('1 KB', 4, 16), send('1 KB', 1, 1), send('128 B', 16, 1), send('64 KB', 4, 4), send('1 MB', 4, 1)];
-const withCeiling = (row) => ({ ...row, hasCeiling: true });
+const withShape = (load, shape) => (cluster, topic) => load(cluster, topic, shape);
+const peerSends = (shape) => (cluster) => peerSendLoad(cluster, shape);
+
+const both = (open) => ({ ours: open, reference: open });
+const allFour = (shape) => ({ ...both(withShape(sendLoad, shape)), peer: peerSends(shape) });
+const withCeiling = (open) => ({ ...both(open), ceiling: open });
+
+const row = (id, title, paths, open, options = {}) => ({ id, title, paths, open, queues: QUEUES, ...options });
+
+const sends = withShape(sendLoad, CONCURRENT);
+const send = (open) => row('send', 'send', ['send'], open);
+const afterSends = (id, title, open, options = {}) =>
+  row(id, title, [], open, { warmedBy: send(allFour(CONCURRENT)), ...options });
+
+const catchUp = (id, title, haFlowControlEnable) =>
+  afterSends(id, title, both(withShape(scenarios.catchUpLoad, { haFlowControlEnable })), { maxRounds: 1 });
+
+function failover(id, title) {
+  const [java, peer] = [
+    javaClientLoad('defaults', 'retry'),
+    peerSends({ bytes: KB, inFlight: 1, retriesForever: true }),
+  ].map((open) => scenarios.failoverLoad(open, scenarios.FAULTS[id]));
+  return row(id, title, [], { ...both(java), peer }, { queues: 1, maxRounds: 1, isFailover: true });
+}
+
+const withWorkers = scenarios.throughProxy(javaClientLoad('grpc', 'send', { connections: 2 }), { proxyWorkers: 2 });
 
 const configuration = (id, title, options, rows) => ({
   title,
@@ -28,43 +62,68 @@ const configuration = (id, title, options, rows) => ({
   rows: rows.map((row) => ({ ...row, id: `${id}/${row.id}` })),
 });
 
+/** With a lower minimum, a slow replica could drop out, and sends would be measured with two. */
+const THREE = { replicas: 3, minInSync: 3 };
+
 export const CONFIGURATIONS = [
-  configuration('three', 'three replicas', { replicas: 3 }, [
-    ...SENDS,
-    { id: 'pull', title: 'pull', paths: ['pull'], open: pullLoad },
-    {
-      id: 'java-send',
-      title: 'Java client: send',
-      paths: ['send', 'client'],
-      open: javaClientLoad('remoting', 'send'),
-    },
-    {
-      id: 'java-latency',
-      title: 'Java client: end to end at 1,000/s',
-      paths: ['send', 'client', 'push'],
+  configuration('three', 'three replicas', THREE, [
+    send(allFour(CONCURRENT)),
+    afterSends('single', 'send one at a time', allFour({ bytes: KB, connections: 1, inFlight: 1 })),
+    afterSends(
+      'library',
+      'send with a client library',
+      { ...both(javaClientLoad('remoting', 'send')), peer: peerSends(CLIENT) },
+      { paths: ['client'] },
+    ),
+    afterSends('own-producer', 'send with `@batonmq/client`', { ours: ownProducerLoad }),
+    afterSends('batch', 'send batches of 32', allFour({ ...CONCURRENT, inFlight: 512, batch: 32 }), {
+      paths: ['batch'],
+    }),
+    afterSends('64kb', 'send 64 KB', allFour({ bytes: 64 * KB, connections: 4, inFlight: 16 })),
+    row('consume', 'consume a backlog', ['pull'], { ...both(pullLoad), peer: peerReadLoad }),
+    afterSends('proxy', 'send through a proxy', both(scenarios.throughProxy(sends)), { paths: ['proxy'] }),
+    afterSends('sustained', 'send for a minute', both(withShape(scenarios.sustainedLoad, CONCURRENT)), {
+      maxRounds: 1,
+    }),
+    afterSends('1mb', 'send 1 MB', both(withShape(sendLoad, { bytes: KB * KB, connections: 4, inFlight: 4 }))),
+    afterSends('cold-read', 'one at a time, beside reads from disk', both(scenarios.coldReadLoad), {
+      paths: ['pull'],
+      maxRounds: 2,
+    }),
+    catchUp('catch-up', 'one at a time, beside a catch-up', false),
+    catchUp('flow-control', 'one at a time, beside a catch-up with flow control', true),
+    afterSends('end-to-end', 'end to end at 1,000/s', both(javaClientLoad('remoting', 'paced', { perSecond: 1000 })), {
+      paths: ['client', 'push'],
       isPaced: true,
-      open: javaClientLoad('remoting', 'paced', 1000),
-    },
+    }),
     // Last, because its checkpoints delay retention.
-    { id: 'pop', title: 'pop and acknowledge', paths: ['pop'], open: popLoad },
+    row('pop', 'pop and acknowledge', ['pop'], both(popLoad)),
   ]),
-  configuration('one', 'one replica with a proxy', { replicas: 1, proxy: true }, [
-    ...SENDS.map(withCeiling),
-    { id: 'grpc-send', title: 'gRPC, Java client: send', paths: ['grpcSend'], open: javaClientLoad('grpc', 'send') },
-    { id: 'grpc-node-send', title: 'gRPC, Node.js client: send', paths: ['grpcSend', 'client'], open: nodeClientLoad },
-    {
-      id: 'grpc-consume',
-      title: 'gRPC, Java client: send and consume',
-      paths: ['grpcSend', 'grpcReceive'],
-      open: javaClientLoad('grpc', 'consume'),
-    },
-    {
-      id: 'grpc-latency',
-      title: 'gRPC, Java client: end to end at 300/s',
-      paths: ['grpcSend', 'grpcReceive'],
-      isPaced: true,
-      open: javaClientLoad('grpc', 'paced', 300),
-    },
+  configuration('failover', 'failover', { replicas: 3, minInSync: 2, proxy: 'standalone', hasDefaultTimeouts: true }, [
+    failover('hang', 'the master hangs'),
+    // Last, because that replica does not return.
+    failover('kill', 'the master is killed'),
   ]),
-  configuration('sync', 'one replica, SYNC_FLUSH', { replicas: 1, syncFlush: true }, [withCeiling(SENDS[0])]),
+  configuration('one', 'one replica with an embedded proxy', { replicas: 1, proxy: 'embedded' }, [
+    send(withCeiling(sends)),
+    row('grpc-send', 'gRPC: send', ['grpcSend'], withCeiling(javaClientLoad('grpc', 'send'))),
+    row('grpc-consume', 'gRPC: send and consume', ['grpcSend', 'grpcReceive'], both(javaClientLoad('grpc', 'consume'))),
+    row('grpc-workers', 'gRPC: send through two proxy workers instead', ['proxy'], { ours: withWorkers }),
+    // Last, because the brokers keep flushing these queues.
+    afterSends(
+      'queues',
+      'send to 10,000 queues',
+      both(withShape(scenarios.manyQueuesLoad, { ...CONCURRENT, queues: 10_000 })),
+      { queues: 10_000 },
+    ),
+  ]),
+  configuration('sync', 'three replicas, `SYNC_FLUSH`', { ...THREE, properties: { flushDiskType: 'SYNC_FLUSH' } }, [
+    send(both(sends)),
+  ]),
+  configuration('distant', 'three replicas, 2 ms round trip', { ...THREE, delayMs: 1 }, [
+    send(both(withShape(scenarios.distantLoad, CONCURRENT))),
+  ]),
+  configuration('secured', 'one replica, TLS and access control', { replicas: 1, properties: ACCESS_CONTROL }, [
+    send(both(withShape(scenarios.securedLoad, CONCURRENT))),
+  ]),
 ];

@@ -2,6 +2,8 @@ package batonmq.e2e;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
@@ -22,14 +24,19 @@ public final class GrpcBench {
         Program.run(() -> new BenchRounds(new Options(args)).serve(GrpcBench::open));
     }
 
-    private static BenchRounds.Client open(String endpoint, String topic, Consumer<ByteBuffer> listener) throws Exception {
-        ClientConfiguration configuration = ClientConfiguration.newBuilder()
-            .setEndpoints(endpoint)
-            .setRequestTimeout(Duration.ofSeconds(30))
-            .build();
-        Producer producer = PROVIDER.newProducerBuilder().setClientConfiguration(configuration).setTopics(topic).build();
+    private static ClientConfiguration configuration(String endpoint) {
+        return ClientConfiguration.newBuilder().setEndpoints(endpoint).setRequestTimeout(Duration.ofSeconds(30)).build();
+    }
+
+    /** @param address endpoints, separated by commas; each gets a producer with its own connection */
+    private static BenchRounds.Client open(String address, String topic, Consumer<ByteBuffer> listener) throws Exception {
+        String[] endpoints = address.split(",");
+        List<Producer> producers = new ArrayList<>();
+        for (String endpoint : endpoints) {
+            producers.add(PROVIDER.newProducerBuilder().setClientConfiguration(configuration(endpoint)).setTopics(topic).build());
+        }
         PushConsumer consumer = listener == null ? null : PROVIDER.newPushConsumerBuilder()
-            .setClientConfiguration(configuration)
+            .setClientConfiguration(configuration(endpoints[0]))
             .setConsumerGroup(topic)
             .setSubscriptionExpressions(Map.of(topic, FilterExpression.SUB_ALL))
             .setMessageListener(message -> {
@@ -40,12 +47,15 @@ public final class GrpcBench {
         return new BenchRounds.Client() {
             @Override
             public void send(byte[] body) throws Exception {
+                Producer producer = producers.get((int) (Thread.currentThread().getId() % producers.size()));
                 producer.send(PROVIDER.newMessageBuilder().setTopic(topic).setBody(body).build());
             }
 
             @Override
             public void close() throws Exception {
-                producer.close();
+                for (Producer producer : producers) {
+                    producer.close();
+                }
                 if (consumer != null) {
                     consumer.close();
                 }

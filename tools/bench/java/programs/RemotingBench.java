@@ -10,31 +10,33 @@ import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 
-/** {@link BenchRounds} with DefaultMQProducer and DefaultMQPushConsumer. */
+/** {@link BenchRounds} with DefaultMQProducer and DefaultMQPushConsumer. The argument timeoutMs is optional. */
 public final class RemotingBench {
-    private static final int TIMEOUT_MS = 30_000;
+    private static final int DEFAULT_TIMEOUT_MS = 3000;
 
     private RemotingBench() {
     }
 
     public static void main(String[] args) {
-        Program.run(() -> new BenchRounds(new Options(args)).serve(RemotingBench::open));
+        Options options = new Options(args);
+        int timeoutMs = options.number("timeoutMs", DEFAULT_TIMEOUT_MS);
+        Program.run(() -> new BenchRounds(options).serve((namesrv, topic, listener) -> open(namesrv, topic, listener, timeoutMs)));
     }
 
-    private static BenchRounds.Client open(String namesrv, String topic, Consumer<ByteBuffer> listener) throws Exception {
+    private static BenchRounds.Client open(String namesrv, String topic, Consumer<ByteBuffer> listener, int timeoutMs) throws Exception {
         // Clients with the same instance name would share their name servers.
         String instance = topic + "-" + namesrv.replaceAll("\\W", "-");
         DefaultMQProducer producer = new DefaultMQProducer(topic);
         producer.setNamesrvAddr(namesrv);
         producer.setInstanceName(instance);
-        producer.setSendMsgTimeout(TIMEOUT_MS);
-        producer.setMqClientApiTimeout(TIMEOUT_MS);
+        producer.setSendMsgTimeout(timeoutMs);
+        producer.setMqClientApiTimeout(timeoutMs);
         producer.start();
         DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(topic);
         if (listener != null) {
             consumer.setNamesrvAddr(namesrv);
             consumer.setInstanceName(instance);
-            consumer.setMqClientApiTimeout(TIMEOUT_MS);
+            consumer.setMqClientApiTimeout(timeoutMs);
             consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
             consumer.subscribe(topic, "*");
             consumer.registerMessageListener((MessageListenerConcurrently) (messages, context) -> {

@@ -22,14 +22,15 @@ import java.util.function.Consumer;
  * Runs timed rounds with a client library, against any number of clusters. Arguments: threads, bodyBytes. Commands on standard input:
  *
  * <pre>
- * open ADDRESS TOPIC MODE PER_SECOND   event: opened
+ * open ADDRESS TOPIC MODE PER_SECOND   event: result
  * run ADDRESS TOPIC MILLISECONDS       event: result {messages, seconds, micros: the latencies as a JSON array}
- * close ADDRESS TOPIC                  event: closed
+ * close ADDRESS TOPIC                  event: result
  * </pre>
  *
  * <p>In mode {@code send}, the threads send in a closed loop. In mode {@code consume} they also wait while a push consumer is far behind, and
  * consumed messages are counted. In mode {@code paced}, sends follow a fixed schedule, and latency is from the scheduled time to the consumer,
- * so a stall counts for every message that it delays. A failed send ends the program.
+ * so a stall counts for every message that it delays. In mode {@code retry}, a failed send is repeated for up to a minute. Otherwise
+ * it fails its command, whose result then has the field {@code error}.
  */
 final class BenchRounds {
     interface Client extends AutoCloseable {
@@ -44,7 +45,9 @@ final class BenchRounds {
     private static final int MAX_UNCONSUMED = 512;
     private static final long DRAIN_NANOS = 4_000_000_000L;
     private static final long PAUSE_NANOS = 1_000_000;
+    private static final long RETRY_NANOS = 60_000_000_000L;
 
+    private final Map<String, Load> loads = new HashMap<>();
     private final int threads;
     private final int bodyBytes;
     private final ExecutorService pool;
@@ -58,23 +61,29 @@ final class BenchRounds {
 
     void serve(Library library) throws Exception {
         Events events = new Events();
-        Map<String, Load> loads = new HashMap<>();
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
-            String[] words = line.split(" ");
-            String key = words[1] + " " + words[2];
-            if (words[0].equals("open")) {
-                loads.put(key, new Load(library, words[1], words[2], words[3], Integer.parseInt(words[4])));
-                events.emit("opened");
-            } else if (words[0].equals("run")) {
-                events.emit("result", loads.get(key).run(Long.parseLong(words[3]) * 1_000_000));
-            } else {
-                // Closing a consumer can wait for its long polls.
-                Client client = loads.remove(key).client;
-                new Thread(() -> closeQuietly(client)).start();
-                events.emit("closed");
+            try {
+                events.emit("result", execute(library, line.split(" ")));
+            } catch (Exception error) {
+                events.emit("result", "error", error);
             }
         }
+    }
+
+    private Object[] execute(Library library, String[] words) throws Exception {
+        String key = words[1] + " " + words[2];
+        if (words[0].equals("run")) {
+            return loads.get(key).run(Long.parseLong(words[3]) * 1_000_000);
+        }
+        if (words[0].equals("open")) {
+            loads.put(key, new Load(library, words[1], words[2], words[3], Integer.parseInt(words[4])));
+        } else {
+            // Closing a consumer can wait for its long polls.
+            Client client = loads.remove(key).client;
+            new Thread(() -> closeQuietly(client)).start();
+        }
+        return new Object[0];
     }
 
     private static void closeQuietly(Client client) {
@@ -88,6 +97,7 @@ final class BenchRounds {
     private final class Load {
         private final Client client;
         private final boolean consumes;
+        private final boolean retries;
         private final int perSecond;
         /** The scheduled time of each message of this round that has not been consumed, by id. */
         private final Map<Long, Long> unconsumed = new ConcurrentHashMap<>();
@@ -97,7 +107,8 @@ final class BenchRounds {
 
         Load(Library library, String address, String topic, String mode, int perSecond) throws Exception {
             this.perSecond = perSecond;
-            consumes = !mode.equals("send");
+            consumes = mode.equals("consume") || mode.equals("paced");
+            retries = mode.equals("retry");
             client = library.open(address, topic, consumes ? this::onMessage : null);
             while (consumes && consumed.get() == 0) {
                 send(System.nanoTime());
@@ -161,7 +172,17 @@ final class BenchRounds {
             if (consumes) {
                 unconsumed.put(id, scheduled);
             }
-            client.send(ByteBuffer.allocate(bodyBytes).putLong(id).array());
+            while (true) {
+                try {
+                    client.send(ByteBuffer.allocate(bodyBytes).putLong(id).array());
+                    return;
+                } catch (Exception error) {
+                    if (!retries || System.nanoTime() - scheduled > RETRY_NANOS) {
+                        throw error;
+                    }
+                    LockSupport.parkNanos(10 * PAUSE_NANOS);
+                }
+            }
         }
 
         private void onMessage(ByteBuffer body) {

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createConnection } from 'node:net';
-import { Heads, numberAt } from '../pull-load.mjs';
+import { connect as connectTls } from 'node:tls';
+import { Heads, numberAt } from '../../pull-load.mjs';
 
 const [OPAQUE, CODE] = ['"opaque":', '"code":'].map((name) => Buffer.from(name));
 const NO_BODY = Buffer.alloc(0);
@@ -18,13 +19,13 @@ export class Connection {
   #pending = new Map();
   #opaque = 0;
 
-  static async open(address) {
-    const connection = new Connection(address);
-    await once(connection.#socket, 'connect');
+  static async open(address, tls = false) {
+    const connection = new Connection(address, tls);
+    await once(connection.#socket, tls ? 'secureConnect' : 'connect');
     return connection;
   }
 
-  constructor(address) {
+  constructor(address, tls) {
     const [host, port] = address.split(':');
     const heads = new Heads((head) => {
       const opaque = numberAt(head, OPAQUE);
@@ -37,7 +38,9 @@ export class Connection {
       return true;
     };
     const onread = { buffer: Buffer.alloc(256 << 10), callback };
-    this.#socket = createConnection({ host, port: Number(port), noDelay: true, onread });
+    const target = { host, port: Number(port), onread };
+    this.#socket = tls ? connectTls({ ...target, rejectUnauthorized: false }) : createConnection(target);
+    this.#socket.setNoDelay();
     this.#socket.on('error', () => {}); // 'close' follows
     this.#socket.on('close', () => this.#pending.forEach((onResponse) => onResponse(NaN, 'the connection closed')));
   }

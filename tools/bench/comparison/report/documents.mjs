@@ -1,0 +1,44 @@
+// Writes the documents that quote the results.
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { PLACE } from '../../../old-build.mjs';
+import { ROOT, formatted, withSection } from '../../documents.mjs';
+import { plot } from './plot.mjs';
+import { chineseReadme, opening, readme } from './sentences.mjs';
+import { tables } from './tables.mjs';
+
+export const PUBLISHED = { file: join(import.meta.dirname, '..', 'results.json'), root: ROOT };
+
+/** The generated sections of each page. */
+const PAGES = {
+  'docs/benchmarks.md': { opening, comparison: tables },
+  'README.md': { speed: readme },
+  'README.zh-CN.md': { speed: chineseReadme },
+};
+
+/** Where results go that are not for the documentation. */
+export function scratch() {
+  const root = join(PLACE, 'results');
+  mkdirSync(root, { recursive: true });
+  return { file: join(root, 'results.json'), root };
+}
+
+export const readResults = (file = PUBLISHED.file) => JSON.parse(readFileSync(file, 'utf8'));
+
+/** @returns the text of each document with these results, by its path in the repository */
+export async function documentsOf(results) {
+  const documents = { 'docs/images/comparison.svg': plot(results) };
+  for (const [path, sections] of Object.entries(PAGES)) {
+    let page = readFileSync(join(ROOT, path), 'utf8');
+    for (const [name, generate] of Object.entries(sections)) page = withSection(page, name, generate(results));
+    documents[path] = await formatted(path, page);
+  }
+  return documents;
+}
+
+export async function report({ file, root } = PUBLISHED) {
+  for (const [path, text] of Object.entries(await documentsOf(readResults(file)))) {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(join(root, path), text);
+  }
+}

@@ -1,0 +1,51 @@
+// Draws the rows that all four systems take part in.
+import { COLORS, svg, text } from '../../svg.mjs';
+import { METRICS, OURS, commonRowsOf, figure, rowsOf, systemsOf } from './results.mjs';
+
+const BOLD = 'font-weight="bold"';
+const [MUTED, OTHERS] = ['fill="#555"', '#a9b1b8'];
+const [MARGIN, TOP, COLUMNS] = [15, 65, 3];
+const PANEL = { width: 310, height: 135, labels: 105, bars: 125, line: 20 };
+
+function panelsOf(results) {
+  const common = commonRowsOf(results);
+  const failovers = rowsOf(results).filter(({ isFailover }) => isFailover);
+  return [
+    ...common.map((row) => ({ ...row, metric: METRICS.rate, unit: 'messages per second' })),
+    { ...common[0], title: 'p99 latency of a send', metric: METRICS.p99, unit: 'ms' },
+    ...failovers.map((row) => ({ ...row, metric: METRICS.outage, unit: 'seconds of outage' })),
+  ];
+}
+
+/** A bar for each system, on a linear scale from zero. */
+function panel({ title, sides, metric, unit }, systems, left, top) {
+  const largest = Math.max(...systems.map(({ id }) => metric.of(sides[id]) ?? 0));
+  const bars = systems.flatMap(({ id, name }, line) => {
+    const value = metric.of(sides[id]);
+    const width = value ? Math.ceil((PANEL.bars * value) / largest) : 0;
+    const [x, y] = [left + PANEL.labels, top + 38 + line * PANEL.line];
+    const [color, weight] = id === OURS ? [COLORS[0], BOLD] : [OTHERS, ''];
+    return [
+      text(left, y, name, weight),
+      `<rect x="${x}" y="${y - 12}" width="${width}" height="15" fill="${color}"/>`,
+      text(x + width + 5, y, figure(value), weight),
+    ];
+  });
+  return [
+    text(left, top, title, `font-size="14" ${BOLD}`),
+    text(left, top + 16, `${unit}; ${metric.isCost ? 'less' : 'more'} is better`, MUTED),
+    ...bars,
+  ];
+}
+
+export function plot(results) {
+  const panels = panelsOf(results);
+  const heading = `Three replicas and their clients on ${results.environment.cores} cores; messages of 1 KB unless stated`;
+  return svg(COLUMNS * PANEL.width, TOP + Math.ceil(panels.length / COLUMNS) * PANEL.height - MARGIN, [
+    text(MARGIN, 28, heading, 'font-size="16"'),
+    ...panels.flatMap((one, index) => {
+      const [column, line] = [index % COLUMNS, Math.floor(index / COLUMNS)];
+      return panel(one, systemsOf(results), MARGIN + column * PANEL.width, TOP + line * PANEL.height);
+    }),
+  ]);
+}

@@ -1,0 +1,34 @@
+// Reads results: { environment, rounds, sides: [{ id, name, role, version }], rows: { [id]: { commit, sides } } }. A row's
+// `sides` has a summary (see summary.mjs) or { error } for the id of each side that took part.
+import { number } from '../../documents.mjs';
+import { median } from '../../statistics.mjs';
+import { CONFIGURATIONS } from '../rows.mjs';
+
+export const OURS = 'batonmq';
+
+/** `of` takes a side's entry in a row, and returns undefined if it is missing or has failed. */
+export const METRICS = {
+  rate: { of: (summary) => summary?.rates && median(summary.rates), isCost: false },
+  p99: { of: (summary) => summary?.latencyMs?.p99, isCost: true },
+  outage: { of: (summary) => summary?.latencyMs && summary.latencyMs.max / 1000, isCost: true },
+  cpu: { of: (summary) => summary?.cpuUs?.all, isCost: true },
+  memory: { of: (summary) => summary?.memoryMb, isCost: true },
+  backlog: { of: (summary) => summary?.backlogMbPerSecond, isCost: false },
+};
+
+export const figure = (value) => (Number.isFinite(value) ? number(value) : 'n/a');
+
+export const isBetter = ({ of, isCost }, one, other) => (isCost ? of(one) < of(other) : of(one) > of(other));
+
+/** The sides without the ceiling, BatonMQ first. */
+export const systemsOf = ({ sides }) =>
+  ['ours', 'reference', 'peer'].flatMap((role) => sides.filter((side) => side.role === role));
+
+/** Every row, with the title of its configuration as `group`. The `sides` of one that was not measured are empty. */
+export const rowsOf = (results) =>
+  CONFIGURATIONS.flatMap(({ title: group, rows }) =>
+    rows.map((row) => ({ ...row, group, sides: {}, ...results.rows[row.id] })),
+  );
+
+/** The rows in which the rates of all four systems are compared. */
+export const commonRowsOf = (results) => rowsOf(results).filter(({ open, isFailover }) => open.peer && !isFailover);

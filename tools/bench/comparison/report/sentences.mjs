@@ -1,0 +1,70 @@
+// The summaries in docs/benchmarks.md and the READMEs. Every figure, and who wins, comes from the results.
+import { METRICS, OURS, commonRowsOf, figure, isBetter, systemsOf } from './results.mjs';
+
+const { rate, p99, outage } = METRICS;
+const list = (items) => new Intl.ListFormat('en-GB').format(items);
+
+function factsOf(results) {
+  const others = systemsOf(results).filter(({ id }) => id !== OURS);
+  const reference = others.find(({ role }) => role === 'reference');
+  const value = (metric, row, side) => metric.of(results.rows[row]?.sides[side]);
+  const ratio = (row, baseRow, side) =>
+    figure(Math.round((100 * value(rate, row, OURS)) / value(rate, baseRow, side)) / 100);
+  const compared = commonRowsOf(results).filter(({ sides }) =>
+    systemsOf(results).every(({ id }) => rate.of(sides[id])),
+  );
+  const lostTo = ({ id }) => compared.filter(({ sides }) => isBetter(rate, sides[id], sides[OURS]));
+  const isWon = (row) => others.every((side) => !lostTo(side).includes(row));
+  return {
+    cores: results.environment.cores,
+    ours: (metric, row) => figure(value(metric, row, OURS)),
+    theirs: (metric, row, unit = '') =>
+      others.map(({ id, name }) => `${name} ${figure(value(metric, row, id))}${unit}`),
+    reference: reference?.name ?? 'RocketMQ',
+    ofReference: (row) => ratio(row, row, reference?.id),
+    ofDirect: ratio('three/proxy', 'three/send', OURS),
+    workloads: compared.length,
+    wins: compared.filter(isWon).length,
+    losses: others.map((side) => ({ ...side, rows: lostTo(side) })).filter(({ rows }) => rows.length > 0),
+  };
+}
+
+export function opening(results) {
+  const { cores, ours, theirs, reference, ofReference, ofDirect, workloads, wins, losses } = factsOf(results);
+  const lost = losses.map(
+    ({ name, rows }) => `; **${name} is faster** in ${list(rows.map(({ title }) => `_${title}_`))}`,
+  );
+  return [
+    '![Throughput, latency and failover of BatonMQ, RocketMQ, Kafka and NATS JetStream](images/comparison.svg)\n',
+    `- With three replicas and 64 sends of 1 KB in flight, BatonMQ acknowledges ${ours(rate, 'three/send')} messages per second ` +
+      `(${theirs(rate, 'three/send').join(', ')}) with a p99 of ${ours(p99, 'three/send')} ms (${theirs(p99, 'three/send').join(', ')}).`,
+    `- It has the highest median rate in ${wins} of the ${workloads} workloads that all systems ran${lost.join('')}.`,
+    `- Through the recommended proxy it sends at ${ofDirect} times its direct rate and ${ofReference('three/proxy')} times ` +
+      `${reference}'s, and through gRPC at ${ofReference('one/grpc-send')} times ${reference}'s.`,
+    `- When the master hangs, sends through that proxy resume after ${ours(outage, 'failover/hang')} s ` +
+      `(${theirs(outage, 'failover/hang', ' s').join(', ')}; one trial, default timeouts), ` +
+      'but a directly connected Java client can need [30 s](failover.md#machine-failure).',
+    `- All servers and clients shared ${cores} cores and one disk, and a BatonMQ broker has one event loop where the others have ` +
+      'threads, so do not expect the same ratios on larger machines.',
+  ].join('\n');
+}
+
+export function readme(results) {
+  const { cores, ours, theirs, ofReference, workloads, wins } = factsOf(results);
+  return (
+    `**Speed.** With three replicas on ${cores} shared cores, BatonMQ acknowledges ${ours(rate, 'three/send')} sends of 1 KB per second ` +
+    `(${theirs(rate, 'three/send').join(', ')}), and is the fastest of these in ${wins} of ${workloads} workloads. ` +
+    `Through a proxy it sends at ${ofReference('three/proxy')} times RocketMQ's rate, and through gRPC at ${ofReference('one/grpc-send')} times. ` +
+    'The [benchmarks](docs/benchmarks.md) have all results, and the limits of this comparison.'
+  );
+}
+
+export function chineseReadme(results) {
+  const { cores, ours, theirs, ofReference, workloads, wins } = factsOf(results);
+  return (
+    `**性能**：三个副本共用 ${cores} 个 CPU 核心时，BatonMQ 每秒确认 ${ours(rate, 'three/send')} 条 1 KB 消息` +
+    `（${theirs(rate, 'three/send').join('，')}），在 ${workloads} 项负载中有 ${wins} 项最快。` +
+    `经 Proxy 发送的吞吐量是 RocketMQ 的 ${ofReference('three/proxy')} 倍，经 gRPC 为 ${ofReference('one/grpc-send')} 倍。` +
+    '全部结果及这项对比的局限见[性能测试](docs/benchmarks.md)。'
+  );
+}

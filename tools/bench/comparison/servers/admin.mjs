@@ -1,0 +1,30 @@
+// Admin requests to a broker of BatonMQ or RocketMQ.
+import { nodeHost, silentLog } from '@batonmq/host';
+import { RemotingClient, RequestCode, signWith } from '@batonmq/remoting';
+import { propertiesText } from './processes.mjs';
+import { ADMIN } from './properties.mjs';
+
+const TIMEOUT_MS = 20_000;
+
+async function invoke(address, code, header, text) {
+  const host = nodeHost(silentLog);
+  const client = new RemotingClient(host, { sign: signWith(host.checksums, ADMIN) });
+  const request = { code, header, body: Buffer.from(text) };
+  const response = await client.invoke(address, request, TIMEOUT_MS).finally(() => client.stop());
+  if (response.code !== 0) throw new Error(`request ${code} failed with ${response.code}: ${response.remark}`);
+}
+
+export const updateConfig = (address, properties) =>
+  invoke(address, RequestCode.UPDATE_BROKER_CONFIG, {}, propertiesText(properties));
+
+/** @returns the credentials of a new user, who may only send to the topic */
+export async function createSender(address, topic) {
+  const [username, password] = ['shop', 'shop-secret'];
+  const user = { username, password, userType: 'Normal' };
+  await invoke(address, RequestCode.AUTH_CREATE_USER, { username }, JSON.stringify(user));
+  const subject = `User:${username}`;
+  const entries = [{ resource: `Topic:${topic}`, actions: ['Pub'], decision: 'Allow' }];
+  const acl = { subject, policies: [{ policyType: 'Custom', entries }] };
+  await invoke(address, RequestCode.AUTH_CREATE_ACL, { subject }, JSON.stringify(acl));
+  return { accessKey: username, secretKey: password };
+}

@@ -1,5 +1,5 @@
 // Compares this build with RocketMQ (java), Kafka, NATS JetStream, all three, or a commit; without --against, measures it alone:
-//   npm run bench -- [--against <all | java | kafka | nats | commit>] [--row ID] [--rounds 5] [--minutes N] [--quick]
+//   npm run bench -- [--against <all | java | kafka | nats | commit>] [--row ID] [--rounds 3] [--minutes N] [--quick]
 // Against all it rewrites comparison/results.json, docs/benchmarks.md and the READMEs; other results go to .nx/bench/results.
 // Needs Linux, a JDK, Maven, Go, 40 GB of free disk space, and an otherwise idle machine.
 //   --minutes stops after this time, and reports the remaining rows as missing
@@ -8,7 +8,7 @@
 //   --report  only rewrites the documents from results.json
 //   --case    runs a special case in cases/ instead, for 7 rounds; repeatable
 import { optionsOf } from '../options.mjs';
-import { ROW_IDS, compare } from './comparison/compare.mjs';
+import { DEFAULT_ROW_IDS, ROW_IDS, compare } from './comparison/compare.mjs';
 import { report } from './comparison/report/documents.mjs';
 import { CASES, runCases, say } from './run-cases.mjs';
 
@@ -22,7 +22,7 @@ const values = optionsOf(import.meta.url, {
   report: { type: 'boolean', default: false },
 });
 const { against, quick, row: prefixes, case: cases } = values;
-const rounds = Number(values.rounds ?? (cases.length > 0 ? 7 : quick ? 1 : 5));
+const rounds = Number(values.rounds ?? (cases.length > 0 ? 7 : quick ? 1 : 3));
 const minutes = Number(values.minutes);
 
 function expect(holds, what) {
@@ -46,7 +46,8 @@ else if (cases.length > 0) await runCases(cases, against, rounds);
 else {
   // The exit handlers kill the servers, which may be suspended.
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(1));
-  const ids = ROW_IDS.filter((id) => prefixes.length === 0 || prefixes.some((prefix) => id.startsWith(prefix)));
+  const ids =
+    prefixes.length === 0 ? DEFAULT_ROW_IDS : ROW_IDS.filter((id) => prefixes.some((prefix) => id.startsWith(prefix)));
   const failed = await compare({ against, ids, rounds, minutes, quick }, say);
   if (failed.length > 0) say(`to measure what is missing, add: ${failed.map((id) => `--row ${id}`).join(' ')}`);
   process.exitCode = failed.length > 0 ? 1 : 0;

@@ -13,7 +13,9 @@ import { Session } from './session.mjs';
 const QUICK_SCALE = 0.1;
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
-export const ROW_IDS = CONFIGURATIONS.flatMap(({ rows }) => rows.map(({ id }) => id));
+const ROWS = CONFIGURATIONS.flatMap(({ rows }) => rows);
+export const ROW_IDS = ROWS.map(({ id }) => id);
+export const DEFAULT_ROW_IDS = ROWS.filter(({ isOptional }) => !isOptional).map(({ id }) => id);
 
 function progressOf(summary) {
   const { error, latencyMs, cpuUs, backlogMbPerSecond, warmUpSeconds } = summary;

@@ -108,7 +108,7 @@ test('the tables show losses, spread, an unsteady rate, the main thread, the cei
     '| consume a backlog | 100 ±10 % | 50 | failed |',
     '| the master hangs | 1.5 | **0.9** | 9 |',
     '| gRPC: send | 400 | 40 | 25 % |',
-    '`three/pop`',
+    '`three/batch`',
   ]);
 });
 

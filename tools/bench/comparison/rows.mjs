@@ -4,6 +4,8 @@
 //   paths       the code that it needs compiled; see COLD_SECONDS
 //   warmedBy    a row that runs first on a cold cluster, because this one is unfit for a long warm-up
 //   maxRounds   for long rounds
+//   roundMs     the counted time of a round
+//   isOptional  it is measured only if --row selects it
 //   isPaced     the rate is fixed, so only latency and cost are compared
 //   isFailover  only the longest latency is compared
 import { CLIENT, javaClientLoad, ownProducerLoad } from './loads/clients.mjs';
@@ -36,7 +38,15 @@ const both = (open) => ({ ours: open, reference: open });
 const allFour = (shape) => ({ ...both(withShape(sendLoad, shape)), peer: peerSends(shape) });
 const withCeiling = (open) => ({ ...both(open), ceiling: open });
 
-const row = (id, title, paths, open, options = {}) => ({ id, title, paths, open, queues: QUEUES, ...options });
+const row = (id, title, paths, open, options = {}) => ({
+  id,
+  title,
+  paths,
+  open,
+  queues: QUEUES,
+  roundMs: 1000,
+  ...options,
+});
 
 const sends = withShape(sendLoad, CONCURRENT);
 const send = (open) => row('send', 'send', ['send'], open);
@@ -49,7 +59,7 @@ const catchUp = (id, title, haFlowControlEnable) =>
 function failover(id, title) {
   const [java, peer] = [
     javaClientLoad('defaults', 'retry'),
-    peerSends({ bytes: KB, inFlight: 1, retriesForever: true }),
+    peerSends({ bytes: KB, inFlight: 1, isFailover: true }),
   ].map((open) => scenarios.failoverLoad(open, scenarios.FAULTS[id]));
   return row(id, title, [], { ...both(java), peer }, { queues: 1, maxRounds: 1, isFailover: true });
 }
@@ -67,7 +77,7 @@ const THREE = { replicas: 3, minInSync: 3 };
 
 export const CONFIGURATIONS = [
   configuration('three', 'three replicas', THREE, [
-    send(allFour(CONCURRENT)),
+    { ...send(allFour(CONCURRENT)), roundMs: 2500 },
     afterSends('single', 'send one at a time', allFour({ bytes: KB, connections: 1, inFlight: 1 })),
     afterSends(
       'library',
@@ -95,9 +105,10 @@ export const CONFIGURATIONS = [
     afterSends('end-to-end', 'end to end at 1,000/s', both(javaClientLoad('remoting', 'paced', { perSecond: 1000 })), {
       paths: ['client', 'push'],
       isPaced: true,
+      isOptional: true,
     }),
     // Last, because its checkpoints delay retention.
-    row('pop', 'pop and acknowledge', ['pop'], both(popLoad)),
+    row('pop', 'pop and acknowledge', ['pop'], both(popLoad), { isOptional: true }),
   ]),
   configuration('failover', 'failover', { replicas: 3, minInSync: 2, proxy: 'standalone', hasDefaultTimeouts: true }, [
     failover('hang', 'the master hangs'),
@@ -107,7 +118,13 @@ export const CONFIGURATIONS = [
   configuration('one', 'one replica with an embedded proxy', { replicas: 1, proxy: 'embedded' }, [
     send(withCeiling(sends)),
     row('grpc-send', 'gRPC: send', ['grpcSend'], withCeiling(javaClientLoad('grpc', 'send'))),
-    row('grpc-consume', 'gRPC: send and consume', ['grpcSend', 'grpcReceive'], both(javaClientLoad('grpc', 'consume'))),
+    row(
+      'grpc-consume',
+      'gRPC: send and consume',
+      ['grpcSend', 'grpcReceive'],
+      both(javaClientLoad('grpc', 'consume')),
+      { isOptional: true },
+    ),
     row('grpc-workers', 'gRPC: send through two proxy workers instead', ['proxy'], { ours: withWorkers }),
     // Last, because the brokers keep flushing these queues.
     afterSends(

@@ -8,7 +8,6 @@ import { warmUp } from '../warm-up.mjs';
 import { COLD_SECONDS } from './rows.mjs';
 import { summaryOf } from './summary.mjs';
 
-const ROUND_MS = 1000;
 /** Uncounted load before a round, during which overdue timers run. */
 const LEAD_IN_MS = 300;
 /** The least warm-up for a row whose code paths are warm. */
@@ -66,7 +65,7 @@ export class Runner {
 
   round() {
     const [load, { scale }] = [this.#load, this.options];
-    const counted = () => load.round?.(scale) ?? load.run(ROUND_MS * scale);
+    const counted = () => load.round?.(scale) ?? load.run(this.#row.roundMs * scale);
     return this.#turn(async () => {
       await load.run(LEAD_IN_MS * scale);
       await load.beforeRound?.(scale).then(() => this.#flush());

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -58,9 +59,15 @@ func (k *kafka) leader() (leader int, err error) {
 	return leader, err
 }
 
-func (k *kafka) connect(server int) (err error) {
+func (k *kafka) connect(server int, isFailover bool) (err error) {
 	// Compression would only exploit that all messages have the same body.
-	k.client, err = kgo.NewClient(kgo.SeedBrokers(k.addresses[server]), kgo.ProducerBatchCompression(kgo.NoCompression()))
+	options := []kgo.Opt{kgo.SeedBrokers(k.addresses[server]), kgo.ProducerBatchCompression(kgo.NoCompression())}
+	if isFailover {
+		// The 3 s of RocketMQ's client. With its defaults, this client waits for a hung broker long after the election.
+		options = append(options, kgo.ProduceRequestTimeout(2*time.Second), kgo.RequestTimeoutOverhead(time.Second),
+			kgo.MetadataMinAge(100*time.Millisecond))
+	}
+	k.client, err = kgo.NewClient(options...)
 	return err
 }
 

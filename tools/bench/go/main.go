@@ -29,7 +29,7 @@ type system interface {
 	// leader returns the leader of the first queue, or an error unless all replicas are in sync.
 	leader() (int, error)
 	// connect opens the client for send and read.
-	connect(server int) error
+	connect(server int, isFailover bool) error
 	// send returns when count messages have been acknowledged.
 	send(body []byte, count int) error
 	// read consumes the topic, which has count messages, from its start.
@@ -41,7 +41,7 @@ type command struct {
 	Action, Topic                           string
 	Queues, Server, Bytes, Lanes, Count, Ms int
 	MaxOperations                           int64
-	RetriesForever                          bool
+	IsFailover                              bool
 }
 
 type result struct {
@@ -81,7 +81,7 @@ func execute(target system, c command) (result, error) {
 		leader, err := target.leader()
 		return result{Leader: leader}, err
 	case "connect":
-		return result{}, target.connect(c.Server)
+		return result{}, target.connect(c.Server, c.IsFailover)
 	case "send":
 		body := make([]byte, c.Bytes)
 		rand.Read(body)
@@ -95,6 +95,7 @@ func execute(target system, c command) (result, error) {
 }
 
 // closedLoop repeats the operation in each lane until c.Ms have passed or c.MaxOperations (if set) have begun.
+// In a failover, an operation is repeated until it succeeds.
 func closedLoop(c command, operation func() error) (result, error) {
 	var lanes sync.WaitGroup
 	var begun atomic.Int64
@@ -105,7 +106,7 @@ func closedLoop(c command, operation func() error) (result, error) {
 		lanes.Go(func() {
 			for since := began; since.Before(end) && (c.MaxOperations == 0 || begun.Add(1) <= c.MaxOperations); {
 				for err := operation(); err != nil; err = operation() {
-					if !c.RetriesForever {
+					if !c.IsFailover {
 						failures[lane] = err
 						return
 					}

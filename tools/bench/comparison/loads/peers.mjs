@@ -4,10 +4,13 @@ import { BACKLOG, allowanceOf } from './closed-loop.mjs';
 const FILL_LIMIT_MS = 600_000;
 
 /** All sends share one client, so that it can batch them. `inFlight` counts messages. */
-export async function peerSendLoad(cluster, { bytes, inFlight, batch = 1, retriesForever = false }) {
+export async function peerSendLoad(cluster, { bytes, inFlight, batch = 1, isFailover = false }) {
   // NATS is fastest through its leader, and recovers soonest through a server that does not fail.
-  await cluster.invoke('connect', { server: (cluster.master.index + Number(retriesForever)) % cluster.replicas });
-  const shape = { bytes, lanes: inFlight / batch, count: batch, retriesForever };
+  await cluster.invoke('connect', {
+    server: (cluster.master.index + Number(isFailover)) % cluster.replicas,
+    isFailover,
+  });
+  const shape = { bytes, lanes: inFlight / batch, count: batch, isFailover };
   return {
     run: (ms, maxOperations = allowanceOf(cluster, batch * bytes, ms)) =>
       cluster.invoke('send', { ...shape, ms: Math.ceil(ms), maxOperations }),

@@ -132,6 +132,8 @@ export const failoverLoad = (open, fault) => async (cluster, topic, javaClients)
   const round = async () => {
     await cluster.findMaster();
     const [result] = await Promise.all([load.run(2 * FAULT_AFTER_MS), sleep(FAULT_AFTER_MS, cluster).then(fault)]);
+    // A hung replica rejoins during the turns of the other sides.
+    cluster.processes.signal('SIGCONT');
     return result;
   };
   return { ...load, round };

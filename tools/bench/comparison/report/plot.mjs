@@ -5,7 +5,7 @@ import { METRICS, OURS, commonRowsOf, figure, rowsOf, systemsOf } from './result
 const BOLD = 'font-weight="bold"';
 const [MUTED, OTHERS] = ['fill="#555"', '#a9b1b8'];
 const [MARGIN, TOP, COLUMNS] = [15, 65, 3];
-const PANEL = { width: 310, height: 135, labels: 105, bars: 125, line: 20 };
+const PANEL = { width: 310, height: 135, labels: 105, bars: 115, line: 20 };
 
 function panelsOf(results) {
   const common = commonRowsOf(results);

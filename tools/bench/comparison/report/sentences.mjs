@@ -42,7 +42,7 @@ export function opening(results) {
     `- Through the recommended proxy it sends at ${ofDirect} times its direct rate and ${ofReference('three/proxy')} times ` +
       `${reference}'s, and through gRPC at ${ofReference('one/grpc-send')} times ${reference}'s.`,
     `- When the master hangs, sends through that proxy resume after ${ours(outage, 'failover/hang')} s ` +
-      `(${theirs(outage, 'failover/hang', ' s').join(', ')}; one trial, default timeouts), ` +
+      `(${theirs(outage, 'failover/hang', ' s').join(', ')}; one trial, default server timeouts), ` +
       'but a directly connected Java client can need [30 s](failover.md#machine-failure).',
     `- All servers and clients shared ${cores} cores and one disk, and a BatonMQ broker has one event loop where the others have ` +
       'threads, so do not expect the same ratios on larger machines.',

@@ -52,7 +52,9 @@ function setting(results, rows) {
   const { cores, cpu: model, memoryGb } = results.environment;
   const commits = [...new Set(rows.flatMap(({ commit }) => commit ?? []))].join(', ');
   const versions = systemsOf(results).map(({ name, version }) => `${name} ${version}`);
-  const missing = rows.filter(({ id }) => !(id in results.rows)).map(({ id }) => `\`${id}\``);
+  const missing = rows
+    .filter(({ id, isOptional }) => !isOptional && !(id in results.rows))
+    .map(({ id }) => `\`${id}\``);
   return [
     `Commit ${commits || 'n/a'}; ${versions.join(', ')}; ${cores} cores (${model}), ${memoryGb} GB.\n` +
       "**Bold figures are better than BatonMQ's.** An empty cell was not measured.",

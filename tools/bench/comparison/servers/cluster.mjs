@@ -132,7 +132,8 @@ export class Cluster {
     const { file, address } = await this.#configureProxy('proxy', { remotingAccessAddr: HOST, ...properties });
     const pid = this.processes.start('proxy', this.side.command('proxy', this.processes.homeOf('proxy'), file));
     this.proxy = { pid, address };
-    for (const port of [address, this.grpcEndpoint]) await this.processes.untilListening(port);
+    // With workers, the ports are open earlier.
+    await this.processes.untilPrinted(pid, 'startup successfully');
   }
 
   async stopProxy() {
@@ -149,7 +150,9 @@ export class Cluster {
   }
 
   #launch(kind, name, properties, proxyFile) {
-    const own = this.configuration.hasDefaultTimeouts ? {} : { ...SUSPENDABLE[kind], ...this.side.properties[kind] };
+    const own = this.configuration.hasDefaultTimeouts
+      ? this.side.failoverProperties?.[kind]
+      : { ...SUSPENDABLE[kind], ...this.side.properties[kind] };
     const file = this.processes.write(name, `${kind}.conf`, propertiesText({ ...properties, ...own }));
     return this.processes.start(name, this.side.command(kind, this.processes.homeOf(name), file, proxyFile));
   }

@@ -91,6 +91,10 @@ export class Processes {
     connection.close();
   }
 
+  untilPrinted(pid, text) {
+    return this.until(`a server prints "${text}"`, async () => readFileSync(this.#all.get(pid).log).includes(text));
+  }
+
   signal(name) {
     for (const { child } of this.#all.values()) if (isRunning(child)) signalTree(child.pid, name);
   }

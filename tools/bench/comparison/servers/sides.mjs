@@ -66,6 +66,8 @@ async function rocketmq() {
     version: `5.5.0 on ${javaVersion()}`,
     relay: { properties: {}, advertise: advertiseOtherPort },
     properties: { namesrv: {}, broker },
+    // Its default. A slave can take a minute to join a new master, and sends would have to wait for that.
+    failoverProperties: { broker: { minInSyncReplicas: 1 } },
     proxyProperties: () => ({}),
     command: (kind, directory, file, proxyFile) => [
       ...['java', ...(kind === 'namesrv' ? ['-Xmx512m'] : BROKER_JVM), ...OPENS, `-Duser.home=${directory}`],

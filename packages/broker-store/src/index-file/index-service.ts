@@ -111,7 +111,9 @@ export class IndexService implements RecordIndexer {
       // Files that recovery has refilled can be divided differently.
       if (endPhy < logStart || beginPhy >= reindexedFrom || (file !== undefined && endPhy >= reindexedFrom)) continue;
       const isComplete = file !== undefined && file.count >= sum[0] && file.endPhy >= endPhy;
-      if (!isComplete || file.beginTimestamp !== beginMs || file.endTimestamp < endMs)
+      // A truncation keeps the end time, so later entries can lower it.
+      const leastEndMs = file?.endPhy === endPhy ? endMs : beginMs;
+      if (!isComplete || file.beginTimestamp !== beginMs || file.endTimestamp < leastEndMs)
         return this.beginRebuild(beginPhy);
       if (file.sum[0] <= 1) file.sum = sum;
     }

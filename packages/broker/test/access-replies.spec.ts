@@ -1,3 +1,4 @@
+import { deflateSync } from 'node:zlib';
 import { RequestCode, writeJson } from '@batonmq/remoting';
 import { pair } from '@batonmq/message';
 import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
@@ -19,10 +20,15 @@ describe.each([true, false])('the copy of a reply, with authorizationEnabled=%s'
   const countIn = async (topic: string, queueId: string): Promise<unknown> =>
     (await work.as('admin').invoke(RequestCode.GET_MAX_OFFSET, { topic, queueId })).extFields['offset'];
 
+  const pushed: unknown[] = [];
+
   beforeAll(async () => {
     await work.start();
     await work.allow('shop', ['Topic:orders']);
-    work.client.handle(RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, () => ({ code: 0 }));
+    work.client.handle(RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT, ({ extFields, body }) => {
+      pushed.push([extFields['sysFlag'], body]);
+      return { code: 0 };
+    });
     const heartbeat = writeJson({ clientID: 'himself', producerDataSet: [{ groupName: 'p' }] });
     await work.as('shop').invoke(RequestCode.HEART_BEAT, {}, heartbeat);
   });
@@ -41,5 +47,16 @@ describe.each([true, false])('the copy of a reply, with authorizationEnabled=%s'
     await reply(REPLY_TOPIC, 'last');
     expect(await work.bodiesBeforeLast(REPLY_TOPIC)).toEqual([]);
     expect([await countIn(SCHEDULE_TOPIC, '0'), await countIn(REPLY_TOPIC, '7')]).toEqual(['0', '0']);
+  });
+
+  it('reaches the producer compressed only without authorization', async () => {
+    const header = { a: 'p', b: 'none', c: 'TBW102', d: '4', e: '0', f: '1', g: '0', h: '0' };
+    const i = pair('REPLY_TO_CLIENT', 'himself');
+    const send = async (body: Buffer) =>
+      (await work.as('shop').invoke(RequestCode.SEND_REPLY_MESSAGE_V2, { ...header, i }, body)).code;
+    const [bomb, small] = [deflateSync(Buffer.alloc(5 << 20)), deflateSync('small')];
+    pushed.length = 0;
+    expect([await send(bomb), await send(small)]).toEqual([checked ? 13 : 0, 0]);
+    expect(pushed).toEqual(checked ? [['0', Buffer.from('small')]] : [bomb, small].map((body) => ['1', body]));
   });
 });

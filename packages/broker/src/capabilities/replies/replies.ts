@@ -11,6 +11,7 @@ import {
 } from '@batonmq/remoting';
 import { entryBytes, type RequestHeader } from '@batonmq/remoting/internals';
 import { PROPERTY, SYS_FLAG, propertyOf, withProperty, withoutProperty } from '@batonmq/message';
+import { DecompressionQueue, decompressInSteps, withoutCompression } from '@batonmq/message/internals';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { bornHostOf } from '../../core/born-host';
@@ -32,6 +33,7 @@ type Core = Pick<
   BrokerCore,
   | 'host'
   | 'config'
+  | 'store'
   | 'role'
   | 'topics'
   | 'tenants'
@@ -90,7 +92,12 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
     return remark === undefined ? { code: ResponseCode.SUCCESS } : { code: ResponseCode.SYSTEM_ERROR, remark };
   });
 
-  const push = async (request: RemotingCommand, peer: Peer, reply: Reply): Promise<string | undefined> => {
+  const push = async (
+    request: RemotingCommand,
+    peer: Peer,
+    reply: Reply,
+    body: Buffer,
+  ): Promise<string | undefined> => {
     const born = bornHostOf(request, peer);
     const nowMs = host.clock.wallMs();
     const header = {
@@ -102,7 +109,36 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
       storeHost: peer.remote,
       storeTimestamp: nowMs,
     };
-    return delivery.push(requesterOf(reply.properties), Push.request(header, request.body ?? Buffer.alloc(0)), true);
+    return delivery.push(requesterOf(reply.properties), Push.request(header, body), true);
+  };
+
+  const decompression = new DecompressionQueue(host);
+
+  /** Any user may reply, and RocketMQ's clients decompress without a limit, so tenants get only plain bodies. */
+  const pushSafely = async (
+    request: RemotingCommand,
+    peer: Peer,
+    reply: Reply,
+    user = '',
+  ): Promise<string | undefined> => {
+    const body = request.body ?? Buffer.alloc(0);
+    const { sysFlag } = reply;
+    if (!hasTenants || sysFlag === withoutCompression(sysFlag)) return push(request, peer, reply, body);
+    const { maxMessageSize } = core.store.options;
+    const plain = await decompression.run(
+      user,
+      body.length,
+      decompressInSteps({ sysFlag, body }, host.compression, maxMessageSize),
+    );
+    if (plain === undefined)
+      throw new RequestRejected(
+        ResponseCode.MESSAGE_ILLEGAL,
+        `the compressed reply is corrupt or expands beyond maxMessageSize (${maxMessageSize} B)`,
+      );
+    const reservation = core.tenants.payerOf(request, peer).reserve(plain.length);
+    return push(request, peer, { ...reply, sysFlag: withoutCompression(sysFlag) }, plain).finally(() =>
+      reservation.release(),
+    );
   };
 
   const handle = async ({
@@ -121,7 +157,7 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
     // The reply stays in memory until the requester responds, which it may never do.
     const bytes = entryBytes(reply.properties) + (request.body?.length ?? 0);
     const reservation = core.tenants.payerOf(request, peer).reserve(bytes);
-    const problem = await push(request, peer, reply).finally(() => reservation.release());
+    const problem = await pushSafely(request, peer, reply, reservation.user).finally(() => reservation.release());
     const { regionId, traceOn } = core.config;
     const { header } = Requests.SendReplyMessage.reply({
       msgId: '0',

@@ -21,7 +21,7 @@ export interface QueueReaderDeps {
   readonly reader: SegmentReader;
   readonly finder: RunFinder;
   /** Starts a read unless too many are waiting. Reports its failure, and passes it on. */
-  readonly watched: <T>(read: () => Promise<T>) => Promise<T>;
+  readonly watched: <T>(topic: string, read: () => Promise<T>) => Promise<T>;
 }
 
 /** The segment that a read of the queue offsets [`from`, `end`) continues in. */
@@ -61,14 +61,14 @@ export class QueueReader implements ArchivedQueue {
     const read = new BlockRead(offset, Math.min(maxCount, countLimit), Math.min(maxBytes, byteLimit), filter);
     if (offset >= this.queue.endOffset) return this.skipTo(read, Infinity);
     const span = this.spanAt(offset);
-    if (span === undefined) throw new NotLoaded(watched(() => this.loadSpan(offset)));
+    if (span === undefined) throw new NotLoaded(watched(this.topic, () => this.loadSpan(offset)));
     const first = indexOfRun(span.runs, offset);
     let at = first;
     for (let run = span.runs[at]; run !== undefined; run = span.runs[++at]) {
       if (run.queueOffset > read.next && at === first) return this.skipTo(read, run.queueOffset);
       const block = run.queueOffset > read.next ? undefined : reader.cachedBlock(span.segment, run);
       if (block === undefined && at === first) {
-        const loaded = watched(() => reader.block(span.segment, run));
+        const loaded = watched(this.topic, () => reader.block(span.segment, run, this.topic));
         if (maxCount > 1) this.readAhead(span, at);
         throw new NotLoaded(loaded);
       }
@@ -80,7 +80,7 @@ export class QueueReader implements ArchivedQueue {
   }
 
   offsetByTime(timestampMs: number): Promise<number> {
-    return this.deps.watched(() => this.search(timestampMs));
+    return this.deps.watched(this.topic, () => this.search(timestampMs));
   }
 
   private async search(timestampMs: number): Promise<number> {
@@ -91,7 +91,7 @@ export class QueueReader implements ArchivedQueue {
     const run = found?.runs.find(isReached);
     if (found === undefined || run === undefined) return Infinity;
     if (run.firstMs >= timestampMs) return run.queueOffset;
-    const block = await reader.block(found.segment, run);
+    const block = await reader.block(found.segment, run, this.topic);
     return block.queueOffsetOf(block.records().findIndex((record) => storeTimestampOf(record) >= timestampMs));
   }
 

@@ -25,3 +25,9 @@ it('shares a download, and repeats one that failed', async () => {
   expect(await cache.load('a', 1, fetch)).toBe('value');
   expect(fetch).toHaveBeenCalledTimes(2);
 });
+
+it.each([1, 1 << 20])('leaves room for other topics when one floods it with downloads of %i B', async (bytes) => {
+  const cache = new ReadCache(64 << 20);
+  for (let i = 0; i < 1024; i++) cache.load(`a${i}`, bytes, () => new Promise(() => {}), 'A').catch(() => {});
+  expect(await cache.load('b', bytes, () => Promise.resolve('read'), 'B')).toBe('read');
+});

@@ -1,3 +1,4 @@
+import { SharedCount } from '@batonmq/remoting/internals';
 import { TieredError } from '../errors';
 
 /** Charged for each entry's key and bookkeeping. */
@@ -10,17 +11,18 @@ export class ReadCache {
   private readonly entries = new Map<string, { readonly value: unknown; readonly bytes: number }>();
   private readonly loads = new Map<string, Promise<unknown>>();
   private storedBytes = 0;
-  private loadingBytes = 0;
+  private readonly loadingBytes = new SharedCount();
+  private readonly loadCount = new SharedCount();
 
   constructor(private readonly maxBytes: number) {}
 
   get bytes(): number {
-    return this.storedBytes + this.loadingBytes;
+    return this.storedBytes + this.loadingBytes.total;
   }
 
   /** Whether reading ahead would leave enough room for reads that a client waits for. */
   get hasSpareCapacity(): boolean {
-    return this.loadingBytes < this.maxBytes / 4 && this.loads.size < MAX_LOADS / 16;
+    return this.loadingBytes.total < this.maxBytes / 4 && this.loads.size < MAX_LOADS / 16;
   }
 
   /** Whether the value is present or being loaded. */
@@ -46,17 +48,22 @@ export class ReadCache {
 
   /**
    * Returns the cached value, or loads it once for all concurrent callers. Failures are not cached.
+   * @param topic gets at most half of the capacity for downloads that is free
    * @throws TieredError TIERED_BUSY; the error of `fetch`
    */
-  async load<T>(key: string, bytes: number, fetch: () => Promise<T>): Promise<T> {
+  async load<T>(key: string, bytes: number, fetch: () => Promise<T>, topic?: string): Promise<T> {
     const known = this.get<T>(key) ?? (this.loads.get(key) as Promise<T> | undefined);
     if (known !== undefined) return known;
-    if (this.loads.size >= MAX_LOADS || (this.loads.size > 0 && this.loadingBytes + bytes > this.maxBytes))
+    if (
+      !this.loadCount.allows(topic, MAX_LOADS) ||
+      (this.loads.size > 0 && !this.loadingBytes.allows(topic, this.maxBytes, bytes))
+    )
       throw new TieredError('TIERED_BUSY', 'too many downloads from the object store are in progress', {
         hint: 'try again, or raise tieredReadCacheSize',
       });
     this.makeRoom(bytes);
-    this.loadingBytes += bytes;
+    this.loadingBytes.add(topic, bytes);
+    this.loadCount.add(topic, 1);
     const loading = fetch();
     this.loads.set(key, loading);
     let value: T;
@@ -64,7 +71,8 @@ export class ReadCache {
       value = await loading;
     } finally {
       this.loads.delete(key);
-      this.loadingBytes -= bytes;
+      this.loadingBytes.add(topic, -bytes);
+      this.loadCount.add(topic, -1);
     }
     this.set(key, value, bytes);
     return value;

@@ -61,10 +61,10 @@ export class SegmentReader {
     return this.cache.get(blockKey(segment, location));
   }
 
-  block(segment: RemoteSegment, location: BlockLocation): Promise<Block> {
+  block(segment: RemoteSegment, location: BlockLocation, topic?: string): Promise<Block> {
     const { chunk, position, bytes } = location;
     const fetch = async () => new Block(await this.frame(segment.folder + chunkName(chunk), [position, bytes]));
-    return this.cache.load(blockKey(segment, location), bytes, fetch);
+    return this.cache.load(blockKey(segment, location), bytes, fetch, topic);
   }
 
   /** Starts loading a block if there is capacity. A failure shows when the block is read. */
@@ -74,8 +74,8 @@ export class SegmentReader {
   }
 
   /** All blocks of the chunk that contains a commit log offset. */
-  async chunkAt(segment: RemoteSegment, logOffset: number): Promise<Block[]> {
-    return this.chunk(segment, chunkOf(await this.header(segment), logOffset));
+  async chunkAt(segment: RemoteSegment, logOffset: number, topic?: string): Promise<Block[]> {
+    return this.chunk(segment, chunkOf(await this.header(segment), logOffset), topic);
   }
 
   cachedChunkAt(segment: RemoteSegment, logOffset: number): Block[] | undefined {
@@ -84,10 +84,10 @@ export class SegmentReader {
   }
 
   /** All blocks of a chunk. */
-  async chunk(segment: RemoteSegment, chunk: number): Promise<Block[]> {
+  async chunk(segment: RemoteSegment, chunk: number, topic?: string): Promise<Block[]> {
     const path = segment.folder + chunkName(chunk);
     const bytes = (await this.header(segment)).chunkBytes[chunk] as number;
-    return this.cache.load(path, bytes, async () => {
+    const fetch = async (): Promise<Block[]> => {
       const object = await this.bucket.getFrames(path);
       if (object.length !== bytes) throw corruptObject(path, `has ${object.length} bytes, expected ${bytes}`);
       const blocks: Block[] = [];
@@ -97,7 +97,8 @@ export class SegmentReader {
         at += FRAME_HEADER_BYTES + payload.length;
       }
       return blocks;
-    });
+    };
+    return this.cache.load(path, bytes, fetch, topic);
   }
 
   private json<T>(segment: RemoteSegment, extent: Extent): Promise<T> {

@@ -2,6 +2,7 @@ import { NotLoaded, type Archive, type ArchivedQueue, type BrokerCore, type KeyQ
 import { hasKey, keyPrefixHash } from '@batonmq/broker-store/internals';
 import { javaHash } from '@batonmq/message/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
+import { SharedCount } from '@batonmq/remoting/internals';
 import type { Catalog, RemoteSegment } from '../catalog';
 import { logOffsetOf, storeTimestampOf } from '../format/block';
 import type { Health } from '../health';
@@ -15,33 +16,35 @@ const SEGMENTS_AT_ONCE = 8;
 const MAX_KEY_QUERIES = 32;
 /** Reads that share a download still hold their requests, until an unresponsive object store times out. */
 const MAX_WAITING = 4096;
+/** The limits are shared among topics. Reads by log offset, whose topic is unknown, count as one. */
+const BY_OFFSET = '';
 /** The local index has a resolution of one second, and callers rely on that margin. */
 const TIME_MARGIN_MS = 1000;
 
 /** Serves the messages that the local log no longer has from the object store. */
 export class TieredArchive implements Archive {
   private readonly deps: QueueReaderDeps;
-  private keyQueries = 0;
-  private waiting = 0;
+  private readonly keyQueries = new SharedCount();
+  private readonly waiting = new SharedCount();
 
   constructor(
     private readonly core: Pick<BrokerCore, 'store' | 'topics'>,
     { catalog, reader, finder, health }: { catalog: Catalog; reader: SegmentReader; finder: RunFinder; health: Health },
   ) {
-    const watched = async <T>(read: () => Promise<T>): Promise<T> => {
-      if (this.waiting >= MAX_WAITING)
+    const watched = async <T>(topic: string, read: () => Promise<T>): Promise<T> => {
+      if (!this.waiting.allows(topic, MAX_WAITING))
         throw new RequestRejected(
           ResponseCode.SYSTEM_BUSY,
-          `${MAX_WAITING} reads wait for the object store; try again`,
+          `${this.waiting.total} reads wait for the object store; try again`,
         );
-      this.waiting++;
+      this.waiting.add(topic, 1);
       try {
         return await read();
       } catch (error) {
         health.failed('read', error);
         throw error;
       } finally {
-        this.waiting--;
+        this.waiting.add(topic, -1);
       }
     };
     this.deps = { store: core.store, catalog, reader, finder, watched };
@@ -57,16 +60,22 @@ export class TieredArchive implements Archive {
     const [segment] = catalog.between(logOffset, logOffset);
     if (segment === undefined) return undefined;
     const blocks = reader.cachedChunkAt(segment, logOffset);
-    if (blocks === undefined) throw new NotLoaded(watched(() => reader.chunkAt(segment, logOffset)));
+    if (blocks === undefined)
+      throw new NotLoaded(watched(BY_OFFSET, () => reader.chunkAt(segment, logOffset, BY_OFFSET)));
     const records = blocks.map((block) => block.record(block.indexOfLogOffset(logOffset)));
     return records.find((record) => logOffsetOf(record) === logOffset);
   }
 
   async queryByKey(query: KeyQuery, below: number): Promise<Buffer[]> {
-    if (this.keyQueries >= MAX_KEY_QUERIES)
-      throw new RequestRejected(ResponseCode.SYSTEM_BUSY, `${MAX_KEY_QUERIES} queries by key are running; try again`);
-    this.keyQueries++;
-    return this.deps.watched(() => this.findByKey(query, below)).finally(() => this.keyQueries--);
+    if (!this.keyQueries.allows(query.topic, MAX_KEY_QUERIES))
+      throw new RequestRejected(
+        ResponseCode.SYSTEM_BUSY,
+        `${this.keyQueries.total} queries by key are running; try again`,
+      );
+    this.keyQueries.add(query.topic, 1);
+    return this.deps
+      .watched(query.topic, () => this.findByKey(query, below))
+      .finally(() => this.keyQueries.add(query.topic, -1));
   }
 
   private async findByKey(query: KeyQuery, below: number): Promise<Buffer[]> {
@@ -92,7 +101,7 @@ export class TieredArchive implements Archive {
           // The blocks of a chunk overlap in the log, so any of them can have the latest match.
           if (location.chunk !== chunk && found.length >= maxNum) break;
           chunk = location.chunk;
-          const records = (await reader.block(segment, location)).records().filter(matches).slice(-maxNum);
+          const records = (await reader.block(segment, location, topic)).records().filter(matches).slice(-maxNum);
           // Copies, so that the result does not retain whole blocks.
           found = [...found, ...records.map((record) => Buffer.from(record))];
           found = found.sort((a, b) => logOffsetOf(a) - logOffsetOf(b)).slice(-maxNum);

@@ -3,7 +3,7 @@ import { BatonError } from '@batonmq/host';
 /**
  * - SYNTAX: the expression cannot be parsed
  * - MEANING: it parses, but an operand is invalid for its operator
- * - TOO_LARGE: it exceeds 16,384 characters or 100 nesting levels
+ * - TOO_LARGE: it exceeds 16,384 characters, 100 nesting levels or 64 scans of the properties
  */
 export type SqlErrorCode = 'SYNTAX' | 'MEANING' | 'TOO_LARGE';
 

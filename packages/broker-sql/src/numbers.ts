@@ -20,7 +20,7 @@ export function numberOf(text: string): Numeric | undefined {
 const POINT = -2;
 const POWERS = Array.from({ length: 16 }, (_, at) => 10 ** at);
 const WHOLE = /^[+-]?\d+$/;
-const DECIMAL = /^\s*[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?[fd]?\s*$/i;
+const DECIMAL = /^\s*[+-]?(\d+(?:\.\d*)?|\.\d+)(e[+-]?\d+)?[fd]?\s*$/i;
 
 function otherNumber(text: string): Numeric | undefined {
   if (text.length > MAX_DIGITS) return undefined;

@@ -1,14 +1,29 @@
 import type { Properties } from './compile';
 
+const SHORT_TEXT = 256;
 const NAME_END = '\u0001';
 const PAIR_END = '\u0002';
 
 /** Looks up properties in their encoded form, since an expression reads only a few. The last duplicate wins. */
 export class PropertyText implements Properties {
-  text = '';
+  private text = '';
+  /** Lookups in a long text, which an expression can repeat thousands of times. */
+  private found: Map<string, string | undefined> | undefined;
   private readonly keys = new Map<string, string>();
 
+  reset(text: string): void {
+    this.text = text;
+    this.found = text.length > SHORT_TEXT ? new Map() : undefined;
+  }
+
   get(name: string): string | undefined {
+    const { found } = this;
+    if (found === undefined) return this.find(name);
+    if (!found.has(name)) found.set(name, this.find(name));
+    return found.get(name);
+  }
+
+  private find(name: string): string | undefined {
     const { text } = this;
     const key = this.keyOf(name);
     const found = text.lastIndexOf(key);

@@ -117,3 +117,21 @@ describe('a bad expression', () => {
       expect(typeof new SqlFilter(expression).matches(new Map())).toBe('boolean');
   });
 });
+
+it('limits the scans of one message', () => {
+  const any = (length: number, term: (i: number) => string) =>
+    new SqlFilter(Array.from({ length }, (_, i) => term(i)).join(' OR '));
+  expect(any(63, () => "a CONTAINS 'aab'").scans).toBe(64);
+  expect(() => any(64, () => "a CONTAINS 'aab'")).toThrow('at most 64');
+  expect(() => any(65, (i) => `p${i} = 1`)).toThrow('at most 64');
+  expect(() => any(1, () => `a CONTAINS '${'a'.repeat(3000)}'`)).toThrow('at most 64');
+});
+
+it('does not reuse the lookups of an earlier message', () => {
+  const filter = new SqlFilter('a = 1 OR a = 2');
+  expect([2, 3, 1].map((a) => filter.matchesText(`a\u0001${a}\u0002b\u0001${'x'.repeat(999)}`))).toEqual([
+    true,
+    false,
+    true,
+  ]);
+});

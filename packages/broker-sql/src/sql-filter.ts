@@ -1,5 +1,6 @@
 import { Compiler, type Properties } from './compile';
 import { PropertyText } from './property-text';
+import { scansOf } from './scans';
 import { parse } from './syntax/parse';
 
 /**
@@ -10,10 +11,14 @@ import { parse } from './syntax/parse';
 export class SqlFilter {
   private readonly evaluate: (properties: Properties) => boolean | null;
   private readonly view = new PropertyText();
+  /** How often a test may scan the properties of a message; at most 64. */
+  readonly scans: number;
 
   /** @throws SqlError SYNTAX, MEANING, TOO_LARGE */
   constructor(readonly expression: string) {
-    this.evaluate = new Compiler(expression).condition(parse(expression));
+    const tree = parse(expression);
+    this.scans = scansOf(tree, expression);
+    this.evaluate = new Compiler(expression).condition(tree);
   }
 
   /** True only if the expression evaluates to TRUE. Unknown (NULL) does not match. */
@@ -23,7 +28,7 @@ export class SqlFilter {
 
   /** @param text properties as they are stored: `name 0x01 value 0x02` repeated */
   matchesText(text: string): boolean {
-    this.view.text = text;
+    this.view.reset(text);
     return this.evaluate(this.view) === true;
   }
 }

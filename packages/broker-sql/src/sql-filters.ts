@@ -25,13 +25,22 @@ export const sqlFilters = capability(keys, ({ filters }, settings) => {
   });
 });
 
+/** Charged per character of the expression, for the operators that scan nothing. */
+const WORK_PER_CHAR = 16;
+
 const BAD: Readonly<Record<SqlErrorCode, true>> = { SYNTAX: true, MEANING: true, TOO_LARGE: true };
 
 /** @throws RequestRejected with the position of the error */
 function filterOf(expression: string): MessageFilter {
   try {
     const filter = new SqlFilter(expression);
-    return { matchesMessage: (bytes, at) => filter.matchesText(propertiesOf(bytes, at)) };
+    let work = 0;
+    const matchesMessage = (bytes: Buffer, at: number): boolean => {
+      const text = propertiesOf(bytes, at);
+      work += (1 + filter.scans) * text.length + WORK_PER_CHAR * expression.length;
+      return filter.matchesText(text);
+    };
+    return { matchesMessage, work: () => work };
   } catch (error) {
     if (!Object.hasOwn(BAD, codeOf(error) ?? '')) throw error;
     throw new RequestRejected(ResponseCode.SUBSCRIPTION_PARSE_FAILED, textOf(error));

@@ -20,7 +20,7 @@ export function equal(left: Value, right: Value): Truth {
 
 /** As in Java, any string other than `true` is false. Numbers have no truth value. */
 function truthOf(value: string | Numeric | boolean): boolean | undefined {
-  if (typeof value === 'string') return value.toLowerCase() === 'true';
+  if (typeof value === 'string') return value.length === 4 && value.toLowerCase() === 'true';
   return typeof value === 'boolean' ? value : undefined;
 }
 

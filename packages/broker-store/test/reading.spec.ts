@@ -2,6 +2,7 @@ import { type Host, nodeHost, silentLog } from '@batonmq/host';
 import { bodiesOf } from './check-store';
 import { MemoryDisk } from '@batonmq/simulator';
 import { Fixture, message, testOptions } from './store-fixture';
+import { queryByKey } from '../src/read/query-by-key';
 import { MessageStore } from '../src/index';
 
 async function open(disk = new MemoryDisk(), more = {}, wallMs?: () => number): Promise<Fixture> {
@@ -200,4 +201,23 @@ describe('unsupported and locked directories', () => {
     await expect(store.load()).rejects.toMatchObject({ code: 'STORE_LOCKED' });
     await f.store.stop();
   });
+});
+
+it('bounds the work of an expensive filter, and of a query among colliding keys', async () => {
+  const { store } = await open();
+  for (let i = 0; i < 5; i++) store.put(message('T', 0, Buffer.alloc(30_000)));
+  await store.whenDispatched(store.log.maxOffset());
+  let tested = 0;
+  const filter = { matchesMessage: () => ++tested === 3, work: () => tested * 1_000_000 };
+  expect(store.getMessages('T', 0, 0, 32, 1 << 20, filter)).toMatchObject({ count: 0, nextBeginOffset: 2 });
+  const found = store.getMessages('T', 0, 2, 32, 1 << 20, filter);
+  expect(found).toMatchObject({ count: 1, nextBeginOffset: 4 });
+
+  let visited = 0;
+  const query = (_hash: number, _begin: number, _end: number, visit: (phy: number) => boolean): void => {
+    while (visited < 100_000 && visit(visited)) visited++;
+  };
+  queryByKey({ query } as never, { recordAt: () => found.messages[0] }, 'T', 'k', 1, 0, 1, Infinity);
+  expect(visited).toBeLessThan(9000);
+  await store.stop();
 });

@@ -1,4 +1,5 @@
 import type { GetResult, MessageFilter, MessageStore } from '@batonmq/broker-store';
+import { filterBudget } from '@batonmq/broker-store/internals';
 import type { Checksums } from '@batonmq/host';
 import { SYS_FLAG, withoutProperty } from '@batonmq/message';
 import {
@@ -54,8 +55,9 @@ export class MessageReader implements QueueReader {
     if (!isLmq && !found.messages.some(needsRewrite)) return found;
     const messages: Buffer[] = [];
     let { nextBeginOffset } = found;
+    const isSpent = filterBudget(filter);
     for (const record of this.rewrite(topic, offset, found.messages)) {
-      if (messages.length >= Math.max(1, maxCount)) {
+      if (messages.length >= Math.max(1, maxCount) || isSpent()) {
         nextBeginOffset = readInt64(record, QUEUE_OFFSET_AT);
         break;
       }
@@ -96,6 +98,7 @@ function forStoredRecords(filter: MessageFilter | undefined, isLmq: boolean): Me
   if (filter?.matchesMessage === undefined) return filter;
   return {
     ...(filter.matchesTags && { matchesTags: (tagsCode) => filter.matchesTags?.(tagsCode) !== false }),
+    work: filter.work,
     matchesMessage: (bytes, at) => isLmq || isInnerBatch(bytes, at) || filter.matchesMessage?.(bytes, at) !== false,
   };
 }

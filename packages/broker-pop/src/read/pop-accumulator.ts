@@ -24,6 +24,8 @@ export interface PopCall {
 
 /** Accumulates the result of one pop across queues. */
 export class PopAccumulator {
+  /** The filter has used up the budget that all queues of a pop share. */
+  isSpent = false;
   /** One or several whole records each. */
   readonly messages: Buffer[] = [];
   count = 0;

@@ -55,6 +55,7 @@ export class QueuePopper {
     const from = inFlightBatches.next(topic, group, queueId) ?? this.begin(call, topic, queueId);
     if (
       popped.count >= call.maxCount ||
+      popped.isSpent ||
       popped.rejection !== undefined ||
       inFlightBatches.isFull(topic, group, queueId)
     ) {

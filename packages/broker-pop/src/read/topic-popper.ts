@@ -1,3 +1,4 @@
+import { filterBudget } from '@batonmq/broker-store/internals';
 import type { Random } from '@batonmq/host';
 import { PopAccumulator, type PopCall } from './pop-accumulator';
 import type { QueuePopper } from './queue-popper';
@@ -33,6 +34,7 @@ export class TopicPopper {
 
   pop(call: PopCall): PopAccumulator {
     const popped = new PopAccumulator();
+    const isSpent = filterBudget(call.filter);
     const chance = Math.floor(this.random.next() * 100);
     // Ordered messages are redelivered from their original queue.
     const retryTopics = call.order ? [] : this.retryTopics(call.topic, call.group);
@@ -50,6 +52,7 @@ export class TopicPopper {
           // The messages of the other queues are still delivered.
           popped.error ??= error;
         }
+        popped.isSpent = isSpent();
       }
     };
     if (retryFirst) for (const topic of retryTopics) takeFrom(topic, -1);

@@ -128,7 +128,8 @@ export class PopRequests {
     if (popped.count === 0 && popped.rejection !== undefined)
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, popped.rejection);
     if (popped.count === 0) {
-      const code = this.suspend(request, peer, header, filter, deadlineMs, popped.blockedUntil);
+      // A pop that ended early continues in a later tick, without waiting for a new message.
+      const code = this.suspend(request, peer, header, filter, deadlineMs, popped.isSpent ? 0 : popped.blockedUntil);
       return code === undefined ? undefined : responseOf(code, call, popped);
     }
     this.deps.traffic.out(topic, group, popped.count, popped.bytes);

@@ -4,6 +4,7 @@ import { messagesIn } from '../format/message-count';
 import type { BatchQueue } from '../queue/batch-queue';
 import type { StoreComponents } from '../store/store-components';
 import type { TransferLimits } from './get-messages';
+import { filterBudget } from './filter-budget';
 import type { GetResult, GetStatus, MessageFilter } from './get-result';
 import type { RecordReader } from './record-reader';
 
@@ -38,12 +39,13 @@ export function getBatches(
     status = 'NO_MATCHED_MESSAGE';
     const byteLimit = Math.max(LEAST_BYTES, maxBytes);
     let isFull = false;
+    const isSpent = filterBudget(filter);
     /** @param isChecked the unit is known to be intact @returns false if the read is full, or the unit is in doubt */
     const take = (unit: BatchUnit, isChecked: boolean): boolean => {
       const near = log.writtenEnd - unit.phy <= limits.memoryBytes;
       const most = near ? limits.maxTransferBytesOnMessageInMemory : limits.maxTransferBytesOnMessageInDisk;
       isFull = count > 0 && (count + unit.count > maxCount || bytes + unit.size > Math.min(byteLimit, most));
-      if ((isFull ||= units++ >= MAX_UNITS)) return false;
+      if ((isFull ||= units++ >= MAX_UNITS || isSpent())) return false;
       const follows = next === offset ? unit.base <= next && next < unit.base + unit.count : unit.base === next;
       if (!follows && !(isChecked && unit.base > next)) return false;
       // Even a unit that the filter rejects is checked, because its count decides where the read continues.

@@ -7,6 +7,7 @@ import type { CommitLog } from '../log/commit-log';
 import type { ReadableQueue } from '../queue/readable-queue';
 import { sameBytes } from '../queue/queue-table';
 import type { ExtUnits } from '../queue/ext-units';
+import { filterBudget } from './filter-budget';
 import type { GetResult, GetStatus, MessageFilter } from './get-result';
 import type { RecordReader } from './record-reader';
 import { UnitWindows } from './unit-windows';
@@ -54,6 +55,7 @@ export class MessageGetter {
   private skipped: GetStatus = 'NO_MATCHED_MESSAGE';
   private hasGap = false;
   private lastLoad = 0;
+  private isSpent = filterBudget(undefined);
   /** The tags code of the current unit, if the filter rejects it but its record must confirm that. */
   private doubtedTagsCode: number | undefined;
   private limits = NO_TRANSFER_LIMITS;
@@ -104,6 +106,7 @@ export class MessageGetter {
     const maxUnits = Math.max(Math.ceil(this.limits.maxFilterMessageSize / UNIT_BYTES), maxCount);
     const byteLimit = Math.max(LEAST_BYTES, Math.min(maxBytes, MAX_BYTES));
     this.next = offset;
+    this.isSpent = filterBudget(filter);
     this.skipped = 'NO_MATCHED_MESSAGE';
     // Without a filter, nearly every unit yields a message.
     let units = queue.view(offset, filter === undefined ? maxCount : maxUnits, this.view);
@@ -128,6 +131,7 @@ export class MessageGetter {
       const phy = unitPhy(units, at);
       const size = unitSize(units, at);
       if (this.count > 0 && this.isFull(phy, size, maxCount, byteLimit)) return 'full';
+      if (filter !== undefined && this.isSpent()) return 'full';
       this.lastPhy = phy;
       const isUnit = size > 0 && size !== BLANK_UNIT_SIZE;
       if (isUnit && filter !== undefined && this.rejectsUnit(queue, units, at, filter)) {

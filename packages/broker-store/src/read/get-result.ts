@@ -18,6 +18,8 @@ export interface MessageFilter {
   matchesTags?(tagsCode: number): boolean;
   /** Tests the record at `bytes[at]`, valid only during the call. Called only if the tags matched. */
   matchesMessage?(bytes: Buffer, at: number): boolean;
+  /** An estimate of the characters that `matchesMessage` has scanned so far. A read ends early after 2,000,000. */
+  readonly work?: (() => number) | undefined;
 }
 
 /** The result of a read. All offsets are queue offsets; continue at `nextBeginOffset`. @source GetMessageResult */

@@ -3,6 +3,11 @@ import { indexHash, javaHash } from '@batonmq/message/internals';
 import type { IndexService } from '../index-file/index-service';
 import type { RecordReader } from './record-reader';
 
+/** Bytes of colliding records after which a query gives up. */
+const MAX_WASTED_BYTES = 256 << 20;
+/** The cost of a read, and of parsing one character of properties, in bytes read. */
+const [READ_COST, PARSE_COST] = [2048, 32];
+
 /** `key` matches UNIQ_KEY or any key in KEYS; `tag` matches the entire TAGS value. */
 export type KeyKind = 'key' | 'tag';
 
@@ -33,13 +38,15 @@ export function queryByKey(
   const hash = indexHash(javaHash(key, keyPrefixHash(topic, kind)));
   const records: Buffer[] = [];
   const seen = new Set<number>();
+  let wasted = 0;
   const visit = (phy: number): boolean => {
     if (seen.has(phy)) return true;
     seen.add(phy);
     if (phy >= limit) return true;
     const record = reader.recordAt(phy);
     if (record !== undefined && hasKey(record, topic, key, kind)) records.push(record);
-    return records.length < maxNum;
+    else wasted += READ_COST + (record === undefined ? 0 : costOf(record, topic));
+    return records.length < maxNum && wasted < MAX_WASTED_BYTES;
   };
   if (maxNum > 0) index?.query(hash, begin, end, visit);
   records.reverse();
@@ -48,6 +55,11 @@ export function queryByKey(
     indexLastUpdateTimestamp: index?.lastTimestamp ?? 0,
     indexLastUpdatePhyoffset: index?.lastPhyOffset ?? 0,
   };
+}
+
+function costOf(record: Buffer, topic: string): number {
+  const message = decodeMessage(record);
+  return record.length + (message.topic === topic ? PARSE_COST * message.properties.length : 0);
 }
 
 /** The `javaHash` of what precedes a topic's keys in the index; a key's hash continues from it. */

@@ -1,4 +1,5 @@
 import type { MessageFilter } from '@batonmq/broker-store';
+import { filterBudget } from '@batonmq/broker-store/internals';
 import { RecordHeader } from '@batonmq/message';
 import { PropertyOffsets } from '@batonmq/message/internals';
 import type { Block } from '../format/block';
@@ -16,6 +17,7 @@ export class BlockRead {
   count = 0;
   bytes = 0;
   private examined = 0;
+  private readonly isSpent: () => boolean;
 
   /** @param next the queue offset to continue at */
   constructor(
@@ -23,7 +25,9 @@ export class BlockRead {
     private readonly maxCount: number,
     private readonly maxBytes: number,
     private readonly filter: MessageFilter | undefined,
-  ) {}
+  ) {
+    this.isSpent = filterBudget(filter);
+  }
 
   /**
    * Takes messages from the run that contains `next`. Inner batches are returned whole.
@@ -34,7 +38,7 @@ export class BlockRead {
     const last = isLmq ? first : block.length - 1;
     // Adjacent matches share a buffer, because each buffer is a write to the socket.
     let [from, index] = [first, first];
-    for (; index <= last; index++) {
+    for (; index <= last && !this.isSpent(); index++) {
       const size = block.sizeOf(index);
       const end = index === last ? endOf(run) : block.queueOffsetOf(index + 1);
       const count = isLmq ? 1 : end - block.queueOffsetOf(index);

@@ -51,6 +51,7 @@ export function narrowFilter(
 ): MessageFilter {
   return {
     ...(filter?.matchesTags && { matchesTags: (tagsCode) => filter.matchesTags?.(tagsCode) !== false }),
+    work: filter?.work,
     matchesMessage: (bytes, at) => matches(bytes, at) && filter?.matchesMessage?.(bytes, at) !== false,
   };
 }

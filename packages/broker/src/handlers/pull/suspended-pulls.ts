@@ -1,4 +1,5 @@
 import type { MessageFilter } from '@batonmq/broker-store';
+import { MAX_FILTER_WORK } from '@batonmq/broker-store/internals';
 import type { Cancel, Clock, Timers } from '@batonmq/host';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import { SharedCount, type Reservation } from '@batonmq/remoting/internals';
@@ -92,13 +93,22 @@ export class SuspendedPulls {
 
   private wakeSome(): void {
     const some = this.woken.splice(0, WOKEN_PER_TICK);
-    for (const { reservation } of some) {
+    this.isWaking = true;
+    let work = 0;
+    for (const [at, pull] of some.entries()) {
+      const { reservation, filter } = pull;
       this.count.add(reservation.user, -1);
       reservation.release();
+      const before = filter?.work?.() ?? 0;
+      if (!pull.peer.closed) this.wake(pull);
+      work += (filter?.work?.() ?? 0) - before;
+      if (work < MAX_FILTER_WORK) continue;
+      // Other users go first in the next tick.
+      const isOwn = (other: SuspendedPull): number => Number(other.reservation.user === reservation.user);
+      this.woken = [...some.slice(at + 1), ...this.woken].sort((a, b) => isOwn(a) - isOwn(b));
+      break;
     }
-    this.isWaking = true;
-    for (const pull of some) if (!pull.peer.closed) this.wake(pull);
-    this.isWaking = this.woken.length > 0;
+    this.isWaking = this.woken.length > 0 || work >= MAX_FILTER_WORK;
     if (this.isWaking) this.host.timers.after(0, () => this.wakeSome());
   }
 }

@@ -1,7 +1,7 @@
 import { codeOf, textOf, type Files, type Logger } from '@batonmq/host';
 import { parentDirectory } from '@batonmq/host/internals';
 import type { GetResult, GetStatus, MessageFilter } from '@batonmq/broker-store';
-import { startOffsetOf, type OpenFiles } from '@batonmq/broker-store/internals';
+import { filterBudget, startOffsetOf, type OpenFiles } from '@batonmq/broker-store/internals';
 import { BrokerError } from '../../../errors';
 import { CompactedSegment, fits, type CompactedLayout, type SegmentHost, type StoredRecord } from './compacted-segment';
 import { KeyedRecord, eachKeyedRecord } from './keyed-record';
@@ -212,8 +212,9 @@ export class CompactedQueue {
     else if (offset === maxOffset) status = 'OFFSET_OVERFLOW_ONE';
     else if (offset > maxOffset) [status, next] = ['OFFSET_OVERFLOW_BADLY', maxOffset];
     else {
+      const isSpent = filterBudget(filter);
       for (const record of recordsFrom(this.segments, offset)) {
-        if (messages.length > 0 && bytes + record.size > maxBytes) break;
+        if (isSpent() || (messages.length > 0 && bytes + record.size > maxBytes)) break;
         next = record.base + 1;
         if (filter?.matchesTags?.(record.tagsCode) === false || filter?.matchesMessage?.(record.bytes, 0) === false) {
           skippedBytes += record.size;

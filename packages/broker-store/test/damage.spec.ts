@@ -115,6 +115,26 @@ describe('a damaged record', () => {
     await world.leave('stop');
   });
 
+  it('from before a truncation does not leave dispatch inside its replacement', async () => {
+    const written = async (...sizes: number[]) => {
+      const world = new EdgeWorld(OPTIONS);
+      const { store } = await world.open();
+      for (const size of sizes) store.put(message('T', 0, 'x'.repeat(size - 92)));
+      store.log.setConfirmOffset(store.log.maxOffset());
+      await store.whenDispatched(store.log.maxOffset());
+      await world.leave('stop');
+      return { world, log: Buffer.from(world.disk.content(logFile(0)) as Buffer) };
+    };
+    const [{ world, log }, older] = [await written(400, 400, 400), await written(200, 400, 400, 400)];
+    world.disk.boot().open(logFile(0), 'write').writeSync(older.log, 0, older.log.length, 0);
+    const { store } = await world.open();
+    for (const offset of [0, 400, 800, 1000])
+      await store.damage.repair({ from: offset, to: 1200 }, (at) => Promise.resolve(log.subarray(at, at + 400)));
+    expect([800, 1200]).toContain(store.dispatchedOffset());
+    expect(consume(store)).toHaveLength(3);
+    await world.leave('stop');
+  });
+
   it('is not replaced by a copy that differs outside its body', async () => {
     const { world, at, replica, flip } = await stopped();
     const { store } = await world.open();

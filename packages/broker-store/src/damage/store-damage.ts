@@ -72,7 +72,11 @@ export class StoreDamage {
   async repair(range: DamagedRange, source: RecordSource): Promise<number> {
     // A search can take a body that imitates a record for one, and then the rest of that body for damage.
     const before = this.deps.damage.finder.recordBefore(range.from);
-    const from = Math.max(range.from, before === undefined ? 0 : decodeMessage(before).physicalOffset + before.length);
+    const start = before === undefined ? range.from : decodeMessage(before).physicalOffset;
+    const from = Math.max(range.from, start + (before?.length ?? 0));
+    // An older version of a file can have records from before a truncation, at whose end recovery has left dispatch.
+    const { dispatcher } = this.deps;
+    if (dispatcher.position > start && dispatcher.position < from && from > range.from) dispatcher.truncateTo(start);
     const end = await this.rangeRepair.run({ from, to: range.to }, source);
     if (end >= range.to && this.resolve(range)) this.deps.damage.repairedCount++;
     return end;

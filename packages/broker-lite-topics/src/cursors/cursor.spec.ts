@@ -4,6 +4,7 @@ import {
   blockedMs,
   committedOf,
   cursorAt,
+  nextPopTime,
   deliver,
   endBatch,
   followClock,
@@ -59,4 +60,12 @@ describe('a cursor', () => {
     expect(blockedMs(hide(suspend(inFlight, 4, 10_000, 50), 6, 10_000, 60_000), 10_000)).toBe(50);
     expect(blockedMs(followClock(inFlight, 2000), 2000)).toBe(500);
   });
+});
+
+it.each([
+  ['an earlier pop', 900, 1000],
+  ['a pop in the same millisecond', 1000, 1001],
+  ['a pop under a clock that was ahead', 60_000, 1000],
+])('the pop time after %s', (_, popTime, expected) => {
+  expect(nextPopTime([{ ...cursorAt(0), popTime }], 1000)).toBe(expected);
 });

@@ -17,7 +17,7 @@ export interface Cursor {
   readonly next: number;
   /** Ascending. Nothing new is delivered while there are any. */
   readonly leases: readonly Lease[];
-  /** Identifies the latest batch in receipt handles; grows with each batch. */
+  /** Identifies the latest batch in receipt handles; see {@link nextPopTime}. */
   readonly popTime: number;
   readonly attemptId?: string | undefined;
   /** The clock reading from which the latest invisible time was counted. */
@@ -35,6 +35,16 @@ export interface Batch {
 }
 
 export const cursorAt = (next: number): Cursor => ({ next, leases: [], popTime: 0, changedMs: 0 });
+
+/** Pops within one millisecond run ahead of the clock by less than this. */
+const MAX_POP_TIME_LEAD_MS = 100;
+
+/**
+ * The pop time of the next batches of these cursors. It does not count on from one that a wrong clock has left: a former
+ * master would have given the same value to a batch that the failover lost, and its acks would apply to other messages.
+ */
+export const nextPopTime = (cursors: readonly Cursor[], nowMs: number): number =>
+  Math.max(nowMs, ...cursors.map(({ popTime }) => (popTime - nowMs < MAX_POP_TIME_LEAD_MS ? popTime + 1 : 0)));
 
 /** The first unacknowledged offset. */
 export const committedOf = ({ leases, next }: Cursor): number => leases[0]?.offset ?? next;

@@ -9,6 +9,7 @@ import {
   deliver,
   endBatch,
   followClock,
+  nextPopTime,
   skipBelow,
   standingOf,
   suspend,
@@ -56,7 +57,10 @@ export class Popper {
     const { state, session, client, attemptId, invisibleMs } = call;
     const nowMs = this.core.host.clock.wallMs();
     const found = this.collect(call, nowMs);
-    const popTime = Math.max(nowMs, ...found.map(({ cursor }) => cursor.popTime + 1));
+    const popTime = nextPopTime(
+      found.map(({ cursor }) => cursor),
+      nowMs,
+    );
     const owner = session.group.isExclusive ? client.id : undefined;
     const batches: Found[] = [];
     const failures: number[] = [];

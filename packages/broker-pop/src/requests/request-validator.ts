@@ -7,6 +7,8 @@ const PERM_READ = 4;
 const MAX_TOPIC_BYTES = 255;
 /** Separators of properties and index keys. The names of LMQ topics and groups are validated nowhere else. */
 const SEPARATOR = /[ \p{Cc}]/u;
+/** Open checkpoints are limited only by count, and each keeps both names in memory. */
+const MAX_NAME_LENGTH = 255;
 
 interface TopicFacts {
   readonly readQueueNums: number;
@@ -48,6 +50,11 @@ export class RequestValidator {
 
   /** The names become part of the properties of checkpoints and acks. */
   validateNames(topic: string, group: string): void {
+    if (Math.max(topic.length, group.length) > MAX_NAME_LENGTH)
+      throw new RequestRejected(
+        ResponseCode.INVALID_PARAMETER,
+        `a topic or group name has at most ${MAX_NAME_LENGTH} characters`,
+      );
     if (!SEPARATOR.test(topic) && !SEPARATOR.test(group) && !group.includes('@')) return;
     throw new RequestRejected(
       ResponseCode.INVALID_PARAMETER,

@@ -37,9 +37,13 @@ it.each([
 it('a broker that is elected at its own request reports its log end, so that it can confirm', async () => {
   const { group, cluster, world, master, first, second } = await started(DEFAULTS);
   await settle(cluster, master.service!.store.log.sync());
+  // The controller must see the slaves die first, or it elects one. The master must not, or it shrinks the set.
+  world.partition([master.name], [first.name, second.name]);
   first.kill();
   second.kill();
+  await world.run(10);
   master.crash();
+  world.heal();
   await world.run(1000);
   master.start();
   await cluster.until('the group has no master', 5000, () => cluster.groupState()?.masterBrokerId === undefined);

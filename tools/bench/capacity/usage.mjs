@@ -1,5 +1,5 @@
 // Resource use of processes, from Linux's /proc.
-import { readFileSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
 
 /** User and system time of all threads so far, in ms. Linux counts it in hundredths of a second. */
@@ -35,6 +35,28 @@ export function report(what, values) {
 export function processTreeOf(pid) {
   const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean);
   return [pid, ...children.flatMap((child) => processTreeOf(Number(child)))];
+}
+
+/** The CPU ms so far of each of HotSpot's compiler threads in the descendants of this process. */
+function compilerThreads(attempts = 20) {
+  try {
+    const threads = processTreeOf(process.pid).flatMap((pid) =>
+      readdirSync(`/proc/${pid}/task`).map((id) => `${pid}/task/${id}`),
+    );
+    const compilers = threads.filter((thread) => /^C\d Compiler/.test(readFileSync(`/proc/${thread}/comm`, 'utf8')));
+    return new Map(compilers.map((thread) => [thread, cpuMsOf(thread)]));
+  } catch (error) {
+    const hasThreadEnded = error.code === 'ENOENT' || error.code === 'ESRCH';
+    if (hasThreadEnded && attempts > 1) return compilerThreads(attempts - 1);
+    throw error;
+  }
+}
+
+/** @returns the `result` of `work`, and the CPU ms that JVMs below this process spent on compiling meanwhile */
+export async function compilerCpuDuring(work) {
+  const before = compilerThreads();
+  const result = await work();
+  return { result, compilerMs: sum([...compilerThreads()].map(([thread, ms]) => ms - (before.get(thread) ?? 0))) };
 }
 
 /** Resident memory without mapped files, which are page cache. */

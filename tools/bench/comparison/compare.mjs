@@ -44,7 +44,8 @@ async function* measureRows(sides, { ids, rounds, minutes, quick }) {
     const session = new Session(sides, runnerOf, { rounds, directory });
     try {
       for (const [index, row] of rows.entries()) {
-        await session.keepOnlyFor(rows.slice(index));
+        // A failover gets new clusters, because the failed replica of the one before may never rejoin.
+        await session.keepOnlyFor(row.isFailover ? [] : rows.slice(index));
         const measured = await Promise.race([session.measure(row), timeIsUp]);
         if (measured === undefined) return;
         yield [row.id, measured];

@@ -27,10 +27,12 @@ test('percentiles are over all rounds, and CPU time is divided by all messages',
   assert.equal(summary.memoryMb, 98);
 });
 
-test('a rate is steady when it has stopped rising', () => {
-  assert.ok(!isSteady([9, 9, 9]));
-  assert.ok(!isSteady([5, 6, 7, 8, 9, 10]));
-  assert.ok(isSteady([1, 9, 10, 9, 10, 9, 9]));
+test('a rate is steady when it has stopped rising and no JVM is compiling', () => {
+  const rounds = (rates, compilerMs = 0) => rates.map((rate) => ({ rate, compilerMs, ms: 1000 }));
+  assert.ok(!isSteady(rounds([9, 9, 9])));
+  assert.ok(!isSteady(rounds([5, 6, 7, 8, 9, 10])));
+  assert.ok(isSteady(rounds([1, 9, 10, 9, 10, 9, 9])));
+  assert.ok(!isSteady(rounds([1, 9, 10, 9, 10, 9, 9], 500)));
 });
 
 test('a closed loop stops at its limit, and fails with its first error', async () => {

@@ -112,7 +112,6 @@ export const CONFIGURATIONS = [
   ]),
   configuration('failover', 'failover', { replicas: 3, minInSync: 2, proxy: 'standalone', hasDefaultTimeouts: true }, [
     failover('hang', 'the master hangs'),
-    // Last, because that replica does not return.
     failover('kill', 'the master is killed'),
   ]),
   configuration('one', 'one replica with an embedded proxy', { replicas: 1, proxy: 'embedded' }, [

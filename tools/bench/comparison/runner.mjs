@@ -15,7 +15,7 @@ const WARM_SECONDS = { jvm: 3.6, others: 2.4 };
 /** V8 and Go need much less time than a JVM. */
 const OTHERS_SHARE = 0.2;
 /** A warm-up has at least six rounds, and gives up after `maxFactor` times its least duration. */
-const WARM_UP = { maxRoundMs: 3000, maxFactor: 2 };
+const WARM_UP = { maxRoundMs: 3000, maxFactor: 8 };
 /** For a turn, besides its warm-up. A start gets twice as much, because all sides start at once. */
 const LIMIT_MS = 100_000;
 const MIN_FREE_GB = 16;
@@ -59,6 +59,7 @@ export class Runner {
     await this.#turn(async () => {
       this.#load = await this.#open(row);
       this.#warmUp = await warmUp(() => this.#speed(Math.min(minMs / 6, WARM_UP.maxRoundMs)), { minMs, maxMs });
+      await this.#load.tune?.(this.options.scale);
     }, maxMs);
     for (const path of row.paths) this.#warmPaths.add(path);
   }
@@ -109,10 +110,9 @@ export class Runner {
     return promisify(execFile)('sync', ['--file-system', this.options.directory]);
   }
 
-  async #open({ id, queues, open, isFailover }) {
+  async #open({ id, queues, open }) {
     const { bavail, bsize } = statfsSync(this.options.directory);
     if (bavail * bsize < MIN_FREE_GB * 2 ** 30) throw new Error(`expected ${MIN_FREE_GB} GB of free disk space`);
-    if (isFailover && this.cluster.master) await this.cluster.findMaster();
     const topic = id.replace('/', '-');
     await this.cluster.createTopic(topic, queues);
     return open[this.side.role](this.cluster, topic, this.options.javaClients);

@@ -59,10 +59,14 @@ func (k *kafka) leader() (leader int, err error) {
 	return leader, err
 }
 
-func (k *kafka) connect(server int, isFailover bool) (err error) {
+func (k *kafka) connect(c command) (err error) {
+	if k.client != nil {
+		k.client.Close()
+	}
 	// Compression would only exploit that all messages have the same body.
-	options := []kgo.Opt{kgo.SeedBrokers(k.addresses[server]), kgo.ProducerBatchCompression(kgo.NoCompression())}
-	if isFailover {
+	options := []kgo.Opt{kgo.SeedBrokers(k.addresses[c.Server]), kgo.ProducerBatchCompression(kgo.NoCompression()),
+		kgo.ProducerLinger(time.Duration(c.LingerMs) * time.Millisecond)}
+	if c.IsFailover {
 		// The 3 s of RocketMQ's client. With its defaults, this client waits for a hung broker long after the election.
 		options = append(options, kgo.ProduceRequestTimeout(2*time.Second), kgo.RequestTimeoutOverhead(time.Second),
 			kgo.MetadataMinAge(100*time.Millisecond))
@@ -71,13 +75,17 @@ func (k *kafka) connect(server int, isFailover bool) (err error) {
 	return err
 }
 
-// send does not linger, but the client batches the records of concurrent calls.
-func (k *kafka) send(body []byte, count int) error {
-	records := make([]*kgo.Record, count)
-	for i := range records {
-		records[i] = &kgo.Record{Topic: k.topic, Value: body}
+// send avoids ProduceSync, which cuts the linger time short. The client batches the records of concurrent calls.
+func (k *kafka) send(body []byte, count int) (err error) {
+	results := make(chan error, count)
+	done := func(_ *kgo.Record, err error) { results <- err }
+	for range count {
+		k.client.Produce(context.Background(), &kgo.Record{Topic: k.topic, Value: body}, done)
 	}
-	return k.client.ProduceSync(context.Background(), records...).FirstErr()
+	for range count {
+		err = errors.Join(err, <-results)
+	}
+	return err
 }
 
 func (k *kafka) read(count int) error {
@@ -102,6 +110,7 @@ func (k *kafka) read(count int) error {
 
 func (k *kafka) remove() error {
 	k.client.Close()
+	k.client = nil
 	return k.admin(func(admin *kadm.Client) error {
 		_, err := admin.DeleteTopic(context.Background(), k.topic)
 		return err

@@ -28,8 +28,8 @@ type system interface {
 	create(topic string, queues int) error
 	// leader returns the leader of the first queue, or an error unless all replicas are in sync.
 	leader() (int, error)
-	// connect opens the client for send and read.
-	connect(server int, isFailover bool) error
+	// connect replaces the client for send and read.
+	connect(c command) error
 	// send returns when count messages have been acknowledged.
 	send(body []byte, count int) error
 	// read consumes the topic, which has count messages, from its start.
@@ -38,10 +38,10 @@ type system interface {
 }
 
 type command struct {
-	Action, Topic                           string
-	Queues, Server, Bytes, Lanes, Count, Ms int
-	MaxOperations                           int64
-	IsFailover                              bool
+	Action, Topic                                     string
+	Queues, Server, Bytes, Lanes, Count, Ms, LingerMs int
+	MaxOperations                                     int64
+	IsFailover                                        bool
 }
 
 type result struct {
@@ -81,7 +81,7 @@ func execute(target system, c command) (result, error) {
 		leader, err := target.leader()
 		return result{Leader: leader}, err
 	case "connect":
-		return result{}, target.connect(c.Server, c.IsFailover)
+		return result{}, target.connect(c)
 	case "send":
 		body := make([]byte, c.Bytes)
 		rand.Read(body)

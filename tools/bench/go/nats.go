@@ -27,7 +27,7 @@ func (j *jetStream) create(topic string, queues int) error {
 	for i := range j.subjects {
 		j.subjects[i] = fmt.Sprintf("%s.%d", topic, i)
 	}
-	if err := j.connect(0, false); err != nil {
+	if err := j.connect(command{}); err != nil {
 		return err
 	}
 	_, err := j.client.CreateStream(context.Background(), jetstream.StreamConfig{Name: topic, Subjects: j.subjects, Replicas: replicas})
@@ -52,11 +52,11 @@ func (j *jetStream) leader() (int, error) {
 	return strconv.Atoi(cluster.Leader)
 }
 
-func (j *jetStream) connect(server int, _ bool) error {
+func (j *jetStream) connect(c command) error {
 	if j.client != nil {
 		j.client.Conn().Close()
 	}
-	connection, err := nats.Connect(j.addresses[server])
+	connection, err := nats.Connect(j.addresses[c.Server])
 	if err != nil {
 		return err
 	}

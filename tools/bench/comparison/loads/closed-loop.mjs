@@ -1,6 +1,7 @@
 // A load is { run(ms), close() }. `run` works for about that long, and resolves to the number of `messages`, the `seconds`
 // that they took, and `latencies` in ms. It rejects if any request fails. If the counted part of a round differs from the
-// warm-up, the load also has `round(scale)`, which resolves to the same, and may have `beforeRound(scale)`.
+// warm-up, the load also has `round(scale)`, which resolves to the same, and may have `beforeRound(scale)`. After the
+// warm-up, `tune(scale)` may choose the client's settings.
 
 export const QUEUES = 8;
 /** What is written for a load that reads. */

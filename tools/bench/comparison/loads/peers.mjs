@@ -2,20 +2,34 @@
 import { BACKLOG, allowanceOf } from './closed-loop.mjs';
 
 const FILL_LIMIT_MS = 600_000;
+const TRIAL_MS = 1000;
 
 /** All sends share one client, so that it can batch them. `inFlight` counts messages. */
 export async function peerSendLoad(cluster, { bytes, inFlight, batch = 1, isFailover = false }) {
   // NATS is fastest through its leader, and recovers soonest through a server that does not fail.
-  await cluster.invoke('connect', {
-    server: (cluster.master.index + Number(isFailover)) % cluster.replicas,
-    isFailover,
-  });
+  const server = (cluster.master.index + Number(isFailover)) % cluster.replicas;
+  const connect = (lingerMs) => cluster.invoke('connect', { server, isFailover, lingerMs });
   const shape = { bytes, lanes: inFlight / batch, count: batch, isFailover };
-  return {
-    run: (ms, maxOperations = allowanceOf(cluster, batch * bytes, ms)) =>
-      cluster.invoke('send', { ...shape, ms: Math.ceil(ms), maxOperations }),
-    close() {},
-  };
+  const run = (ms, maxOperations = allowanceOf(cluster, batch * bytes, ms)) =>
+    cluster.invoke('send', { ...shape, ms: Math.ceil(ms), maxOperations });
+
+  /** Keeps the linger time with the highest rate. */
+  async function tune(scale) {
+    const { lingersMs } = cluster.side;
+    if (lingersMs === undefined || inFlight === 1) return;
+    const rates = [];
+    for (const lingerMs of lingersMs) {
+      await connect(lingerMs);
+      // Not counted: the new client opens its connections.
+      await run(TRIAL_MS * scale);
+      const { messages, seconds } = await run(TRIAL_MS * scale);
+      rates.push(messages / seconds);
+    }
+    await connect(lingersMs[rates.indexOf(Math.max(...rates))]);
+  }
+
+  await connect(0);
+  return { run, tune, close() {} };
 }
 
 /** Reads a backlog again and again. The clients prefetch, so there is no latency of a request. */

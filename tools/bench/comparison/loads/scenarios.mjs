@@ -11,6 +11,8 @@ const MB = 1 << 20;
 const SINGLE = { bytes: 1024, connections: 1, inFlight: 1 };
 const SLICE_MS = 20;
 const COLD_MESSAGES = 128_000;
+/** More than the 32 MB at the end of its log that BatonMQ keeps in memory. */
+const PADDING_MESSAGES = 32_000;
 const CATCH_UP_MB = 400;
 const FAULT_AFTER_MS = 1000;
 
@@ -70,6 +72,7 @@ export async function coldReadLoad(cluster, topic) {
   const from = await cluster.queries.logEnd(address);
   await fill(cluster, topic, { ...BACKLOG, messages: COLD_MESSAGES });
   const to = await cluster.queries.logEnd(address);
+  await fill(cluster, topic, { ...BACKLOG, messages: PADDING_MESSAGES });
   // Brokers judge by its distance from the end of the log whether a message is on the disk.
   await updateConfig(address, { accessMessageInMemoryMaxRatio: 0, maxTransferCountOnMessageInDisk: PULL_BATCH });
   const [reader, live] = [await backlogReader(cluster, topic, COLD_MESSAGES), await sendLoad(cluster, topic, SINGLE)];
@@ -132,8 +135,6 @@ export const failoverLoad = (open, fault) => async (cluster, topic, javaClients)
   const round = async () => {
     await cluster.findMaster();
     const [result] = await Promise.all([load.run(2 * FAULT_AFTER_MS), sleep(FAULT_AFTER_MS, cluster).then(fault)]);
-    // A hung replica rejoins during the turns of the other sides.
-    cluster.processes.signal('SIGCONT');
     return result;
   };
   return { ...load, round };

@@ -76,7 +76,7 @@ export function tables(results) {
   return [
     ...setting(results, rows),
     '### Messages per second',
-    `The median of up to ${results.rounds} rounds, ± half their range. † marks a rate that was still rising when the warm-up reached its limit.`,
+    `The median of up to ${results.rounds} rounds, ± half their range. † marks a rate that was still rising, or a JVM that was still compiling, when the warm-up reached its limit.`,
     tableOf(saturating, columns(rate, rateText)),
     'MB per second at which the backlog was read or copied beside those sends:',
     tableOf(transfers, columns(backlog)),

@@ -82,6 +82,7 @@ async function kafka() {
     ...{ id: 'kafka', name: 'Kafka', role: 'peer', Servers: PeerCluster, isJvm: true },
     version: `4.4.0 on ${javaVersion()}`,
     client: goProgram('load'),
+    lingersMs: [0, 1, 5],
     start: (cluster, addresses) => startKafka(classPath, cluster, addresses),
   };
 }

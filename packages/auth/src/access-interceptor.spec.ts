@@ -106,6 +106,11 @@ describe('AccessInterceptor', () => {
     expect(ack('%RETRY%other_orders')).toContain('Group:other_orders');
   });
 
+  it.each(['%RETRY%billing', '%RETRY%billing+x'])('authorizes the group %s by its own name', (consumerGroup) => {
+    const ack = request(RequestCode.ACK_MESSAGE, { topic: 'orders', consumerGroup }, undefined, rocket);
+    expect(remark(ack)).toContain(`Group:${consumerGroup} (Sub)`);
+  });
+
   it('lets no other group read the pop retries that share a retry topic', () => {
     const entries = [{ resource: 'Group:shop_*', actions: ['Sub'], decision: 'Allow' }];
     directory.createUser('shop', { password: 'secret-4' });

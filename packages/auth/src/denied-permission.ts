@@ -84,7 +84,8 @@ function checkNamedResource(
   name: string,
 ): DeniedPermission | undefined {
   if (name === permission.except) return undefined;
-  if (!name.startsWith(RETRY_PREFIX)) return checkResource(context, permission, permission.on, name);
+  if (permission.on !== 'Topic' || !name.startsWith(RETRY_PREFIX))
+    return checkResource(context, permission, permission.on, name);
   const rest = name.slice(RETRY_PREFIX.length);
   const isRead = permission.oneOf === Action.Sub;
   // Ordered consumers, and others whose send-back failed, send retries and dead letters to their retry topic themselves.

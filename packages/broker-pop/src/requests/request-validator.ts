@@ -7,7 +7,7 @@ const PERM_READ = 4;
 const MAX_TOPIC_BYTES = 255;
 /** Separators of properties and index keys. The names of LMQ topics and groups are validated nowhere else. */
 const SEPARATOR = /[ \p{Cc}]/u;
-/** Open checkpoints are limited only by count, and each keeps both names in memory. */
+/** Each open checkpoint keeps both names in memory. */
 const MAX_NAME_LENGTH = 255;
 
 interface TopicFacts {

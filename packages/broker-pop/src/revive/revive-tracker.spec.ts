@@ -81,9 +81,22 @@ describe('a revive queue', () => {
   });
 
   it('expires the oldest checkpoints above the limit', () => {
-    tracker = new ReviveTracker(-1, 2);
+    tracker = new ReviveTracker(-1, 2000);
     for (const at of [0, 1, 2]) tracker.readPoint(at, 10_000, point(at * 3, 1000));
     expect(left()).toEqual([0, 1, 2]);
+  });
+
+  it.each([
+    ['short names', 'g', 1, 14],
+    ['long names', 'g'.repeat(255), 1, 5],
+    ['many messages', 'g', 31, 6],
+  ])('limits open checkpoints by size: %s', (_, group, count, expected) => {
+    tracker = new ReviveTracker(-1, 10_000);
+    for (let at = 0; at < 100; at++) {
+      for (const more of [0, 1]) tracker.readPoint(2 * at + more, 0, { ...point(at, 1000, count + more), group });
+      for (let due = tracker.due(); due !== undefined; due = tracker.due()) tracker.close(due);
+    }
+    expect(tracker.openCount).toBe(expected);
   });
 
   it('skips unrecognized records', () => {

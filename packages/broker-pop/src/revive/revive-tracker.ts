@@ -21,7 +21,11 @@ export interface OpenCheckpoint {
  */
 const ACK_GRACE_MS = 2000;
 /** A few seconds of checkpoints. Beyond this the oldest are revived early, which can cause duplicates. */
-const MAX_OPEN = 200_000;
+const MAX_OPEN_BYTES = 64 << 20;
+
+/** Estimated heap use. Each name is also in the key, and a character can take two bytes. */
+const bytesOf = ({ topic, group, brokerName, offsets }: CheckPoint): number =>
+  600 + 4 * (topic.length + group.length + brokerName.length) + 32 * offsets.length;
 
 /**
  * Matches the checkpoints and acks of one revive queue, which arrive in delivery time order. Determines the messages to
@@ -33,11 +37,12 @@ export class ReviveTracker {
   /** Delivery time of the last record read. It can go back after a failover, when acks are delivered again. */
   private delivered = 0;
   private lastReviveTime = 0;
+  private openBytes = 0;
 
   constructor(
     /** Offset of the last record that was read. */
     private lastRead: number,
-    private readonly maxOpen = MAX_OPEN,
+    private readonly maxOpenBytes = MAX_OPEN_BYTES,
   ) {}
 
   get next(): number {
@@ -64,9 +69,11 @@ export class ReviveTracker {
     if (known !== undefined) {
       const others = point.offsets.filter((offset) => !known.point.offsets.includes(offset));
       for (const offset of others) known.left.add(offset);
+      this.openBytes -= bytesOf(known.point);
       known.point = { ...point, offsets: [...known.point.offsets, ...others] };
       known.writtenAt = Math.max(known.writtenAt, writtenAt);
     } else this.open.set(key, { point, offset, writtenAt, dueMs: reviveTime(point), left: new Set(point.offsets) });
+    this.openBytes += bytesOf(known?.point ?? point);
   }
 
   /** Caps the revive time of all open checkpoints. */
@@ -97,11 +104,11 @@ export class ReviveTracker {
     if (first === undefined) return undefined;
     if (first.left.size === 0) return first;
     const isOver = first.dueMs <= ackedUntilMs || this.delivered - first.dueMs > ACK_GRACE_MS;
-    return isOver || this.open.size > this.maxOpen ? first : undefined;
+    return isOver || this.openBytes > this.maxOpenBytes ? first : undefined;
   }
 
   close({ point }: OpenCheckpoint): void {
-    this.open.delete(pointKey(point));
+    if (this.open.delete(pointKey(point))) this.openBytes -= bytesOf(point);
   }
 
   /** Offset up to which all records are processed, inclusive. */

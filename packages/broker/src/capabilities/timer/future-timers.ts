@@ -31,7 +31,7 @@ interface Waiting {
 export class FutureTimers {
   /** By commit log offset. */
   private readonly waiting = new Map<number, Waiting>();
-  /** The offsets in `waiting` by delete key. */
+  /** The offsets in `waiting` by the digest of their delete key. */
   private readonly offsetsByKey = new Map<string, Set<number>>();
   /** The range of the slots of all such messages, delivered or not. */
   private slots = { first: Infinity, last: -Infinity };
@@ -56,7 +56,7 @@ export class FutureTimers {
     if (slotMs < this.slots.first || slotMs > this.slots.last) return true;
     const isCertain = (offset: number): boolean =>
       offset >= this.log.inheritedEnd && this.waiting.get(offset)?.dueAtLogEnd === undefined;
-    const offsets = [...(this.offsetsByKey.get(deleteKey) ?? [])];
+    const offsets = [...(this.offsetsByKey.get(this.output.digest(deleteKey)) ?? [])];
     return offsets.length > 0 && offsets.every(isCertain);
   }
 
@@ -99,7 +99,7 @@ export class FutureTimers {
 
   private add(message: StoredMessage, putMs: number, delayMs: number): void {
     const { physicalOffset: offset } = message;
-    const key = deleteKeyOf(message);
+    const key = this.output.digest(deleteKeyOf(message));
     if (!this.waiting.has(offset)) this.waiting.set(offset, { key, putMs, delayMs, countdown: new Countdown() });
     this.offsetsByKey.set(key, (this.offsetsByKey.get(key) ?? new Set<number>()).add(offset));
   }
@@ -113,7 +113,8 @@ export class FutureTimers {
   }
 
   private recall(marker: StoredMessage): void {
-    for (const offset of this.offsetsByKey.get(propertyOf(marker.properties, 'TIMER_DEL_UNIQKEY') ?? '') ?? []) {
+    const key = this.output.digest(propertyOf(marker.properties, 'TIMER_DEL_UNIQKEY') ?? '');
+    for (const offset of this.offsetsByKey.get(key) ?? []) {
       const bytes = this.deps.store.recordAtTrustedOffset(offset);
       if (bytes !== undefined && deletes(marker, decodeMessage(bytes))) this.remove(offset);
     }

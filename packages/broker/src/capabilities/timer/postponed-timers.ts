@@ -3,7 +3,7 @@ import { pair, type StoredMessage } from '@batonmq/message';
 import { SYSTEM_PREFIX, TIMER_TOPIC } from '@batonmq/message/internals';
 import { isSystemRecord } from '../../core/record-marks';
 import { systemRecord } from '../../state/system-record';
-import type { TimerEntry } from './slot-delivery';
+import type { TimerEntry } from './slot-entries';
 
 /** A Java master delivers a reminder here, where nobody reads it. */
 const REMINDER_TOPIC = `${SYSTEM_PREFIX}BATON_POSTPONED`;

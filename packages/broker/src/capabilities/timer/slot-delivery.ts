@@ -1,17 +1,12 @@
 import { numberOf, pair, propertyOf, type StoredMessage } from '@batonmq/message';
 import { DELETE_BODY_CRC, deleteKey } from '../../core/timed-properties';
 import type { SlotReader } from './files/slot-reader';
-import { NODE_BIT, isMarker, type TimerNode } from './files/timer-node';
+import { isMarker } from './files/timer-node';
+import { SlotEntries, type TimerEntry } from './slot-entries';
 
-/** Nodes read in one step. */
-const NODES_PER_STEP = 2000;
-
-/** A message in a slot: its commit log offset and size in bytes, and whether it is rolled to a later slot. */
-export interface TimerEntry {
-  readonly phy: number;
-  readonly size: number;
-  readonly roll: boolean;
-}
+const NODES_PER_PART = 2000;
+/** Enough for the markers and messages of a small slot. */
+const REREADS_PER_STEP = 2;
 
 /** The messages of a slot with a commit log offset from `from` up to, but not including, `below`. */
 export interface SlotRange {
@@ -30,6 +25,8 @@ export interface SlotPorts {
   /** @returns false if the store is rejecting writes */
   deliver(message: StoredMessage, roll: boolean): boolean;
   deleted(): void;
+  /** A short substitute for a delete key, whose length the client chooses. */
+  digest(key: string): string;
 }
 
 /** Delivers one slot in resumable steps: reads its list, then its delete markers, then delivers the messages. */
@@ -38,10 +35,9 @@ export class SlotDelivery {
   doneBelow: number;
   hasRolled = false;
   private isListed = false;
-  /** Both newest first. */
-  private readonly markers: TimerEntry[] = [];
-  private readonly messages: TimerEntry[] = [];
-  /** Scoped by the marker's topic, so that permission on one topic cannot recall messages in another. */
+  private readonly markers: SlotEntries;
+  private readonly messages: SlotEntries;
+  /** Digests. Scoped by the marker's topic, so that permission on one topic cannot recall messages in another. */
   private readonly deleteKeys = new Set<string>();
 
   constructor(
@@ -50,6 +46,11 @@ export class SlotDelivery {
     private readonly ports: SlotPorts,
   ) {
     this.doneBelow = range.from;
+    this.markers = new SlotEntries(reader, isMarker);
+    this.messages = new SlotEntries(
+      reader,
+      (node) => !isMarker(node) && node.phy >= range.from && node.phy < range.below,
+    );
   }
 
   /**
@@ -58,11 +59,12 @@ export class SlotDelivery {
    */
   step(maxMessages: number, mayRoll: boolean): 'done' | 'more' | 'blocked' {
     const { markers, messages, ports, range } = this;
-    this.isListed ||= this.reader.read((node) => this.list(node), NODES_PER_STEP);
+    this.isListed ||= this.listPart();
     if (!this.isListed) return 'more';
-    for (let count = 0; count < maxMessages && ports.hasBudget; count++) {
-      const list = markers.length > 0 ? markers : messages;
-      const entry = list.at(-1);
+    for (let count = 0, rereads = 0; count < maxMessages && ports.hasBudget; count++) {
+      const list = markers.isEmpty ? messages : markers;
+      if (list.mustRead && ++rereads > REREADS_PER_STEP) break;
+      const entry = list.oldest();
       if (entry === undefined) break;
       if (entry.roll && !mayRoll) return 'blocked';
       const message = ports.message(entry, range.slotMs);
@@ -72,22 +74,28 @@ export class SlotDelivery {
       } else if (list === markers) this.addMarker(message);
       else if (message !== undefined && !this.deliver(message, entry)) return 'blocked';
       if (list === messages) this.doneBelow = entry.phy + 1;
-      list.pop();
+      list.removeOldest();
     }
-    return messages.length > 0 ? 'more' : 'done';
+    return messages.isEmpty ? 'done' : 'more';
   }
 
-  private list(node: TimerNode): void {
-    const { phy, size } = node;
-    const entry = { phy, size, roll: (node.bits & NODE_BIT.roll) !== 0 };
-    if (isMarker(node)) this.markers.push(entry);
-    else if (phy >= this.range.from && phy < this.range.below) this.messages.push(entry);
+  /** @returns whether the list is finished and verified */
+  private listPart(): boolean {
+    const { markers, messages, reader } = this;
+    const isFinished = reader.read((node) => {
+      markers.note(node);
+      messages.note(node);
+    }, NODES_PER_PART);
+    const part = reader.takePart();
+    markers.endPart(part);
+    messages.endPart(part);
+    return isFinished;
   }
 
   private addMarker(marker: StoredMessage | undefined): void {
     const own = (name: string): string => propertyOf(marker?.properties ?? '', name) ?? '';
     if (marker !== undefined)
-      this.deleteKeys.add(pair(own('REAL_TOPIC'), own('TIMER_DEL_UNIQKEY')) + own(DELETE_BODY_CRC));
+      this.deleteKeys.add(this.ports.digest(pair(own('REAL_TOPIC'), own('TIMER_DEL_UNIQKEY')) + own(DELETE_BODY_CRC)));
   }
 
   private deliver(message: StoredMessage, entry: TimerEntry): boolean {
@@ -108,6 +116,6 @@ export class SlotDelivery {
     const key = propertyOf(properties, 'UNIQ_KEY');
     if (topic === undefined || key === undefined) return false;
     const anyBody = pair(topic, deleteKey(topic, key));
-    return this.deleteKeys.has(anyBody) || this.deleteKeys.has(anyBody + bodyCrc);
+    return [anyBody, anyBody + bodyCrc].some((one) => this.deleteKeys.has(this.ports.digest(one)));
   }
 }

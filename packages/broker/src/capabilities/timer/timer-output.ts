@@ -8,7 +8,8 @@ import { slotTime } from './files/slot-assignment';
 import type { TimerStore } from './files/timer-store';
 import { postponedBy, reminderOf } from './postponed-timers';
 import { RolledTwins } from './rolled-twins';
-import type { SlotPorts, TimerEntry } from './slot-delivery';
+import type { SlotPorts } from './slot-delivery';
+import type { TimerEntry } from './slot-entries';
 import { NEVER_IN_WHEEL, bareCopyOf, copyOf, timedRecordOf } from './timer-copy';
 import type { TimerCounts } from './timer-status';
 
@@ -18,7 +19,7 @@ const JAVA_DOUBT_MS = 60_000;
 const REPAIR_MS = 5000;
 
 export interface TimerOutputDeps {
-  readonly host: Pick<Host, 'log'>;
+  readonly host: Pick<Host, 'log' | 'checksums'>;
   readonly store: MessageStore;
   readonly topics: TopicDeletions;
   readonly timers: TimerStore;
@@ -85,6 +86,11 @@ export class TimerOutput implements SlotPorts {
 
   deleted(): void {
     this.deps.counts.deleted++;
+  }
+
+  /** To recall the message of another takes a second preimage, which MD5 still resists. */
+  digest(key: string): string {
+    return this.deps.host.checksums.md5(Buffer.from(key)).toString('latin1');
   }
 
   private read(phy: number): StoredMessage | undefined {

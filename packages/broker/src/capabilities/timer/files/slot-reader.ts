@@ -3,18 +3,24 @@ import type { TimerLog } from './timer-log';
 import { hashOf, sumOf, type TimerNode } from './timer-node';
 import type { Slot } from './timer-wheel';
 
+/** Consecutive nodes of a slot's list, or all of them. */
+export type SlotPart = Readonly<Pick<Slot, 'timeMs' | 'first' | 'last' | 'hash'>>;
+
 /** Reads the list of a slot as it is now, newest first, and verifies it against the slot's hash. */
 export class SlotReader {
-  private readonly slot: Slot;
+  private readonly slot: SlotPart;
   private next: number;
   private hash = 0;
+  /** Of the nodes read since `takePart`. */
+  private part: { readonly last: number; hash: number };
 
   constructor(
     private readonly log: TimerLog,
-    slot: Slot,
+    slot: SlotPart,
   ) {
     this.slot = { ...slot };
     this.next = slot.last;
+    this.part = { last: slot.last, hash: 0 };
   }
 
   /**
@@ -30,10 +36,24 @@ export class SlotReader {
       const node = log.node(this.next);
       if (node === undefined || node.previous >= this.next) break;
       visit(node);
-      this.hash = sumOf(this.hash, hashOf(node));
+      const hash = hashOf(node);
+      this.hash = sumOf(this.hash, hash);
+      this.part.hash = sumOf(this.part.hash, hash);
       this.next = node.previous;
     }
     if (this.hash === slot.hash) return true;
     throw new StoreError('STORE_CORRUPT', `the timer log does not have the list of slot ${slot.timeMs}`);
+  }
+
+  /** The nodes that were read since the last call. They are verified only once the list is finished. */
+  takePart(): SlotPart {
+    const { last, hash } = this.part;
+    this.part = { last: this.next, hash: 0 };
+    return { timeMs: this.slot.timeMs, first: this.next + 1, last, hash };
+  }
+
+  /** Visits the nodes of a part again, newest first. @throws StoreError STORE_CORRUPT if they differ; HostError */
+  reread(part: SlotPart, visit: (node: TimerNode) => void): void {
+    new SlotReader(this.log, part).read(visit);
   }
 }

@@ -31,3 +31,4 @@ export { releasePopped } from './pop/release';
 export { markedTopic, originalTopic, popRetryTopic, retryMark, type RetryMark } from './pop/retry-topic';
 export { StaticTopicHeader } from './shared-fields';
 export { NO_TOPICS, TOPICS_MORE, TOPICS_SINCE, TOPICS_UP_TO } from './topic-delta';
+export { MAX_EXPRESSION_LENGTH } from './filter-limits';

@@ -1,3 +1,4 @@
+import { MAX_EXPRESSION_LENGTH } from '@batonmq/protocol/internals';
 import { StatusError } from '../errors';
 import { FilterType, type FilterExpression } from '../proto/messaging.gen';
 
@@ -11,6 +12,10 @@ const ALL = '*';
 /** @throws StatusError ILLEGAL_FILTER_EXPRESSION */
 export function readFilter(filter: FilterExpression | null | undefined): Filter {
   const expression = filter?.expression.trim() ?? '';
+  if (expression.length > MAX_EXPRESSION_LENGTH) {
+    const text = `the expression has ${expression.length} characters, at most ${MAX_EXPRESSION_LENGTH} are allowed`;
+    throw new StatusError('ILLEGAL_FILTER_EXPRESSION', text);
+  }
   if (filter?.type === FilterType.SQL) {
     if (expression === '') throw new StatusError('ILLEGAL_FILTER_EXPRESSION', 'the SQL expression is empty');
     return { type: 'SQL92', expression };

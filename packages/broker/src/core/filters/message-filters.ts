@@ -1,4 +1,5 @@
 import type { MessageFilter } from '@batonmq/broker-store';
+import { MAX_EXPRESSION_LENGTH } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { tagFilter } from './tag-filter';
 
@@ -33,6 +34,10 @@ export class MessageFilters {
   compile(expressionType: string | undefined, expression: string | undefined): MessageFilter | undefined {
     const type = expressionType || 'TAG';
     if (type === 'TAG' && (expression === undefined || expression === '*')) return undefined;
+    if (expression !== undefined && expression.length > MAX_EXPRESSION_LENGTH) {
+      const remark = `the expression has ${expression.length} characters, at most ${MAX_EXPRESSION_LENGTH} are allowed`;
+      throw new RequestRejected(ResponseCode.SUBSCRIPTION_PARSE_FAILED, remark);
+    }
     const key = `${type} ${expression ?? ''}`;
     if (this.kept.has(key)) return this.kept.get(key);
     const filter = this.compilerOf(type)(expression);

@@ -1,19 +1,23 @@
 import { type MessageFilter } from '@batonmq/broker-store';
 import { javaHash } from '@batonmq/message/internals';
+import { RequestRejected, ResponseCode } from '@batonmq/remoting';
+
+const MAX_TAGS = 10_000;
 
 /**
  * Messages by the hash of their tag; false positives are dropped by the client.
  * @param expression `*`, empty or absent: everything; else tags joined with `||`
  * @returns undefined when everything matches
+ * @throws RequestRejected SUBSCRIPTION_PARSE_FAILED for too many tags
  * @source FilterAPI.buildSubscriptionData
  */
 export function tagFilter(expression: string | undefined): MessageFilter | undefined {
   const text = expression?.trim() ?? '';
   if (text === '' || text === '*') return undefined;
-  const tags = text
-    .split('||')
-    .map((tag) => tag.trim())
-    .filter((tag) => tag !== '');
+  const parts = text.split('||', MAX_TAGS + 1);
+  if (parts.length > MAX_TAGS)
+    throw new RequestRejected(ResponseCode.SUBSCRIPTION_PARSE_FAILED, `an expression has at most ${MAX_TAGS} tags`);
+  const tags = parts.map((tag) => tag.trim()).filter((tag) => tag !== '');
   if (tags.length === 0) return undefined;
   const codes = new Set(tags.map((tag) => javaHash(tag)));
   return { matchesTags: (tagsCode) => codes.has(tagsCode) };

@@ -7,8 +7,8 @@ import { ServerCall, type CallOwner, type IncomingCall } from './server-call';
 export const WINDOW_BYTES = 1024 * 1024;
 /** Reading pauses while the waiting messages exceed this. */
 const MAX_QUEUED_BYTES = 64 * 1024;
-/** Approximate memory of a Buffer object, so that empty messages count too. */
-const MESSAGE_BYTES = 128;
+/** Approximate memory of a Buffer and its ArrayBuffer, so that empty messages count too. */
+const MESSAGE_BYTES = 256;
 
 /**
  * A long-lived call that streams in both directions. Its deadline is left to the client; the Java client sets 60

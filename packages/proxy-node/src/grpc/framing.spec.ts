@@ -24,3 +24,13 @@ it('rejects a message above the limit by its prefix, even a split one', () => {
   reader.read(Buffer.from([0, 0, 0]), { receive: () => {} });
   expect(() => reader.read(Buffer.from([1, 0]), { receive: () => {} })).toThrow(/256 B, at most 255/);
 });
+
+it.each([105, 50])('retains no more than a message and its prefix, with a first chunk of %i B', (cut) => {
+  const socketBuffer = Buffer.alloc(65_536);
+  frame([Buffer.alloc(100)]).copy(socketBuffer);
+  const reader = new MessageReader(300);
+  let retained = Infinity;
+  const receiver = { receive: ({ buffer }: Buffer) => void (retained = buffer.byteLength) };
+  for (const chunk of [socketBuffer.subarray(0, cut), socketBuffer.subarray(cut, 105)]) reader.read(chunk, receiver);
+  expect(retained).toBeLessThanOrEqual(105);
+});

@@ -26,8 +26,8 @@ export function frame(messages: readonly Buffer[]): Buffer {
 }
 
 /**
- * Splits the content of a gRPC stream into messages. A message within one chunk aliases it. Other chunks are copied,
- * because each of them, however small, would retain a whole socket buffer.
+ * Splits the content of a gRPC stream into messages. Each is copied to memory of its own, because a slice, however small,
+ * would retain a whole socket buffer or buffer pool.
  * @source gRPC over HTTP2, Length-Prefixed-Message
  */
 export class MessageReader {
@@ -52,7 +52,9 @@ export class MessageReader {
       if (this.filled === 0 && chunk.length - at >= PREFIX_BYTES) {
         const end = at + this.sizeAt(chunk, at);
         if (end <= chunk.length) {
-          receiver.receive(chunk.subarray(at + PREFIX_BYTES, end));
+          const message = Buffer.allocUnsafeSlow(end - at - PREFIX_BYTES);
+          chunk.copy(message, 0, at + PREFIX_BYTES, end);
+          receiver.receive(message);
           at = end;
           continue;
         }
@@ -79,7 +81,7 @@ export class MessageReader {
   private append(chunk: Buffer, at: number, wantedBytes: number): number {
     const taken = Math.min(wantedBytes - this.filled, chunk.length - at);
     if (this.filled + taken > this.partial.length) {
-      const larger = Buffer.allocUnsafe(Math.min(wantedBytes, GROWTH * (this.filled + taken)));
+      const larger = Buffer.allocUnsafeSlow(Math.min(wantedBytes, GROWTH * (this.filled + taken)));
       this.partial.copy(larger, 0, 0, this.filled);
       this.partial = larger;
     }

@@ -99,6 +99,19 @@ it('silent connections cannot exhaust the connection limit', async () => {
   await group.until('all are disconnected', () => untrustedPeers.every((one) => !one.connected), 1500);
 });
 
+it('a flood does not evict the unverified connection of another address', async () => {
+  const group = await formed(10);
+  const early = new UntrustedPeer(group.world.machine('early', { address: '10.1.0.3' }).boot());
+  void early.visit(MASTER, 0, 'silent');
+  await group.world.run(100);
+  const flood = untrustedPeersIn(group, 300);
+  let arrived = 0;
+  for (const untrustedPeer of flood) void untrustedPeer.visit(MASTER, 0, 'silent').then(() => arrived++);
+  const isAtLimit = (): boolean => arrived === 300 && flood.filter((one) => one.connected).length < 100;
+  await group.until('the excess is closed', isAtLimit, 800);
+  expect(early.connected).toBe(true);
+});
+
 it('trusts a slave that does not support proofs, such as a Java broker', async () => {
   const group = new Group({ seed: 6 }, 2);
   group.byId(2).provesLinks = false;

@@ -1,4 +1,13 @@
-import { codeOf, textOf, type Cancel, type Host, type Lifecycle, type Listener, type Scope } from '@batonmq/host';
+import {
+  codeOf,
+  parseAddress,
+  textOf,
+  type Cancel,
+  type Host,
+  type Lifecycle,
+  type Listener,
+  type Scope,
+} from '@batonmq/host';
 import type { EpochFile } from '../epochs/epoch-file';
 import { HaError } from '../errors';
 import type { HaOptions } from '../options';
@@ -140,12 +149,20 @@ export class HaServer implements Lifecycle {
     });
   }
 
-  /** At the connection limit, closes the oldest unverified connection. */
+  /** At the connection limit, closes the oldest unverified connection of the address that has most of them. */
   private makeRoom(): boolean {
     if (this.links.size < (this.options.maxLinks ?? 100)) return true;
-    const unverified = [...this.links].find((link) => !link.admitted);
-    unverified?.close();
-    return unverified !== undefined;
+    const byAddress = new Map<string | undefined, SlaveLink[]>();
+    let most: SlaveLink[] = [];
+    for (const link of this.links) {
+      if (link.admitted) continue;
+      const address = parseAddress(link.remote)?.host;
+      const unverified = byAddress.get(address) ?? [];
+      byAddress.set(address, unverified);
+      if (unverified.push(link) > most.length) most = unverified;
+    }
+    most[0]?.close();
+    return most.length > 0;
   }
 
   /** A replica has one connection: older ones with the same id are closed. */

@@ -198,6 +198,29 @@ describe('mqproxy with proxyWorkers=2', () => {
     await eventually(LIMIT_MS, 'three clean stops', () => stops() === before + 3);
   });
 
+  it('serves the first connection that it accepts', async () => {
+    const starting = await addProxy();
+    const firstConnection = eventually(LIMIT_MS, 'the port is open', async () => {
+      const session = connectHttp2(`http://${starting.address}`).on('error', () => {});
+      const outcome = new Promise<string>((resolve) => {
+        session.once('remoteSettings', () => resolve('served')).once('close', () => resolve('closed'));
+      });
+      await once(session, 'connect');
+      return outcome.finally(() => session.destroy());
+    });
+    const [outcome] = await Promise.all([firstConnection, starting.start()]);
+    await starting.kill('SIGTERM');
+    expect(outcome).toBe('served');
+  });
+
+  it('exits if its port is in use', async () => {
+    const rejected = await addProxy({ remotingListenPort: namesrvAddr.split(':')[1] ?? '' });
+    await expect(rejected.start()).rejects.toThrow('ended');
+    await eventually(LIMIT_MS, 'the reason', () => rejected.output.includes('already in use'));
+    const pids = await workerPids(rejected);
+    await eventually(LIMIT_MS, 'the workers have exited', () => !pids.some(isRunning));
+  });
+
   it('kills a frozen worker when grpcShutdownTimeSeconds has passed', async () => {
     allowErrorLogs(/child process does not respond/);
     const brief = await addProxy({ grpcShutdownTimeSeconds: 0 });

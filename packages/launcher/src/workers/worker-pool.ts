@@ -46,6 +46,7 @@ class WorkerPool implements Lifecycle {
   readonly workers: readonly WorkerHandle[];
   readyLines: readonly string[] = [];
   private readonly listeners: Listeners;
+  private hasStarted = false;
   private stopping = false;
 
   readonly metrics: readonly Metric[] = [
@@ -82,12 +83,14 @@ class WorkerPool implements Lifecycle {
 
   /** Resolves when all workers are ready. @throws HostError ADDRESS_IN_USE, NETWORK, CHILD_FAILED, CHILD_KILLED */
   async start(): Promise<void> {
-    await this.listeners.open();
     // The first worker starts alone, so that a configuration error is printed once.
     const [first, ...others] = this.workers as [WorkerHandle, ...WorkerHandle[]];
     await first.process.start();
     this.readyLines = await first.call('readyLines', undefined, SLOW_CALL_MS);
     await Promise.all(others.map(({ process }) => process.start()));
+    // An open port tells clients and probes that the program serves.
+    if (!this.stopping) await this.listeners.open();
+    this.hasStarted = true;
   }
 
   /** Closes the ports, then lets the workers finish their requests. */
@@ -97,8 +100,9 @@ class WorkerPool implements Lifecycle {
     await Promise.all(this.workers.map(({ process }) => process.stop()));
   }
 
-  /** The program is ready if any worker is. */
+  /** Once its ports are open, the program is ready if any worker is. */
   async notReady(): Promise<string | undefined> {
+    if (!this.hasStarted) return 'the workers are starting';
     const checks = this.workers.map(async (worker) => {
       const reason = await worker.call('notReady', undefined, POLL_TIMEOUT_MS);
       if (reason !== undefined) throw new Error(reason);

@@ -1,14 +1,14 @@
 import type { FileHandle } from 'node:fs/promises';
 import { HostError, codeOf, textOf } from '../errors';
 import type { DiskUsage, FileLock, FileStat, Files, OpenFile, OpenMode } from '../host';
+import { FileRemover, STAT_BLOCK_BYTES } from './file-remover';
 import { lockFile } from './lock';
 import { retryWhileBusy } from './retry-while-busy';
 
 const fs = process.getBuiltinModule('node:fs');
 const { dirname } = process.getBuiltinModule('node:path');
 
-/** The unit of `stat.blocks`, regardless of the file system's block size. */
-const STAT_BLOCK_BYTES = 512;
+const remover = new FileRemover();
 const FLAGS: Record<OpenMode, number> = {
   read: fs.constants.O_RDONLY,
   write: fs.constants.O_RDWR,
@@ -183,7 +183,7 @@ export class NodeFiles implements Files {
   }
 
   remove(path: string): void {
-    attempt('remove', path, () => retryWhileBusy(() => fs.rmSync(path, { force: true })));
+    attempt('remove', path, () => remover.remove(path));
   }
 
   removeTree(path: string): void {
@@ -245,8 +245,13 @@ export class NodeFiles implements Files {
   }
 
   diskUsage(path: string): DiskUsage {
-    const { blocks, bfree, bavail, bsize } = attempt('get disk usage of', path, () => fs.statfsSync(path));
-    return { totalBytes: blocks * bsize, usedBytes: (blocks - bfree) * bsize, availableBytes: bavail * bsize };
+    return attempt('get disk usage of', path, () => {
+      const { blocks, bfree, bavail, bsize } = fs.statfsSync(path);
+      const used = (blocks - bfree) * bsize;
+      // Otherwise retention would delete further files to get the same space.
+      const freed = Math.min(used, remover.pendingBytes(path));
+      return { totalBytes: blocks * bsize, usedBytes: used - freed, availableBytes: bavail * bsize + freed };
+    });
   }
 }
 

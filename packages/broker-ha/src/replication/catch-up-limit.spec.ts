@@ -35,6 +35,17 @@ it('releases no burst after the slave has not read for a while', async () => {
   expect(limit.sendableEnd(released, END)).toBeCloseTo(released + 200, -1);
 });
 
+it('releases the backlog in steps, however often it is asked', async () => {
+  const { world, limit } = limited(true);
+  const ends = [limit.sendableEnd(0, END)];
+  for (let ms = 0; ms < 100; ms++) {
+    await world.run(1);
+    ends.push(limit.sendableEnd(ends[ms]!, END));
+  }
+  expect(new Set(ends).size).toBeLessThanOrEqual(11);
+  expect(ends.at(-1)).toBeGreaterThan(85);
+});
+
 it('does not resume after it has stopped', async () => {
   const { world, resume, limit } = limited(true);
   limit.sendableEnd(0, END);

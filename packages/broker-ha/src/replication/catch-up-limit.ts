@@ -6,6 +6,8 @@ export type FlowControlOptions = Pick<HaOptions, 'haFlowControlEnable' | 'maxHaT
 
 /** How often more of a backlog is released. */
 const STEP_MS = 20;
+/** Without it, each drain of the connection would release a few bytes, whose packet causes the next drain. */
+const MIN_STEP_MS = STEP_MS / 2;
 /** Time in which a slave could not receive is not made up for beyond this, which bounds a burst. */
 const MAX_CREDIT_MS = 200;
 
@@ -47,7 +49,7 @@ export class CatchUpLimit {
     if (this.heldBytes === undefined) {
       this.heldBytes = written - next;
       this.releasedMs = nowMs;
-    } else if (next >= this.releasedEnd) {
+    } else if (next >= this.releasedEnd && nowMs - this.releasedMs >= MIN_STEP_MS) {
       const seconds = Math.min(nowMs - this.releasedMs, MAX_CREDIT_MS) / 1000;
       this.heldBytes = Math.max(0, this.heldBytes - seconds * this.options.maxHaTransferByteInSecond);
       this.releasedMs = nowMs;

@@ -42,8 +42,8 @@ export interface BrokerSet {
   readonly electorate?: readonly number[] | undefined;
   /** The elected broker may confirm only after the candidates have reported their log ends (`log-reports.ts`). */
   readonly awaitsReports?: boolean | undefined;
-  /** The last broker whose election was final, and its acknowledgement rule at that time. */
-  readonly lastMaster?: Pick<Member, 'brokerId' | 'ackReplicas'> | undefined;
+  /** The last broker whose election was final, with its epoch and its acknowledgement rule at that time. */
+  readonly lastMaster?: (Pick<Member, 'brokerId' | 'ackReplicas'> & { readonly epoch: number }) | undefined;
   /**
    * The electorate of a master that has confirmed and not yet changed the SyncStateSet. These members still have all
    * acknowledged messages if that master declares that it has not served.

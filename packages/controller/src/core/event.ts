@@ -119,7 +119,8 @@ function confirmed(set: BrokerSet): BrokerSet {
 
 function final(set: BrokerSet): BrokerSet {
   const { brokerId, ackReplicas } = set.members.get(set.masterBrokerId as number) as Member;
-  return { ...set, electorate: undefined, awaitsReports: undefined, lastMaster: { brokerId, ackReplicas } };
+  const lastMaster = { brokerId, ackReplicas, epoch: set.masterEpoch };
+  return { ...set, electorate: undefined, awaitsReports: undefined, lastMaster };
 }
 
 /** Clears the master and restores the SyncStateSet from before an unconfirmed election. */

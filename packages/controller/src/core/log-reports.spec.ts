@@ -19,7 +19,7 @@ class Group {
 
   constructor(ackReplicas: number | undefined, size = 3, changes: Record<number, Partial<Member>> = {}) {
     const ids = Array.from({ length: size }, (_, at) => at + 1);
-    const set = brokerSet({ members: ids, syncStateSet: ids, lastMaster: { brokerId: 1, ackReplicas } });
+    const set = brokerSet({ members: ids, syncStateSet: ids, lastMaster: { brokerId: 1, ackReplicas, epoch: 2 } });
     const members = [...set.members.values()].map((member) => ({
       ...member,
       ...{ confirmsMastership: true, ackReplicas, ...changes[member.brokerId] },

@@ -22,6 +22,21 @@ it.each<[string, Partial<LogReport>, Partial<LogReport>, number[], boolean]>([
   ['the other may be about to start', { unverifiedForMs: 0 }, {}, [1], true],
   ['the other stays down', {}, {}, [1], false],
 ])('decides whether a restarted replica is stale when %s', (_, own, other, aliveIds, isStale) => {
+  expect(findStale(set, own, other, aliveIds)).toEqual(isStale ? [{ brokerId: 1, aheadId: 2 }] : []);
+});
+
+it.each<[string, number, number, number[], number, boolean]>([
+  ['it was a slave', 2, 3, [1], 3, false],
+  ['it was elected, and stopped before it recorded its epoch', 1, 4, [1], 3, false],
+  ['it was the master of that epoch', 1, 3, [1], 3, true],
+  ['it lacks a whole epoch', 2, 3, [1], 2, true],
+  ['the other can be elected instead', 2, 3, [1, 2], 3, true],
+])('decides the same for a master that acknowledges alone when %s', (_, brokerId, epoch, ids, ownEpoch, isStale) => {
+  const group = { ...set, syncStateSet: ids, lastMaster: { brokerId, epoch, ackReplicas: 1 } };
+  expect(findStale(group, { epoch: ownEpoch }, {}, [1, 2])).toHaveLength(Number(isStale));
+});
+
+function findStale(group: BrokerSet, own: Partial<LogReport>, other: Partial<LogReport>, aliveIds: number[]) {
   const reports = [
     { epoch: 3, maxOffset: 100, unverifiedForMs: STOPPED_REPLICA_WAIT_MS, ...own },
     { epoch: 3, maxOffset: 200, acknowledgedOffset: 200, ...other },
@@ -32,6 +47,5 @@ it.each<[string, Partial<LogReport>, Partial<LogReport>, number[], boolean]>([
     brokerId,
     electionPriority: 0,
   }));
-  const found = staleReplicas(set, { alive, lost: [], listening: false }, (id) => reports[id - 1]);
-  expect(found).toEqual(isStale ? [{ brokerId: 1, aheadId: 2 }] : []);
-});
+  return staleReplicas(group, { alive, lost: [], listening: false }, (id) => reports[id - 1]);
+}

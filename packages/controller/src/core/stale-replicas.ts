@@ -1,4 +1,4 @@
-import type { BrokerSet } from './broker-set';
+import { candidatesOf, type BrokerSet } from './broker-set';
 import { liveBroker, type LiveView } from './live-view';
 import type { Heartbeat } from './liveness-table';
 
@@ -29,9 +29,19 @@ export function staleReplicas(
     const own = reportOf(brokerId);
     if (own?.unverifiedForMs === undefined || brokerId === set.masterBrokerId || !isAlive(brokerId)) return [];
     const waitsForStopped = own.unverifiedForMs < STOPPED_REPLICA_WAIT_MS;
-    const aheadId = ids.find((id) => (waitsForStopped || isAlive(id)) && hasMoreAcknowledged(reportOf(id), own));
+    // Waiting for a replica that cannot be elected needs an operator, which ordinary lag must not.
+    const counts = (id: number): boolean =>
+      candidatesOf(set).includes(id) || reportOf(id)?.epoch !== own.epoch || !mayHaveLagged(set, brokerId, own);
+    const aheadId = ids.find(
+      (id) => (waitsForStopped || isAlive(id)) && hasMoreAcknowledged(reportOf(id), own) && counts(id),
+    );
     return aheadId === undefined ? [] : [{ brokerId, aheadId }];
   });
+}
+
+/** If the master acknowledges alone, as by default, a slave in the SyncStateSet may lack the end of its last epoch. */
+function mayHaveLagged({ lastMaster }: BrokerSet, brokerId: number, { epoch }: LogReport): boolean {
+  return lastMaster?.ackReplicas === 1 && !(lastMaster.brokerId === brokerId && lastMaster.epoch === epoch);
 }
 
 /** A longer log of an earlier epoch does not count: a later election has discarded its tail. */

@@ -53,6 +53,16 @@ describe('LMQs that move between the index and queue files', () => {
     expect(await reopened(root, LONG, LITE)).toEqual([3, numbers(0, 3)]);
   });
 
+  it('are rebuilt if the marker is lost before the first sync of the index', async () => {
+    const root = tempRoot();
+    const one = await Fixture.open(root);
+    await one.put(...numbers(0, 3).map((body) => to(LONG, body)));
+    await one.put(...numbers(0, 200).map(() => message('U', 0, 'x'.repeat(1000))));
+    await one.store.stop();
+    for (const path of ['lmqstart', 'lmqindex/checkpoint']) rmSync(join(root, path));
+    expect(await reopened(root, LONG)).toEqual([3, numbers(0, 3)]);
+  });
+
   it('include the lite messages that the previous broker did not add to exported files', async () => {
     const root = tempRoot();
     await write(root, LONG, numbers(0, 3));

@@ -3,7 +3,7 @@ import type { Files } from '@batonmq/host';
 /**
  * `<root>/lmqstart`: a log offset that no LMQ record precedes. It is written before the first one is indexed, outside
  * the index directory. It tells a lost index, which is rebuilt from there, from a store that never had LMQs, whose log
- * need not be read.
+ * need not be read. If the marker is lost instead, the index directory tells that, even before it has any content.
  */
 export class LmqMarker {
   /** Infinity without the file. */
@@ -13,6 +13,7 @@ export class LmqMarker {
   constructor(
     private readonly files: Files,
     private readonly root: string,
+    private readonly indexDirectory: string,
   ) {
     this.path = `${root}/lmqstart`;
   }
@@ -28,6 +29,7 @@ export class LmqMarker {
   lowerTo(offset: number): void {
     if (offset >= this.offset) return;
     this.files.replace(this.path, `${offset} ${offset}\n`);
+    this.files.makeDirs(this.indexDirectory);
     this.offset = offset;
   }
 

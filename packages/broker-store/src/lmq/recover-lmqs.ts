@@ -13,6 +13,8 @@ import { importLmq } from './import-lmq';
 const STEP_BYTES = 8 << 20;
 const WINDOW_BYTES = 4096;
 
+type IndexState = 'loaded' | 'missing' | 'corrupt' | 'from another log';
+
 export interface LmqRecoveryDeps {
   readonly log: CommitLog;
   readonly queues: QueueTable;
@@ -51,8 +53,7 @@ export async function recoverLmqs(deps: LmqRecoveryDeps, filesCompleteTo: number
   const found = log.series.first === undefined ? 'missing' : await loadIndex(deps);
   if (found !== 'loaded' && log.series.first !== undefined && (found !== 'missing' || marker.offset < Infinity))
     logger.warn({ path: journal.directory, found }, 'rebuilding the LMQ index; fully expired LMQs may restart at 0');
-  const hasUnknownStart = found === 'loaded' ? marker.offset === Infinity : found !== 'missing' || hasRocksDb(deps);
-  if (hasUnknownStart) marker.lowerTo(0);
+  if (hasUnknownStart(deps, found, directories.length > 0)) marker.lowerTo(0);
   lmq.isLoaded = true;
   if (found !== 'loaded') await startIndex(deps, directories, filesCompleteTo);
   catchUp(deps);
@@ -62,6 +63,15 @@ export async function recoverLmqs(deps: LmqRecoveryDeps, filesCompleteTo: number
   if (directories.length === 0) return;
   for (const queue of directories) queues.deleteQueue(queue);
   await queues.sync();
+}
+
+/** Whether LMQ records may precede the marker. */
+function hasUnknownStart(deps: LmqRecoveryDeps, found: IndexState, hasFiles: boolean): boolean {
+  const { journal, marker } = deps.queues.lmq.table;
+  if (found === 'loaded') return marker.offset === Infinity;
+  if (found !== 'missing' || hasRocksDb(deps)) return true;
+  // With files, an index directory without a marker is left from an interrupted import or export.
+  return marker.offset === Infinity && !hasFiles && deps.files.stat(journal.directory) !== undefined;
 }
 
 /** Starts a new index with the contents of `directories`, and sets the offset from which the log completes it. */
@@ -105,7 +115,7 @@ function hasRocksDb({ files, root }: LmqRecoveryDeps): boolean {
   return files.stat(`${root}/consumequeue_rocksdb`) !== undefined;
 }
 
-async function loadIndex(deps: LmqRecoveryDeps): Promise<'loaded' | 'missing' | 'corrupt' | 'from another log'> {
+async function loadIndex(deps: LmqRecoveryDeps): Promise<IndexState> {
   const { log, queues, dispatcher } = deps;
   const { table } = queues.lmq;
   const found = table.load();

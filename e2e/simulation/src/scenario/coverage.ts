@@ -3,6 +3,8 @@ import { workloads } from '../workloads';
 import { SETTINGS } from './settings';
 
 const FEATURES = [...workloads.map(({ name }) => name), ...Object.keys(SETTINGS)];
+/** Never planned together: both damage a log, and could destroy its last copy. */
+const EXCLUDED = 'repair x damage';
 
 /** Counts how often a fault was really injected while a feature was in use. */
 export class Coverage {
@@ -15,7 +17,7 @@ export class Coverage {
   /** The pairs that never met. */
   missing(): string[] {
     return FEATURES.flatMap((feature) => FAULT_KINDS.map((fault) => `${feature} x ${fault}`)).filter(
-      (pair) => !this.counts.has(pair),
+      (pair) => pair !== EXCLUDED && !this.counts.has(pair),
     );
   }
 

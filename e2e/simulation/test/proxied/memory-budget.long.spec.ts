@@ -16,6 +16,8 @@ const BUDGET = 1 << 20;
 /** Each request keeps about a twentieth of the budget. */
 const FILLER = 'x'.repeat(25_000);
 const MANY = 24;
+/** Names are limited in length, so it takes several to fill as much. */
+const LONG_NAMES = Array.from({ length: 12 }, (_, n) => `-${n}`.padEnd(2000, 'x'));
 
 const queue = { topic: TOPIC.name, consumerGroup: GROUP.name, queueId: 0 };
 const pull = { ...queue, queueOffset: 0, maxMsgNums: 1, sysFlag: 6, commitOffset: 0, subscription: '*', subVersion: 0 };
@@ -24,7 +26,7 @@ const heartbeat = (body: object) => ({ code: RequestCode.HEART_BEAT, body: write
 const consumer = (groupName: string, more: object) =>
   heartbeat({ consumerDataSet: [{ groupName, subscriptionDataSet: [{ topic: TOPIC.name, ...more }] }] });
 const lock = (clientId: string, queueId: number) => {
-  const mqSet = [{ topic: TOPIC.name, brokerName: 'other', queueId }];
+  const mqSet = LONG_NAMES.map((brokerName) => ({ topic: TOPIC.name, brokerName, queueId }));
   return { code: RequestCode.LOCK_BATCH_MQ, body: writeJson({ consumerGroup: GROUP.name, clientId, mqSet }) };
 };
 const half = (n: number) => {
@@ -35,7 +37,11 @@ const half = (n: number) => {
 
 type Kind = [what: string, requestOf: (n: number) => OutgoingRequest, rejection: number];
 const KINDS: Kind[] = [
-  ['producer groups', (n) => heartbeat({ producerDataSet: [{ groupName: n + FILLER }] }), SYSTEM_BUSY],
+  [
+    'producer groups',
+    (n) => heartbeat({ producerDataSet: LONG_NAMES.map((name) => ({ groupName: n + name })) }),
+    SYSTEM_BUSY,
+  ],
   ['subscriptions', (n) => consumer(`g${n}`, { tagsSet: [FILLER] }), SYSTEM_BUSY],
   [
     'pulls',
@@ -107,7 +113,7 @@ describe('the memory budget', () => {
 
   it('withholds new locks, and renews the others', async () => {
     const isGranted = async (user: string, queueId: number): Promise<boolean> =>
-      String((await settle(at.cluster, invoke(user, lock(FILLER, queueId)))).body).includes('queueId');
+      String((await settle(at.cluster, invoke(user, lock('x'.repeat(2000), queueId)))).body).includes('queueId');
     let count = 0;
     while (count < MANY && (await isGranted('greedy', count))) count++;
     expect(count).toBeLessThan(MANY);

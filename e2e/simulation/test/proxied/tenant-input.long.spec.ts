@@ -68,6 +68,40 @@ describe('a tenant', () => {
   });
 });
 
+describe('a tenant cannot stall the event loop', () => {
+  it('with a recall that has many targets', async () => {
+    const { at, hostile } = await startTenants(STORE);
+    const { store, core } = at.cluster.master!.service!;
+    const timer = pair('UNIQ_KEY', 'K') + pair('TIMER_DELIVER_MS', String(core.host.clock.wallMs() + 60_000));
+    for (let count = 0; count < 10; count++) await hostile.invoke(send('hostile', timer));
+    const query = jest.spyOn(store, 'queryByKey');
+    const { code } = await hostile.invoke(send('hostile', timer + pair('TIMER_DEL_UNIQKEY', 'hostile+K')));
+    expect([code, query.mock.calls.length]).toEqual([SUCCESS, 2]);
+  });
+
+  it('with names that are too long to be hashed', async () => {
+    const { hostile } = await startTenants({});
+    const body = writeJson({ clientID: 'c', producerDataSet: [{ groupName: LONG }] });
+    expect((await hostile.invoke({ code: RequestCode.HEART_BEAT, body })).code).not.toBe(SUCCESS);
+  });
+
+  it('with renewals of a large message that expire together', async () => {
+    const { at, hostile, world } = await startTenants({ ...STORE, mappedFileSizeCommitLog: String(16 << 20) });
+    const { store, core } = at.cluster.master!.service!;
+    await hostile.invoke(send('hostile', '', 1 << 20));
+    const dueMs = core.host.clock.wallMs() + 4000;
+    for (let count = 0; count < 8; count++) {
+      const invisibleTime = dueMs - core.host.clock.wallMs();
+      const header = { ...queueOf('hostile'), offset: 0, extraInfo: '0 1 1 0 0 broker-a 0 0', invisibleTime };
+      await hostile.invoke({ code: RequestCode.CHANGE_MESSAGE_INVISIBLETIME, header });
+      await world.run(2);
+    }
+    const sizesMb = new Set<number>();
+    await at.cluster.until('all are revived', 20_000, () => sizesMb.add(store.log.maxOffset() >> 20).has(9));
+    expect(sizesMb.size).toBe(9);
+  });
+});
+
 describe('a tenant cannot fill the memory', () => {
   it('by asking for queues that its compacted topic does not have', async () => {
     const { at, hostile } = await startTenants({}, { topic: '+cleanup.policy=COMPACTION', group: () => ({}) });
@@ -149,7 +183,7 @@ describe('a tenant cannot fill the memory', () => {
     for (const [consumerGroup, clientId] of [
       ['hostile', escaped],
       [`%RETRY%hostile+${escaped}`, 'c'],
-      ['%RETRY%hostile', 'c'],
+      ['hostile', 'c'],
     ])
       await hostile.invoke({ code: RequestCode.LOCK_BATCH_MQ, body: writeJson({ consumerGroup, clientId, mqSet }) });
     await world.run(500);

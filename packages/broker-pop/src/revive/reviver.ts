@@ -8,7 +8,7 @@ import type { Redelivery } from './redelivery';
 import { ReviveTracker } from './revive-tracker';
 
 export interface ReviverDeps {
-  readonly log: Pick<LeaderLog, 'now'>;
+  readonly log: Pick<LeaderLog, 'now' | 'end'>;
   readonly store: Pick<MessageStore, 'scan' | 'maxOffsetInQueue'>;
   readonly counts: PopCounts;
   readonly redelivery: Redelivery;
@@ -20,9 +20,14 @@ export interface ReviverDeps {
  */
 const recordsPerTick = (unread: number): number => Math.min(512, Math.max(4, Math.ceil(unread / 16)));
 
+/** Small checkpoints can refer to large messages, so the copies of one tick are limited too. */
+const BYTES_PER_TICK = 1 << 20;
+
 /** Consumes one revive queue on the master and copies unacked messages to their retry topic. */
 export class Reviver {
   private readonly tracker: ReviveTracker;
+  /** The log offset at which this tick stops copying. */
+  private pauseAt = 0;
 
   /** @param from the queue offset below which all checkpoints are processed */
   constructor(
@@ -60,14 +65,19 @@ export class Reviver {
    */
   run(ackedUntilMs: number): boolean {
     const { tracker } = this;
+    this.pauseAt = this.deps.log.end + BYTES_PER_TICK;
     const read = this.read();
     // The timer delivers a checkpoint just before it expires, so a later time comes from a wrong clock or a bad record.
     tracker.expireBy(this.deps.log.now().wallMs + MAX_CLOCK_SKEW_MS);
     if (read === 'all') this.reviveDue(ackedUntilMs);
-    return read === 'more';
+    return read === 'more' || !this.hasBudget;
   }
 
-  /** @returns `stuck` if the store is rejecting writes, or the next record is damaged */
+  private get hasBudget(): boolean {
+    return this.deps.log.end < this.pauseAt;
+  }
+
+  /** @returns `stuck` if a checkpoint cannot be revived now, or the next record is damaged */
   private read(): 'all' | 'more' | 'stuck' {
     const { store } = this.deps;
     const { topic, queueId, tracker } = this;
@@ -104,10 +114,11 @@ export class Reviver {
     else this.tracker.skipTo(queueOffset);
   }
 
-  /** @returns false if the store is rejecting writes; the checkpoint stays open */
+  /** @returns false if the store is rejecting writes, or the budget is used up; the checkpoint stays open */
   private reviveDue(ackedUntilMs?: number): boolean {
     for (let due = this.tracker.due(ackedUntilMs); due !== undefined; due = this.tracker.due(ackedUntilMs)) {
       for (const offset of due.left) {
+        if (!this.hasBudget) return false;
         if (this.deps.redelivery.revive(due, offset, this.queueId, this.deps.log) === undefined) return false;
         due.left.delete(offset);
       }

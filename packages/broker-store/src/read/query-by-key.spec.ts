@@ -6,6 +6,21 @@ import type { RecordReader } from './record-reader';
 
 afterAll(removeTempRoots);
 
+it.each([
+  ['matches', 'k', 16],
+  ['collisions', 'other', 32],
+])('bounds the bytes that it reads for %s', async (_, key, reads) => {
+  const { store } = await Fixture.open(tempRoot(), { mappedFileSizeCommitLog: 4 << 20, maxMessageSize: 2 << 20 });
+  const { physicalOffset } = store.put(message('T', 0, 'x'.repeat(1 << 20), { properties: 'KEYS\u0001k\u0002' }));
+  await store.whenDurable(store.log.maxOffset());
+  const places = [...Array(100).keys()];
+  const index = { query: (_hash, _begin, _end, visit) => void places.every(visit) } as Pick<IndexService, 'query'>;
+  const recordAt = jest.fn(() => store.recordAtTrustedOffset(physicalOffset));
+  queryByKey(index as IndexService, { recordAt }, 'T', key, 64, 0, 2 ** 50, 2 ** 50);
+  expect(recordAt.mock.calls.length).toBe(reads);
+  await store.stop();
+});
+
 /** Found by the crash simulation (seed 2037283): a power loss restored a stale index entry. */
 it('verifies the topic, key and rollback status of each index hit', async () => {
   const fixture = await Fixture.open(tempRoot());

@@ -4,7 +4,9 @@ import type { IndexService } from '../index-file/index-service';
 import type { RecordReader } from './record-reader';
 
 /** Bytes of colliding records after which a query gives up. */
-const MAX_WASTED_BYTES = 256 << 20;
+const MAX_WASTED_BYTES = 32 << 20;
+/** Bytes of matches after which older ones are omitted. No response could carry more. */
+export const MAX_FOUND_BYTES = 16 << 20;
 /** The cost of a read, and of parsing one character of properties, in bytes read. */
 const [READ_COST, PARSE_COST] = [2048, 32];
 
@@ -38,15 +40,17 @@ export function queryByKey(
   const hash = indexHash(javaHash(key, keyPrefixHash(topic, kind)));
   const records: Buffer[] = [];
   const seen = new Set<number>();
-  let wasted = 0;
+  let [found, wasted] = [0, 0];
   const visit = (phy: number): boolean => {
     if (seen.has(phy)) return true;
     seen.add(phy);
     if (phy >= limit) return true;
     const record = reader.recordAt(phy);
-    if (record !== undefined && hasKey(record, topic, key, kind)) records.push(record);
-    else wasted += READ_COST + (record === undefined ? 0 : costOf(record, topic));
-    return records.length < maxNum && wasted < MAX_WASTED_BYTES;
+    if (record !== undefined && hasKey(record, topic, key, kind)) {
+      records.push(record);
+      found += record.length;
+    } else wasted += READ_COST + (record === undefined ? 0 : costOf(record, topic));
+    return records.length < maxNum && found < MAX_FOUND_BYTES && wasted < MAX_WASTED_BYTES;
   };
   if (maxNum > 0) index?.query(hash, begin, end, visit);
   records.reverse();

@@ -9,7 +9,7 @@ import type { StoreState } from '../store/store-state';
 import { getBatches } from './get-batches';
 import { MessageGetter, type TransferLimits } from './get-messages';
 import type { GetResult, MessageFilter } from './get-result';
-import { type KeyKind, type KeyQueryResult, queryByKey } from './query-by-key';
+import { type KeyKind, type KeyQueryResult, MAX_FOUND_BYTES, queryByKey } from './query-by-key';
 import { RecordReader } from './record-reader';
 import { TimeSearch } from './time-search';
 import { UnindexedKeys } from './unindexed-keys';
@@ -207,7 +207,15 @@ export class ReadService {
       // The log keeps its failure, and the end of the tick reports it to every pending put.
     }
     const offsets = this.unindexedKeys.find(uniqueKey, this.unindexedFrom()).slice(-maxNum);
-    return offsets.flatMap((offset) => this.reader.recordAt(offset) ?? []);
+    const records: Buffer[] = [];
+    let bytes = 0;
+    for (const offset of offsets.reverse()) {
+      const record = this.reader.recordAt(offset);
+      if (record === undefined) continue;
+      records.unshift(record);
+      if ((bytes += record.length) >= MAX_FOUND_BYTES) break;
+    }
+    return records;
   }
 
   private unindexedFrom(): number {

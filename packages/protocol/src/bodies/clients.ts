@@ -7,6 +7,7 @@ import {
   lenient,
   list,
   maybe,
+  name,
   number,
   object,
   objectMap,
@@ -24,7 +25,7 @@ export const subscriptionData = object({
   /** Increases when the client changes the subscription. */
   subVersion: lenient(number, 0),
   tagsSet: unknown,
-  topic: or(string, ''),
+  topic: or(name, ''),
 });
 /** @source SubscriptionData */
 export type SubscriptionData = Decoded<typeof subscriptionData>;
@@ -37,7 +38,7 @@ const consumerSettings = {
 };
 
 export const consumerData = object({
-  groupName: or(string, ''),
+  groupName: or(name, ''),
   ...consumerSettings,
   subscriptionDataSet: list(subscriptionData),
   unitMode: unknown,
@@ -50,10 +51,10 @@ const MAX_GROUPS = 1000;
 
 export const heartbeatData = v.pipe(
   object({
-    clientID: or(string, ''),
+    clientID: or(name, ''),
     consumerDataSet: list(consumerData),
     heartbeatFingerprint: maybe(number),
-    producerDataSet: list(object({ groupName: or(string, '') })),
+    producerDataSet: list(object({ groupName: or(name, '') })),
     withoutSub: maybe(boolean),
   }),
   v.rawCheck(({ dataset, addIssue }) => {
@@ -83,16 +84,16 @@ export type ConsumerConnection = Decoded<typeof consumerConnection>;
 
 /** @source LockBatchRequestBody */
 export const queueLocks = object({
-  consumerGroup: string,
-  clientId: string,
+  consumerGroup: name,
+  clientId: name,
   onlyThisBroker: maybe(boolean),
   mqSet: v.array(messageQueue),
 });
 
 /** @source SetMessageRequestModeRequestBody */
 export const requestMode = object({
-  topic: string,
-  consumerGroup: string,
+  topic: name,
+  consumerGroup: name,
   mode: v.picklist(['PULL', 'POP']),
   popShareQueueNum: or(integer, 0),
 });

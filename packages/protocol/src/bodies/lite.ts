@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import type { DeepReadonly } from './codecs';
-import { boolean, integer, list, maybe, number, object, or, string, table } from './schemas';
+import { boolean, integer, list, maybe, name, number, object, or, string, table } from './schemas';
 
 // Bodies of the requests about lite topics (news-5.5.md 3.3, 3.8).
 
@@ -15,14 +15,14 @@ export type LiteOffsetOption = DeepReadonly<v.InferOutput<typeof offsetOption>>;
 export const liteSubscriptionChange = object({
   /** PARTIAL actions change the listed names; COMPLETE_ADD lists all that the client has; COMPLETE_REMOVE forgets it. */
   action: v.picklist(['PARTIAL_ADD', 'PARTIAL_REMOVE', 'COMPLETE_ADD', 'COMPLETE_REMOVE']),
-  clientId: or(string, ''),
-  group: or(string, ''),
+  clientId: or(name, ''),
+  group: or(name, ''),
   /** The parent topic. */
-  topic: or(string, ''),
-  liteTopicSet: list(string),
+  topic: or(name, ''),
+  liteTopicSet: list(name),
   offsetOption: maybe(offsetOption),
   /** BatonMQ extension: the names that are sent to another broker. This one ignores them unless it has their messages. */
-  batonForeignSet: list(string),
+  batonForeignSet: list(name),
 });
 
 /** One entry of LITE_SUBSCRIPTION_CTL. */

@@ -1,7 +1,7 @@
 import type { Decoded } from './codecs';
-import { boolean, integer, list, maybe, object, or, string, table } from './schemas';
+import { boolean, integer, list, maybe, name, object, or, string, table } from './schemas';
 
-export const messageQueue = object({ brokerName: string, queueId: integer, topic: string });
+export const messageQueue = object({ brokerName: name, queueId: integer, topic: name });
 /** One queue of a topic in one replica group. @source MessageQueue */
 export type MessageQueue = Decoded<typeof messageQueue>;
 

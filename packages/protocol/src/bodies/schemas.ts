@@ -4,6 +4,8 @@ import * as v from 'valibot';
 type Schema<In, Out = In> = v.GenericSchema<In, Out>;
 
 export const string: Schema<string> = v.string();
+/** An identifier that a server may use in a key. V8 hashes strings of 16,384 characters or more only by their length. */
+export const name: Schema<string> = v.pipe(v.string(), v.maxLength(2048));
 export const boolean: Schema<boolean> = v.boolean();
 export const unknown = v.optional(v.unknown());
 export const number = v.union([v.number(), v.pipe(v.string(), v.decimal(), v.transform(Number))]) as Schema<number>;

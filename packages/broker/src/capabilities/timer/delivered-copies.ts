@@ -18,18 +18,30 @@ function copiesInTheLog(store: MessageStore, original: StoredMessage, topic: str
  * Whether the log has a copy of a timed message that progress does not cover: a Java master's, or one ahead of its slot.
  * False when in doubt, for example without the key index: the message is then delivered again.
  */
-export function isDelivered(store: MessageStore, original: StoredMessage, topic: string, roll: boolean): boolean {
-  const copies = copiesInTheLog(store, original, topic);
-  if (copies.some((copy) => originOf(copy) === originMarkOf(original))) return true;
+export const isDelivered = (store: MessageStore, original: StoredMessage, topic: string, roll: boolean): boolean =>
+  isAnyDelivered(store, [original], topic, roll);
 
-  // Java's copies have no origin mark. Content identifies one only if no other timed message has the same.
-  const hasUnmarkedCopy = copies.some(
-    (copy) =>
-      !originOf(copy) && copy.physicalOffset > original.physicalOffset && hasSameContent(copy, original, roll ? 1 : 0),
-  );
-  if (!hasUnmarkedCopy) return false;
-  const candidates = copiesInTheLog(store, original, original.topic).filter((one) => hasSameContent(one, original, 0));
-  return candidates.length === 1 && candidates[0]?.physicalOffset === original.physicalOffset;
+/** Like `isDelivered`, with two queries at most. @param originals with the same unique key, oldest first */
+export function isAnyDelivered(store: MessageStore, originals: StoredMessage[], topic: string, roll: boolean): boolean {
+  const [oldest] = originals;
+  if (oldest === undefined) return false;
+  const copies = copiesInTheLog(store, oldest, topic);
+  let timed: StoredMessage[] | undefined;
+  return originals.some((original) => {
+    if (copies.some((copy) => originOf(copy) === originMarkOf(original))) return true;
+
+    // Java's copies have no origin mark. Content identifies one only if no other timed message has the same.
+    const hasUnmarkedCopy = copies.some(
+      (copy) =>
+        !originOf(copy) &&
+        copy.physicalOffset > original.physicalOffset &&
+        hasSameContent(copy, original, roll ? 1 : 0),
+    );
+    if (!hasUnmarkedCopy) return false;
+    timed ??= copiesInTheLog(store, oldest, oldest.topic);
+    const candidates = timed.filter((one) => hasSameContent(one, original, 0));
+    return candidates.length === 1 && candidates[0]?.physicalOffset === original.physicalOffset;
+  });
 }
 
 /** The `TIMER_DEL_UNIQKEY` of the markers that can refer to a message. */

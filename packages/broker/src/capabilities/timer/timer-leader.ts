@@ -2,7 +2,7 @@ import { CLOCK_TOLERANCE_MS } from '@batonmq/broker-store/internals';
 import { numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
 import { MAX_CLOCK_SKEW_MS } from '../../state/countdown';
 import type { Leader, LeaderLog, Now } from '../../state/state-machine';
-import { isDelivered, targetsOf } from './delivered-copies';
+import { isAnyDelivered, targetsOf } from './delivered-copies';
 import type { TimedRecord } from './files/timer-store';
 import type { Slot } from './files/timer-wheel';
 import { FutureTimers } from './future-timers';
@@ -75,7 +75,7 @@ export class TimerLeader implements Leader<TimerProgress> {
     if (!this.future.allowsRecall(propertyOf(marker.properties, 'TIMER_DEL_UNIQKEY') ?? '', slotMs)) return false;
     const targets = targetsOf(store, marker);
     const topic = propertyOf(marker.properties, 'REAL_TOPIC') ?? '';
-    if (targets.some((message) => isDelivered(store, message, topic, false))) return false;
+    if (isAnyDelivered(store, targets, topic, false)) return false;
     const mayBeBegun = slotMs === this.firstInheritedMs && slotMs < this.log.now().wallMs + MAX_CLOCK_SKEW_MS;
     if (slotMs >= deliveredBeforeMs(this.progress) && !mayBeBegun) return true;
     // A clock was ahead, so only the message's offset tells. If the key index lacks it, the recall fails.

@@ -19,6 +19,17 @@ export function tagFilter(expression: string | undefined): MessageFilter | undef
     throw new RequestRejected(ResponseCode.SUBSCRIPTION_PARSE_FAILED, `an expression has at most ${MAX_TAGS} tags`);
   const tags = parts.map((tag) => tag.trim()).filter((tag) => tag !== '');
   if (tags.length === 0) return undefined;
-  const codes = new Set(tags.map((tag) => javaHash(tag)));
-  return { matchesTags: (tagsCode) => codes.has(tagsCode) };
+  // Not a Set: V8 hashes integers without a seed, so a client could choose tags that all fall into one bucket.
+  const codes = Int32Array.from(tags, (tag) => javaHash(tag)).sort();
+  return { matchesTags: (tagsCode) => includes(codes, tagsCode) };
+}
+
+function includes(sorted: Int32Array, code: number): boolean {
+  let [low, high] = [0, sorted.length - 1];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((sorted[middle] as number) < code) low = middle + 1;
+    else high = middle;
+  }
+  return sorted[low] === code;
 }

@@ -180,14 +180,17 @@ describe('a tenant cannot fill the memory', () => {
     expect((await hostile.invoke({ code: RequestCode.POP_MESSAGE, header })).code).toBe(INVALID_PARAMETER);
     const { core, store } = at.cluster.master?.service ?? {};
     const mqSet = [{ topic: 'hostile', brokerName: core?.config.brokerName, queueId: 0 }];
-    for (const [consumerGroup, clientId] of [
-      ['hostile', escaped],
-      [`%RETRY%hostile+${escaped}`, 'c'],
-      ['hostile', 'c'],
-    ])
-      await hostile.invoke({ code: RequestCode.LOCK_BATCH_MQ, body: writeJson({ consumerGroup, clientId, mqSet }) });
-    await world.run(500);
-    expect(store?.maxOffsetInQueue('rmq_sys_QUEUE_LOCKS', 0)).toBe(1);
+    for (const [consumerGroup, clientId, records] of [
+      ['hostile', escaped, 0],
+      [`%RETRY%hostile+${escaped}`, 'c', 0],
+      ['hostile', 'c', 1],
+    ]) {
+      const body = writeJson({ consumerGroup, clientId, mqSet });
+      await hostile.invoke({ code: RequestCode.LOCK_BATCH_MQ, body });
+      await world.run(500);
+      expect(store?.maxOffsetInQueue('rmq_sys_QUEUE_LOCKS', 0)).toBe(records);
+      await hostile.invoke({ code: RequestCode.UNLOCK_BATCH_MQ, body });
+    }
   });
 
   it.each<[string, (sent: RemotingCommand, user: string) => OutgoingRequest]>([

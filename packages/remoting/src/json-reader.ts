@@ -39,6 +39,8 @@ const ENDS_OBJECT = 0x7d;
 
 /** Keys of larger objects are recorded while parsing, because Object.keys takes 100 ms for 200,000 members. */
 const LARGE_OBJECT = 5000;
+/** V8 hashes longer strings only by their length, so many such keys would take quadratic time. */
+const MAX_KEY_LENGTH = 16_383;
 const namesOfLarge = new WeakMap<object, readonly string[]>();
 
 /** Like Object.keys, but constant-time for large incrementally parsed objects, where duplicate keys may be repeated. */
@@ -237,6 +239,7 @@ export class JsonReader {
       into.push(value);
       return;
     }
+    if (name.length > MAX_KEY_LENGTH) throw this.error(`a key of more than ${MAX_KEY_LENGTH} characters`);
     if (inner.members === LARGE_OBJECT) inner.names = Object.keys(into);
     inner.names?.push(name);
     // An assignment would change the object's prototype.

@@ -47,11 +47,13 @@ export function resolveReferences([root]: readonly unknown[], references: readon
     count(VALUE_COST + (typeof value === 'string' ? value.length : 0));
     if (value === null || typeof value !== 'object') return true;
     if (pathOf(value) !== undefined || depth === 0) return false;
+    // No early exit: listing the members has already taken the time for all of them.
+    let areAllWhole = true;
     for (const [key, item] of Object.entries(value) as [string, unknown][]) {
       count(key.length);
-      if (!isWhole(item, depth - 1)) return false;
+      if (!isWhole(item, depth - 1)) areAllWhole = false;
     }
-    return true;
+    return areAllWhole;
   };
   for (const { holder, key, path } of references) {
     count(REFERENCE_COST + path.length);

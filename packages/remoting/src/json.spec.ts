@@ -111,6 +111,13 @@ describe('JSON bodies as fastjson writes them (21.19)', () => {
   });
 });
 
+it.each([
+  ['references to a long list that starts with a cycle', `{"a":[{"$ref":"$"}${',{"$ref":"$.a"}'.repeat(1000)}]}`],
+  ['a key that is too long to be hashed', `{1:1,"${'k'.repeat(16_384)}":1}`],
+])('rejects what would take quadratic time: %s', (_name, text) => {
+  expect(() => read(text)).toThrow(expect.objectContaining({ code: 'BODY_MALFORMED' }));
+});
+
 describe('properties', () => {
   const json = fc.json({ maxDepth: 5 });
 

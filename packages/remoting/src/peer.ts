@@ -16,6 +16,7 @@ import type { LargeBodyParser } from './large-body-parser';
 import type { MemoryBudget, Reservation } from './memory-budget';
 import { ResponseCode } from './response-code';
 import type { RequestRouter } from './router';
+import type { TimeShares } from './time-shares';
 
 /** The other end of a connection, as a request handler sees it. Both ends may send requests. */
 export interface Peer {
@@ -68,6 +69,11 @@ export interface PeerOptions {
   /** Shared by the connections of a server: one large JSON body is read at a time. */
   readonly largeBodyParser?: LargeBodyParser | undefined;
   /**
+   * Shared by the connections of a server. Applies once a connection has a user.
+   * @internal
+   */
+  readonly timeShares?: TimeShares | undefined;
+  /**
    * Commands are mostly passed on, so the fields of a response are parsed, and a body is joined, only when they are read.
    * @internal
    */
@@ -116,7 +122,7 @@ export class RemotingPeer implements Peer, FrameHolder {
   private readonly maxPending: number;
   private readonly highWaterBytes: number;
   private paused = false;
-  /** Requests decoded after reading was paused; dispatched once the output drains. */
+  /** Requests decoded after reading was paused; dispatched when it resumes. */
   private deferredRequests: RemotingCommand[] = [];
   private isClosed = false;
   /** The requests in the output buffer, at most. */
@@ -301,7 +307,23 @@ export class RemotingPeer implements Peer, FrameHolder {
     }
     command.arrivedMs ||= this.lastActiveMs;
     if (this.paused) this.deferredRequests.push(command);
-    else this.handle(command);
+    else if (this.user === undefined || this.options.timeShares === undefined) this.handle(command);
+    else this.handleInTurn(command, this.user, this.options.timeShares);
+  };
+
+  private handleInTurn(command: RemotingCommand, user: string, shares: TimeShares): void {
+    if (shares.defers(user, this.onTurn)) {
+      this.deferredRequests.push(command);
+      return this.pauseReading();
+    }
+    const beganMs = this.host.clock.monotonicMs();
+    this.handle(command);
+    shares.charge(user, this.host.clock.monotonicMs() - beganMs);
+  }
+
+  /** A busy connection resumes when it has drained. */
+  private readonly onTurn = (): void => {
+    if (!this.busy) this.resumeReading();
   };
 
   private handle(command: RemotingCommand): void {

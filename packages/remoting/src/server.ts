@@ -6,6 +6,7 @@ import { LargeBodyParser } from './large-body-parser';
 import { MemoryBudget } from './memory-budget';
 import { RemotingPeer, type Peer, type PeerOptions } from './peer';
 import { RequestRouter, type RequestHandler } from './router';
+import { TimeShares } from './time-shares';
 
 /** Detects another protocol by a connection's first bytes and takes over the connection. */
 export interface ProtocolDetector {
@@ -76,6 +77,7 @@ export class RemotingServer implements Lifecycle {
       outputBudget: new BufferBudget(OUTPUT_BYTES, 'unread responses'),
       pushBudget: new MemoryBudget(UNREAD_BYTES),
       largeBodyParser: new LargeBodyParser(host.timers),
+      timeShares: new TimeShares(host.timers),
       ...options,
     };
     this.idleMs = options.idleMs ?? 120_000;

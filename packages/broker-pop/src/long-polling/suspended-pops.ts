@@ -121,7 +121,8 @@ export class SuspendedPops {
   }
 
   private wakeFirst(waitList: WaitList, queueId: number, matches: (pop: SuspendedPop) => boolean): boolean {
-    for (const waiter of [...(waitList.queues.get(queueId) ?? [])]) {
+    const waiters = waitList.queues.get(queueId) ?? [];
+    for (let waiter = waiters[0]; waiter !== undefined; waiter = waiters[0]) {
       if (waiter.pop.isOpen() && !matches(waiter.pop)) return false;
       this.remove(waitList, queueId, waiter);
       if (!waiter.pop.isOpen()) continue;

@@ -57,6 +57,21 @@ describe('SuspendedPulls', () => {
     expect(pulls.size).toBe(2 - expected.length);
   });
 
+  it('wakes many pulls instead of comparing them with each of many messages', () => {
+    const pulls = make();
+    const filter = tagFilter('red');
+    for (let id = 0; id < 2000; id++) pulls.suspend('Orders', 0, pull(id, { filter }));
+    const arrive = (count: number): void => {
+      for (let left = count; left > 0; left--) pulls.arrived('Orders', 0, 6, javaHash('blue'));
+    };
+    arrive(10);
+    sweep();
+    arrive(1000);
+    expect(woken).toEqual([]);
+    arrive(1);
+    expect(woken).toHaveLength(100);
+  });
+
   it('wakes each once, at its deadline at the latest', () => {
     const pulls = make();
     pulls.suspend('Orders', 0, pull(1));

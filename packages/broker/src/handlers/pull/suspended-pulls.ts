@@ -19,10 +19,15 @@ const SWEEP_MS = 500;
 /** Pulls resumed per event-loop tick. Thousands may be waiting for the same message. */
 const WOKEN_PER_TICK = 100;
 
+/** Every message is compared with every pull of its queue. Beyond this many comparisons between sweeps, all are woken. */
+const MAX_COMPARISONS = 2_000_000;
+
 /** Pulls that found nothing and wait for a message (long polling). @source PullRequestHoldService */
 export class SuspendedPulls {
   private readonly queues = new Map<string, SuspendedPull[]>();
   private readonly count = new SharedCount();
+  /** By queue, since the last sweep. */
+  private readonly comparisons = new Map<string, number>();
   /** Pulls that are ready but not yet resumed. */
   private woken: SuspendedPull[] = [];
   private isWaking = false;
@@ -67,8 +72,12 @@ export class SuspendedPulls {
   arrived(topic: string, queueId: number, maxOffset: number, tagsCode: number): void {
     if (this.count.total === 0) return;
     const key = keyOf(topic, queueId);
-    if (this.queues.has(key))
-      this.release(key, (pull) => maxOffset > pull.offset && pull.filter?.matchesTags?.(tagsCode) !== false);
+    const waiting = this.queues.get(key);
+    if (waiting === undefined) return;
+    const comparisons = (this.comparisons.get(key) ?? 0) + waiting.length;
+    this.comparisons.set(key, comparisons);
+    if (comparisons > MAX_COMPARISONS) this.release(key, () => true);
+    else this.release(key, (pull) => maxOffset > pull.offset && pull.filter?.matchesTags?.(tagsCode) !== false);
   }
 
   wakeAll(): void {
@@ -76,6 +85,7 @@ export class SuspendedPulls {
   }
 
   private sweep(): void {
+    this.comparisons.clear();
     const now = this.host.clock.monotonicMs();
     for (const key of [...this.queues.keys()]) this.release(key, (pull) => now >= pull.deadlineMs || pull.peer.closed);
   }

@@ -10,12 +10,14 @@ import { summaryOf } from './summary.mjs';
 
 /** Uncounted load before a round, during which overdue timers run. */
 const LEAD_IN_MS = 300;
+/** Before the first round, a JVM has been suspended or idle for the warm-ups of all other sides. */
+const FIRST_LEAD_IN_MS = 2500;
 /** The least warm-up for a row whose code paths are warm. */
 const WARM_SECONDS = { jvm: 3.6, others: 2.4 };
 /** V8 and Go need much less time than a JVM. */
 const OTHERS_SHARE = 0.2;
 /** A warm-up has at least six rounds, and gives up after `maxFactor` times its least duration. */
-const WARM_UP = { maxRoundMs: 3000, maxFactor: 8 };
+const WARM_UP = { maxRoundMs: 3000, maxFactor: 6 };
 /** For a turn, besides its warm-up. A start gets twice as much, because all sides start at once. */
 const LIMIT_MS = 100_000;
 const MIN_FREE_GB = 16;
@@ -68,7 +70,7 @@ export class Runner {
     const [load, { scale }] = [this.#load, this.options];
     const counted = () => load.round?.(scale) ?? load.run(this.#row.roundMs * scale);
     return this.#turn(async () => {
-      await load.run(LEAD_IN_MS * scale);
+      await load.run((this.side.isJvm && this.#rounds.length === 0 ? FIRST_LEAD_IN_MS : LEAD_IN_MS) * scale);
       await load.beforeRound?.(scale).then(() => this.#flush());
       this.#rounds.push(await (this.#row.isFailover ? counted() : this.#withUsage(counted)));
     });

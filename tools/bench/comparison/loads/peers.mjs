@@ -2,7 +2,8 @@
 import { BACKLOG, allowanceOf } from './closed-loop.mjs';
 
 const FILL_LIMIT_MS = 600_000;
-const TRIAL_MS = 1000;
+const TRIAL_MS = 2000;
+const CONNECT_MS = 300;
 
 /** All sends share one client, so that it can batch them. `inFlight` counts messages. */
 export async function peerSendLoad(cluster, { bytes, inFlight, batch = 1, isFailover = false }) {
@@ -21,7 +22,7 @@ export async function peerSendLoad(cluster, { bytes, inFlight, batch = 1, isFail
     for (const lingerMs of lingersMs) {
       await connect(lingerMs);
       // Not counted: the new client opens its connections.
-      await run(TRIAL_MS * scale);
+      await run(CONNECT_MS * scale);
       const { messages, seconds } = await run(TRIAL_MS * scale);
       rates.push(messages / seconds);
     }

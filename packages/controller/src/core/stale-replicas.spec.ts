@@ -34,6 +34,7 @@ it.each<[string, number, number, number[], number, boolean]>([
 ])('decides the same for a master that acknowledges alone when %s', (_, brokerId, epoch, ids, ownEpoch, isStale) => {
   const group = { ...set, syncStateSet: ids, lastMaster: { brokerId, epoch, ackReplicas: 1 } };
   expect(findStale(group, { epoch: ownEpoch }, {}, [1, 2])).toHaveLength(Number(isStale));
+  expect(findStale(group, { epoch: ownEpoch }, { maxOffset: 300 << 20 }, [1, 2])).toHaveLength(1);
 });
 
 function findStale(group: BrokerSet, own: Partial<LogReport>, other: Partial<LogReport>, aliveIds: number[]) {

@@ -4,6 +4,8 @@ import type { Heartbeat } from './liveness-table';
 
 /** How long after its start a stale replica waits for a stopped one that has more: they are often started together. */
 export const STOPPED_REPLICA_WAIT_MS = 10_000;
+/** A larger gap is left to the operator. The default of `haMaxGapNotInSync`. */
+const MAX_LAG_BYTES = 256 << 20;
 
 export type LogReport = Pick<Heartbeat, 'epoch' | 'maxOffset' | 'acknowledgedOffset' | 'unverifiedForMs'>;
 
@@ -31,7 +33,7 @@ export function staleReplicas(
     const waitsForStopped = own.unverifiedForMs < STOPPED_REPLICA_WAIT_MS;
     // Waiting for a replica that cannot be elected needs an operator, which ordinary lag must not.
     const counts = (id: number): boolean =>
-      candidatesOf(set).includes(id) || reportOf(id)?.epoch !== own.epoch || !mayHaveLagged(set, brokerId, own);
+      candidatesOf(set).includes(id) || !mayHaveLagged(set, brokerId, own, reportOf(id));
     const aheadId = ids.find(
       (id) => (waitsForStopped || isAlive(id)) && hasMoreAcknowledged(reportOf(id), own) && counts(id),
     );
@@ -40,8 +42,14 @@ export function staleReplicas(
 }
 
 /** If the master acknowledges alone, as by default, a slave in the SyncStateSet may lack the end of its last epoch. */
-function mayHaveLagged({ lastMaster }: BrokerSet, brokerId: number, { epoch }: LogReport): boolean {
-  return lastMaster?.ackReplicas === 1 && !(lastMaster.brokerId === brokerId && lastMaster.epoch === epoch);
+function mayHaveLagged(
+  { lastMaster }: BrokerSet,
+  brokerId: number,
+  own: LogReport,
+  other: LogReport | undefined,
+): boolean {
+  if (other?.epoch !== own.epoch || other.maxOffset - own.maxOffset > MAX_LAG_BYTES) return false;
+  return lastMaster?.ackReplicas === 1 && !(lastMaster.brokerId === brokerId && lastMaster.epoch === own.epoch);
 }
 
 /** A longer log of an earlier epoch does not count: a later election has discarded its tail. */

@@ -12,7 +12,11 @@ export function observeBrokerAcks(cluster: SimulatedCluster, history: History): 
       replication.onReplicated = (endOffset, callback) => {
         const { epoch } = broker.role;
         const acceptedMs = world.now();
+        // After a failed write the response is an error, although later records may still carry the log past this offset.
+        let hasFailed = false;
+        broker.store.whenDurable(endOffset).catch(() => (hasFailed = true));
         inner(endOffset, (outcome) => {
+          if (hasFailed) return callback(outcome);
           const ackedMs = world.now();
           const record = () => history.brokerAcks.push({ broker: node.name, epoch, endOffset, acceptedMs, ackedMs });
           // With SYNC_FLUSH the response also waits for the disk.

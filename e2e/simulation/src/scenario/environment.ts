@@ -177,7 +177,7 @@ export class Environment {
         const { syncStateSet, masterEpoch, controllerLeader } = master?.service?.replication?.state() ?? {};
         const follows = ({ service }: SimulatedNode<Broker>): boolean =>
           service?.replication?.state().masterEpoch === masterEpoch;
-        const members = replicas.filter((node) => !this.cluster.learners.includes(node));
+        const members = replicas.filter((node) => node === master || !this.cluster.learners.includes(node));
         // A controller that the master has not reached again may still replace it.
         if (controllerLeader === undefined) return false;
         return deposed.length === 0 && syncStateSet?.length === members.length && replicas.every(follows);

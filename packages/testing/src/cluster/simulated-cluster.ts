@@ -254,7 +254,8 @@ export class SimulatedCluster {
     const state = this.groupState();
     if (master === undefined || state === undefined) return false;
     const replica = master.service?.replication?.state();
-    const members = this.brokers.length - this.learners.length;
+    // An operator can elect a learner, and a master is always a member.
+    const members = this.brokers.length - this.learners.filter((node) => node !== master).length;
     return (
       state.syncStateSet.length === members &&
       state.masterEpoch === replica?.masterEpoch &&

@@ -97,7 +97,7 @@ export class AccessInterceptor implements Publishers {
     const { code } = request;
     const requiresAuthorization = this.requiresAuthorization(code);
     if (!requiresAuthorization && options.authenticationWhitelist.has(code)) return undefined;
-    if (this.trusted?.trusts(accessKeyOf(request), peer.remote)) return void this.identify(peer, '');
+    if (this.trusted?.trusts(accessKeyOf(request), peer.remote)) return void this.setUser(peer, '');
     const account = this.signerOf(request);
     if (typeof account !== 'string') return this.authorize(request, peer, account, requiresAuthorization);
     const refreshed = accessKeyOf(request) ? this.accounts.refresh?.() : undefined;
@@ -110,9 +110,16 @@ export class AccessInterceptor implements Publishers {
     });
   };
 
+  /** Sets `peer.user` if the request is authentic, whether or not it is permitted. */
+  readonly identify = (request: RemotingCommand, peer: Sender): void => {
+    if (this.trusted?.trusts(accessKeyOf(request), peer.remote)) return this.setUser(peer, '');
+    const account = this.signerOf(request);
+    if (typeof account !== 'string') this.setUser(peer, account.user.username);
+  };
+
   /** Like `check`, for a user that was authenticated by other means. */
   checkAs(account: Account, request: RemotingCommand, peer: Sender): Response | undefined {
-    if (this.trusted?.trusts(account.user.username, peer.remote)) return void this.identify(peer, '');
+    if (this.trusted?.trusts(account.user.username, peer.remote)) return void this.setUser(peer, '');
     return this.authorize(request, peer, account, this.requiresAuthorization(request.code));
   }
 
@@ -203,7 +210,7 @@ export class AccessInterceptor implements Publishers {
     return this.options.authorizationEnabled && !this.options.authorizationWhitelist.has(code);
   }
 
-  private identify(peer: Sender, user: string): void {
+  private setUser(peer: Sender, user: string): void {
     peer.user ??= user;
     this.options.onUser?.(peer.remote, user);
   }
@@ -215,7 +222,7 @@ export class AccessInterceptor implements Publishers {
     requiresAuthorization: boolean,
   ): Response | undefined {
     const { username, userType } = account.user;
-    this.identify(peer, username);
+    this.setUser(peer, username);
     const denied = this.isExempt(account, request.code)
       ? undefined
       : this.missing(request, account, peer, requiresAuthorization);

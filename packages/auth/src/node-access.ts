@@ -79,7 +79,7 @@ export class NodeAccess {
       this.files,
     );
     this.authorizer = interceptor;
-    this.interceptor = interceptor.check;
+    this.interceptor = Object.assign(interceptor.check, { identify: interceptor.identify });
     this.publishers = interceptor;
     this.isSuper = (request) => interceptor.isSuper(request);
     this.sign = inner && signAsNode(host.checksums, inner);

@@ -70,7 +70,7 @@ export interface Timers {
   endOfTick(task: () => void): void;
 }
 
-/** Low-level scheduling on the real event loop. Not part of Host: only the simulator needs it. */
+/** Low-level scheduling on the real event loop. Not part of Host: only implementations of Host need it. */
 export interface Scheduler {
   /** Runs `task` once the microtask queue is empty, before any real timer or I/O callback. */
   afterMicrotasks(task: () => void): void;
@@ -239,11 +239,13 @@ export interface Network {
   /** Whether connecting with `tls: 'host'` uses TLS. If absent, it never does. */
   connectsWithTls?(): boolean;
   /**
-   * From now on, the connection limit closes connections of the user with the most, instead of rejecting new ones. Absent if
-   * the network has no limit.
+   * From now on, the connection limit closes connections of the user with the most, instead of rejecting new ones, and
+   * `timeShares` is defined. Absent if the network has no limit.
    * @returns a function that names the user of the inbound connection from `remote` (`ip:port`). The first name counts
    */
   shareConnections?(): (remote: string, user: string) => void;
+  /** Undefined while there are no users to tell apart, and where computing takes no time, as in the simulator. */
+  readonly timeShares?: TimeShares | undefined;
   /** How many inbound connections the connection limits have rejected or closed. Absent if the network has no limit. */
   connectionsOverLimit?(): number;
 }
@@ -378,6 +380,33 @@ export interface ConnectionHandlers {
   close(reason: Error | undefined): void;
   /** Called when the send buffer becomes empty. */
   drain?(): void;
+  /** Makes each call of `data` a task of {@link TimeShares}. Reading pauses while data waits. Not with `readBufferBytes`. */
+  readonly turns?: InputTurns | undefined;
+}
+
+/** A user's name, or a symbol for a class of connections without a user. */
+export type TimeOwner = string | symbol;
+
+/**
+ * Divides the event loop among users. Limits per request are not enough, because one read from a socket can contain
+ * hundreds of requests, and a user can have many connections. Nothing is rejected, and no time is left unused.
+ */
+export interface TimeShares {
+  /**
+   * Runs `task` asynchronously, after the owner's earlier ones. The time of its promise callbacks is charged too.
+   * @param task returns true if it has more work. It is then called again: at once while the owner has time, else after its other tasks
+   */
+  run(owner: TimeOwner, task: () => boolean | void): void;
+  /** Like `run`, for the code that awaits the result. */
+  turn(owner: TimeOwner): Promise<void>;
+}
+
+/** How the input of a connection is divided into tasks. `next` is the start of what has not been delivered. */
+export interface InputTurns {
+  readonly shares: TimeShares;
+  ownerOf(next: Buffer): TimeOwner;
+  /** Called once before each delivery. @returns how many bytes to deliver, at least one: usually up to the end of a frame */
+  lengthOf(next: Buffer): number;
 }
 
 /** A component that can be started and stopped. */

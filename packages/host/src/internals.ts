@@ -7,11 +7,14 @@ export type {
   FileLock,
   FileStat,
   HostTlsServer,
+  InputTurns,
   ListenAddress,
   OpenMode,
   Watchdog,
   WatchdogOptions,
   Scheduler,
+  TimeOwner,
+  TimeShares,
   TlsClientOptions,
   TlsPolicy,
   TlsServerOptions,
@@ -22,11 +25,13 @@ export { Admission } from './node/admission';
 export { nodeCipher } from './node/cipher';
 export { nodeScheduler } from './node/clock';
 export { ignoreClosedPipes } from './node/closed-pipes';
+export { NodeConnection } from './node/connection';
 export { withChildLoggers } from './node/log';
 export { nodeChecksums, nodeCompression } from './node/machine';
 export { NodeNetwork } from './node/network';
 export { PassedSockets } from './node/passed-sockets';
 export { certificateExpiryMs, isCertificateOf, newKeyPair, selfSigned } from './node/self-signed';
+export { NodeTimeShares } from './node/time-shares';
 export { checkClientTls, hasLegacyEncryption, supportsCipherSuite } from './node/tls-support';
 export { nodeWatchdog } from './node/watchdog';
 export { parentDirectory } from './path';

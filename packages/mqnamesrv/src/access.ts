@@ -23,10 +23,11 @@ export function nameServerAccess(
   const access = NodeAccess.of(host, keys, { rocketmqHome, users });
   const connections: Lifecycle = { start: async () => {}, stop: () => client.stop() };
   if (access === undefined) return { components: [] };
-  const interceptor: RequestInterceptor = (request, peer) => {
+  const check: RequestInterceptor = (request, peer) => {
     // Brokers register immediately when their users change.
     if (request.code === RequestCode.REGISTER_BROKER) void users.refresh();
     return access.interceptor(request, peer);
   };
+  const interceptor = Object.assign(check, { identify: access.interceptor.identify });
   return { interceptor, sign: access.sign, components: [access, connections, users] };
 }

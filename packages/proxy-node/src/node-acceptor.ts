@@ -1,13 +1,14 @@
+import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import type { Connection, Host, Listener } from '@batonmq/host';
-import { NodeNetwork, type ListenAddress } from '@batonmq/host/internals';
+import { NodeNetwork, type InputTurns, type ListenAddress } from '@batonmq/host/internals';
 
 /** Accepts connections for the gRPC server and terminates TLS: the sockets that it provides carry plaintext. */
 export interface Acceptor {
   /** Starts listening. Returns the bound port and a `close` that leaves established connections open. */
-  open(address: Pick<ListenAddress, 'host' | 'port'>, onSocket: (socket: Duplex) => void): Promise<Listener>;
-  /** Wraps a connection that was accepted on another port. */
-  socketOf(connection: Connection): Duplex & Pick<Connection, 'remote'>;
+  open(address: Pick<ListenAddress, 'host' | 'port'>, onSocket: (socket: Socket) => void): Promise<Listener>;
+  /** Wraps a connection that was accepted on another port, or whose input takes turns. */
+  socketOf(connection: Connection, turns?: InputTurns): Duplex & Pick<Connection, 'remote'>;
 }
 
 /** The host's network, or one with default settings if that does not use Node.js sockets. */
@@ -23,12 +24,12 @@ export const nodeAcceptor = (host: Pick<Host, 'network' | 'log'>): Acceptor => (
 /** Unsent bytes at which backpressure starts. */
 const HIGH_WATER_BYTES = 64 * 1024;
 
-function socketOf(connection: Connection): Duplex & Pick<Connection, 'remote'> {
+function socketOf(connection: Connection, turns?: InputTurns): Duplex & Pick<Connection, 'remote'> {
   let waiting: (() => void) | undefined;
   const socket = new Duplex({
-    read: () => connection.resume(),
-    write(bytes: Buffer, _encoding, next) {
-      connection.write(bytes);
+    read() {},
+    writev(writes, next) {
+      for (const { chunk } of writes) connection.write(chunk as Buffer);
       if (connection.bufferedBytes < HIGH_WATER_BYTES) next();
       else waiting = next;
     },
@@ -41,8 +42,13 @@ function socketOf(connection: Connection): Duplex & Pick<Connection, 'remote'> {
       done(error);
     },
   });
+  // Input that the stream buffered would be processed outside of its turn.
+  const follow = (): void => (socket.isPaused() ? connection.pause() : connection.resume());
+  socket.on('pause', follow).on('resume', follow);
+  connection.pause();
   connection.receive({
-    data: (bytes) => void (socket.push(bytes) || connection.pause()),
+    turns,
+    data: (bytes) => void socket.push(bytes),
     drain() {
       const next = waiting;
       waiting = undefined;

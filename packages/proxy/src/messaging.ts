@@ -16,7 +16,6 @@ import { Brokers } from './cluster/brokers';
 import { MetadataCache } from './cluster/metadata-cache';
 import { notReady } from './cluster/readiness';
 import { Routes } from './cluster/routes';
-import { UserClients } from './cluster/user-clients';
 import { AckBatcher } from './consume/ack-batcher';
 import { AckMessage } from './consume/ack-message';
 import { ChangeInvisibleDuration } from './consume/change-invisible-duration';
@@ -69,7 +68,6 @@ export class Messaging implements Lifecycle {
   readonly remoting: RemotingPortDeps;
   private readonly access: ProxyAccess | undefined;
   private readonly client: RemotingClient;
-  private readonly userClients: UserClients;
   private readonly brokers: Brokers;
   private readonly sessions: Sessions;
   private readonly renewals: Renewals;
@@ -92,15 +90,10 @@ export class Messaging implements Lifecycle {
     const sign = own && signAsNode(host.checksums, own);
     const fallback = internalAddressFallback(host.timers, (address) => nameServers.internalAddressOf(address), sign);
     const requestBudget = newRequestBudget();
-    const createClient = (user?: string): RemotingClient => {
-      const client = new RemotingClient(host, { local, fallback, maxPending: MAX_PENDING, requestBudget, user });
-      client.handle(Requests.NotifyUnsubscribeLite, ({ header }) => void this.liteConsumers.evicted(header));
-      return client;
-    };
-    this.client = createClient();
-    this.userClients = new UserClients(createClient);
+    this.client = new RemotingClient(host, { local, fallback, maxPending: MAX_PENDING, requestBudget });
+    this.client.handle(Requests.NotifyUnsubscribeLite, ({ header }) => void this.liteConsumers.evicted(header));
     const nameServers: NameServers = new NameServers(this.client, config.namesrvAddr ?? '', { sign });
-    const brokers = (this.brokers = new Brokers(host, this.client, nameServers, own, catalog, this.userClients));
+    const brokers = (this.brokers = new Brokers(host, this.client, nameServers, own, catalog));
     const access = (this.access = own && new ProxyAccess(host, config, brokers, catalog));
     this.identity = access?.identity;
     const routes = new Routes(host, nameServers, CACHE);
@@ -205,6 +198,6 @@ export class Messaging implements Lifecycle {
     this.liteConsumers.stop();
     await this.access?.stop();
     this.brokers.stop();
-    await Promise.all([this.client.stop(), this.userClients.stop()]);
+    await this.client.stop();
   }
 }

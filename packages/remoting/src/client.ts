@@ -43,7 +43,9 @@ export class RemotingClient {
   private readonly opened = new Map<string, OpenPeer>();
   /** Connections that were opened by host name, while no lookup for them is in progress. */
   private readonly hostNames = new WeakMap<Peer, string>();
-  private readonly router = new RequestRouter();
+  private router = new RequestRouter();
+  /** Has at most one entry per user that an operator has created. Servers close the idle connections. */
+  private readonly byUser = new Map<string, RemotingClient>();
   private readonly lostListeners: ((address: string) => void)[] = [];
   private readonly connectedListeners: ((address: string) => void)[] = [];
   private sign: RemotingClientOptions['sign'];
@@ -59,6 +61,27 @@ export class RemotingClient {
   /** Replaces the `sign` option for all later requests. */
   signWith(sign: RemotingClientOptions['sign']): void {
     this.sign = sign;
+  }
+
+  /**
+   * A client with connections of its own, for the requests that a node passes on for an authenticated user. Frames cannot overtake
+   * each other, so on a shared connection one user's requests would delay all others until they time out. It has this client's
+   * options and handlers, but not its listeners, and stops with it.
+   * @internal
+   */
+  forUser(user: string | undefined): Pick<RemotingClient, 'invoke' | 'closeIfIdle'> {
+    if (user === undefined || this.stopped) return this;
+    let client = this.byUser.get(user);
+    if (client === undefined) {
+      client = new RemotingClient(this.host, {
+        ...this.options,
+        user,
+        sign: (request, address) => this.signed(request, address),
+      });
+      client.router = this.router;
+      this.byUser.set(user, client);
+    }
+    return client;
   }
 
   /** Registers a handler for requests that servers send to this client. */
@@ -150,6 +173,7 @@ export class RemotingClient {
 
   /** Closes the connection if it has been idle for `ms`: the remote machine may have crashed or rebooted. */
   closeIfIdle(address: string, ms: number): void {
+    for (const client of this.byUser.values()) client.closeIfIdle(address, ms);
     const peer = this.opened.get(address);
     if (peer !== undefined && this.host.clock.monotonicMs() - peer.lastActiveMs >= ms) this.closeAddress(address);
   }
@@ -161,6 +185,7 @@ export class RemotingClient {
   async stop(): Promise<void> {
     if (this.stopped) return;
     this.stopped = true;
+    for (const client of this.byUser.values()) void client.stop();
     const peers = [...this.opened.values()];
     for (const peer of peers) peer.close();
     this.connections.clear();
@@ -185,9 +210,11 @@ export class RemotingClient {
 
   private async open(address: string, code: number, timeoutMs: number): Promise<OpenPeer> {
     if (this.stopped) throw new RemotingError('CONNECTION_CLOSED', 'this client is stopped');
-    const { local, fallback } = this.options;
+    const { local, fallback, user } = this.options;
     if (local?.address === address) {
-      const inner = LocalPeer.connect(this.host, local, this.router, () => this.lost(address, inner));
+      const shares = this.host.network.timeShares;
+      const schedule = shares && user !== undefined ? (task: () => boolean) => shares.run(user, task) : undefined;
+      const inner = LocalPeer.connect(this.host, local, this.router, () => this.lost(address, inner), schedule);
       this.opened.set(address, inner);
       return inner;
     }
@@ -215,7 +242,9 @@ export class RemotingClient {
       connection.destroy();
       throw new RemotingError('CONNECTION_CLOSED', 'this client is stopped');
     }
-    const peer: RemotingPeer = new RemotingPeer(this.host, connection, this.router, () => onClosed(peer), this.options);
+    const { host, router, options } = this;
+    const shares = options.user === undefined ? undefined : host.network.timeShares;
+    const peer: RemotingPeer = new RemotingPeer(host, connection, router, () => onClosed(peer), options, shares);
     if (isHostName(target.host)) this.hostNames.set(peer, target.host);
     peer.open();
     return peer;

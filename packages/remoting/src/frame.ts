@@ -69,6 +69,21 @@ export class FrameReader {
     }
   }
 
+  /** How many of the next bytes of the stream belong to the current frame. */
+  bytesToFrameEnd(next: Buffer): number {
+    const { partial } = this;
+    if (partial !== undefined) return Math.min(next.length, (partial.total ?? 4) - partial.length);
+    return next.length < 4 ? next.length : Math.min(next.length, 4 + next.readUInt32BE(0));
+  }
+
+  /** The header size that the current frame announces; 0 if not even the next bytes of the stream tell it. */
+  headerBytes(next: Buffer): number {
+    const { partial } = this;
+    if ((partial?.length ?? 0) + next.length < 8) return 0;
+    const start = partial === undefined ? next : Buffer.concat([partial.head(Math.min(8, partial.length)), next], 8);
+    return start.readUIntBE(5, 3);
+  }
+
   /** Length of the frame that starts at `at`, undefined while its length field is incomplete. */
   private frameBytes(bytes: Buffer, at: number): number | undefined {
     if (bytes.length - at < 4) return undefined;

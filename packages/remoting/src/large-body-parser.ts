@@ -12,21 +12,24 @@ import { ResponseCode } from './response-code';
  */
 const MAX_MEMBERS = 10_000;
 
+/** The bodies of one user that are being parsed, or wait for it. */
+interface Backlog {
+  readonly scheduler: TaskScheduler;
+  bytes: number;
+}
+
 /**
- * Parses large JSON request bodies before dispatch, one at a time and incrementally, so that they do not block the
+ * Parses large JSON request bodies before dispatch, one per user at a time and incrementally, so that they do not block the
  * event loop. Handlers still call `readJson`.
  */
 export class LargeBodyParser {
-  private readonly scheduler: TaskScheduler;
   private waitingBytes = 0;
-  private readonly waitingByUser = new Map<string | undefined, number>();
+  private readonly backlogs = new Map<string | undefined, Backlog>();
 
   constructor(
-    timers: Pick<Timers, 'after'>,
+    private readonly timers: Pick<Timers, 'after'>,
     private readonly maxWaitingBytes = 128 * 1024 * 1024,
-  ) {
-    this.scheduler = new TaskScheduler(timers);
-  }
+  ) {}
 
   /**
    * @param isWanted returns false to cancel parsing
@@ -44,18 +47,19 @@ export class LargeBodyParser {
     if (body === undefined || body.length <= MAX_SYNC_JSON_BYTES || !looksLikeJson(body)) {
       return undefined;
     }
-    if ((this.waitingByUser.get(user) ?? 0) + body.length > this.maxWaitingBytes - this.waitingBytes - body.length) {
+    const backlog = this.backlogs.get(user) ?? { scheduler: new TaskScheduler(this.timers), bytes: 0 };
+    if (backlog.bytes + body.length > this.maxWaitingBytes - this.waitingBytes - body.length) {
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, `${this.waitingBytes} B of other requests are being read`);
     }
-    this.count(user, body.length);
+    this.count(user, backlog, body.length);
     const steps = preparseJson(body, codec?.maxMembers ?? MAX_MEMBERS);
-    return this.scheduler.run(steps, isWanted).finally(() => this.count(user, -body.length));
+    return backlog.scheduler.run(steps, isWanted).finally(() => this.count(user, backlog, -body.length));
   }
 
-  private count(user: string | undefined, bytes: number): void {
-    const own = (this.waitingByUser.get(user) ?? 0) + bytes;
-    if (own === 0) this.waitingByUser.delete(user);
-    else this.waitingByUser.set(user, own);
+  private count(user: string | undefined, backlog: Backlog, bytes: number): void {
+    backlog.bytes += bytes;
+    if (backlog.bytes === 0) this.backlogs.delete(user);
+    else this.backlogs.set(user, backlog);
     this.waitingBytes += bytes;
   }
 }

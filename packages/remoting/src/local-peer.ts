@@ -30,6 +30,13 @@ interface Pending {
   readonly cancelTimer: Cancel;
 }
 
+/** Runs tasks in order, each again for as long as it returns true. */
+type Schedule = (task: () => boolean) => void;
+
+const immediately: Schedule = (task) => {
+  while (task());
+};
+
 type LocalPeerHost = { readonly clock: Clock; readonly timers: Timers; readonly log: Logger };
 
 /** Smaller responses are not counted. */
@@ -50,8 +57,8 @@ export class LocalPeer implements Peer {
   private readonly pending = new InFlight<Pending>();
   /** The size of the large responses that this end has sent in the current tick. */
   private respondedBytes = 0;
-  /** The requests that arrived while it was busy, in order. */
-  private readonly deferred = new Set<RemotingCommand>();
+  /** The requests that wait for their user's turn, or because this end is busy. */
+  private readonly deferred: RemotingCommand[] = [];
 
   private constructor(
     private readonly host: LocalPeerHost,
@@ -59,15 +66,23 @@ export class LocalPeer implements Peer {
     /** Handles requests from the other end. */
     private readonly router: RequestRouter,
     private readonly onClosed: (peer: LocalPeer) => void,
+    private readonly schedule: Schedule = immediately,
   ) {}
 
   /**
    * @param router handles requests from the server
+   * @param schedule runs the handlers of the server. Default: immediately
    * @returns the client end
    */
-  static connect(host: LocalPeerHost, server: LocalServer, router: RequestRouter, onClosed: () => void): LocalPeer {
+  static connect(
+    host: LocalPeerHost,
+    server: LocalServer,
+    router: RequestRouter,
+    onClosed: () => void,
+    schedule?: Schedule,
+  ): LocalPeer {
     const clientEnd = new LocalPeer(host, server.address, router, onClosed);
-    clientEnd.other = new LocalPeer(host, server.address, server.router, (peer) => server.peerClosed(peer));
+    clientEnd.other = new LocalPeer(host, server.address, server.router, (peer) => server.peerClosed(peer), schedule);
     clientEnd.other.other = clientEnd;
     return clientEnd;
   }
@@ -155,19 +170,21 @@ export class LocalPeer implements Peer {
       body: joined(body),
       arrivedMs: this.host.clock.monotonicMs(),
     };
-    if (other.busy || other.deferred.size > 0) other.deferred.add(command);
-    else other.router.dispatch(command, other);
+    if (other.deferred.push(command) === 1) other.schedule(other.dispatchNext);
   }
 
   private resume(): void {
     this.respondedBytes = 0;
-    for (const request of this.deferred) {
-      if (this.busy) return;
-      this.deferred.delete(request);
-      const isWanted = isOneway(request) ? !this.closed : this.other?.pending.has(request.opaque);
-      if (isWanted) this.router.dispatch(request, this);
-    }
+    this.schedule(this.dispatchNext);
   }
+
+  private readonly dispatchNext = (): boolean => {
+    const request = this.busy ? undefined : this.deferred.shift();
+    if (request === undefined) return false;
+    const isWanted = isOneway(request) ? !this.closed : this.other?.pending.has(request.opaque);
+    if (isWanted) this.router.dispatch(request, this);
+    return this.deferred.length > 0;
+  };
 
   private settle(opaque: number): Pending | undefined {
     const waiting = this.pending.take(opaque);

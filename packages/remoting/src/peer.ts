@@ -1,5 +1,5 @@
 import { textOf, type Cancel, type Clock, type Connection, type Logger, type Timers } from '@batonmq/host';
-import { InFlight } from '@batonmq/host/internals';
+import { InFlight, type TimeOwner, type TimeShares } from '@batonmq/host/internals';
 import {
   FLAG_ONEWAY,
   FLAG_RESPONSE,
@@ -13,10 +13,9 @@ import { RemotingError, type RequestRejected } from './errors';
 import { FrameReader, MAX_FRAME_BYTES, encodeFrame } from './frame';
 import type { FrameHolder, BufferBudget } from './buffer-budget';
 import type { LargeBodyParser } from './large-body-parser';
-import type { MemoryBudget, Reservation } from './memory-budget';
+import { retainedBytes, type MemoryBudget, type Reservation } from './memory-budget';
 import { ResponseCode } from './response-code';
 import type { RequestRouter } from './router';
-import type { TimeShares } from './time-shares';
 
 /** The other end of a connection, as a request handler sees it. Both ends may send requests. */
 export interface Peer {
@@ -62,17 +61,12 @@ export interface PeerOptions {
    */
   readonly requestBudget?: BufferBudget | undefined;
   /**
-   * Whose share of `requestBudget` the connections use.
+   * Whose share of `requestBudget` and of the event loop the connections use.
    * @internal
    */
   readonly user?: string | undefined;
-  /** Shared by the connections of a server: one large JSON body is read at a time. */
+  /** Shared by the connections of a server: one large JSON body per user is read at a time. */
   readonly largeBodyParser?: LargeBodyParser | undefined;
-  /**
-   * Shared by the connections of a server. Applies once a connection has a user.
-   * @internal
-   */
-  readonly timeShares?: TimeShares | undefined;
   /**
    * Commands are mostly passed on, so the fields of a response are parsed, and a body is joined, only when they are read.
    * @internal
@@ -91,6 +85,11 @@ const MAX_UNREAD_BYTES = 2 * MAX_FRAME_BYTES;
 
 /** Less output is not charged to `outputBudget`. It is also the high-water mark of a user who has much unread output. */
 const SMALL_OUTPUT_BYTES = 32 * 1024;
+
+/** Large headers take long to authenticate. They queue separately, so that they cannot keep new clients waiting. */
+const SMALL_HEADER_BYTES = 2048;
+const ANONYMOUS = Symbol('anonymous');
+const ANONYMOUS_LARGE = Symbol('anonymous, large header');
 
 let lastPeerId = 0;
 export const nextPeerId = (): number => (lastPeerId += 1);
@@ -122,6 +121,7 @@ export class RemotingPeer implements Peer, FrameHolder {
   private readonly maxPending: number;
   private readonly highWaterBytes: number;
   private paused = false;
+  private awaitsFirstTurn = false;
   /** Requests decoded after reading was paused; dispatched when it resumes. */
   private deferredRequests: RemotingCommand[] = [];
   private isClosed = false;
@@ -134,6 +134,7 @@ export class RemotingPeer implements Peer, FrameHolder {
     private readonly router: RequestRouter,
     private readonly onClosed: (peer: RemotingPeer, reason: Error | undefined) => void,
     private readonly options: PeerOptions = {},
+    private readonly shares?: TimeShares,
   ) {
     this.reader = new FrameReader(
       options.maxFrameBytes ?? MAX_FRAME_BYTES,
@@ -158,9 +159,14 @@ export class RemotingPeer implements Peer, FrameHolder {
       },
       drain: () => {
         this.releaseUnread();
-        this.resumeReading();
+        if (!this.awaitsFirstTurn) this.resumeReading();
       },
       close: (reason) => this.finish(reason),
+      turns: this.shares && {
+        shares: this.shares,
+        ownerOf: (next) => this.ownerOf(next),
+        lengthOf: (next) => this.reader.bytesToFrameEnd(next),
+      },
     });
   }
 
@@ -307,24 +313,30 @@ export class RemotingPeer implements Peer, FrameHolder {
     }
     command.arrivedMs ||= this.lastActiveMs;
     if (this.paused) this.deferredRequests.push(command);
-    else if (this.user === undefined || this.options.timeShares === undefined) this.handle(command);
-    else this.handleInTurn(command, this.user, this.options.timeShares);
+    else if (this.user === undefined && this.shares !== undefined) this.handleAnonymous(command, this.shares);
+    else this.handle(command);
   };
 
-  private handleInTurn(command: RemotingCommand, user: string, shares: TimeShares): void {
-    if (shares.defers(user, this.onTurn)) {
-      this.deferredRequests.push(command);
-      return this.pauseReading();
-    }
-    const beganMs = this.host.clock.monotonicMs();
-    this.handle(command);
-    shares.charge(user, this.host.clock.monotonicMs() - beganMs);
+  /** Only authenticates in the anonymous turn. Otherwise a user could escape its share with a connection per request. */
+  private handleAnonymous(command: RemotingCommand, shares: TimeShares): void {
+    this.router.identify(command, this);
+    if (this.user === undefined) return this.handle(command);
+    this.deferredRequests.push(command);
+    this.pauseReading();
+    this.awaitsFirstTurn = true;
+    this.options.inputBudget?.hold(this, retainedBytes(command));
+    shares.run(this.user, this.onFirstTurn);
   }
 
-  /** A busy connection resumes when it has drained. */
-  private readonly onTurn = (): void => {
-    if (!this.busy) this.resumeReading();
+  private readonly onFirstTurn = (): void => {
+    this.awaitsFirstTurn = false;
+    this.options.inputBudget?.release(this);
+    this.resumeReading();
   };
+
+  private ownerOf(next: Buffer): TimeOwner {
+    return this.user ?? (this.reader.headerBytes(next) > SMALL_HEADER_BYTES ? ANONYMOUS_LARGE : ANONYMOUS);
+  }
 
   private handle(command: RemotingCommand): void {
     try {

@@ -18,7 +18,10 @@ export type RequestHandler = (
  * Runs before every handler. Returning or resolving to undefined continues dispatch; any other value is sent as the
  * response. Errors are treated like handler errors.
  */
-export type RequestInterceptor = RequestHandler;
+export type RequestInterceptor = RequestHandler & {
+  /** Sets `peer.user` if the request proves who sent it. Called before any other work, so that it is charged to that user. */
+  readonly identify?: ((request: RemotingCommand, peer: Peer) => void) | undefined;
+};
 
 /** A {@link RequestHandler} that receives the request decoded. */
 export type TypedHandler<T extends RequestType> = (incoming: Incoming<T>) => ReturnType<RequestHandler>;
@@ -34,6 +37,7 @@ export class RequestRouter {
   private types = new Map<number, RequestType>();
   private readonly fallbackHandlers = new Map<number, RequestHandler>();
   private readonly interceptors: RequestInterceptor[] = [];
+  private identifier: RequestInterceptor['identify'];
   private readonly matchers: ((request: RemotingCommand) => RequestHandler | undefined)[] = [];
   private defaultHandler: RequestHandler = (request) => ({
     code: ResponseCode.REQUEST_CODE_NOT_SUPPORTED,
@@ -95,6 +99,23 @@ export class RequestRouter {
   /** Adds an interceptor. Interceptors run in registration order. */
   intercept(intercept: RequestInterceptor): void {
     this.interceptors.push(intercept);
+    this.identifyWith(intercept.identify);
+  }
+
+  /**
+   * For servers that check access in their handlers instead of an interceptor. The first function counts.
+   * @internal
+   */
+  identifyWith(identify: RequestInterceptor['identify']): void {
+    this.identifier ??= identify;
+  }
+
+  /**
+   * See `RequestInterceptor.identify`.
+   * @internal
+   */
+  identify(request: RemotingCommand, peer: Peer): void {
+    this.identifier?.(request, peer);
   }
 
   /** The codes that have a handler. */
@@ -106,6 +127,7 @@ export class RequestRouter {
   withInterceptor(intercept: RequestInterceptor): RequestRouter {
     const port = new RequestRouter(this.counts);
     port.types = this.types;
+    port.identifyWith((request, peer) => this.identify(request, peer));
     port.intercept(intercept);
     port.handleDefault((request, peer) => {
       this.dispatch(request, peer);

@@ -6,7 +6,6 @@ import { LargeBodyParser } from './large-body-parser';
 import { MemoryBudget } from './memory-budget';
 import { RemotingPeer, type Peer, type PeerOptions } from './peer';
 import { RequestRouter, type RequestHandler } from './router';
-import { TimeShares } from './time-shares';
 
 /** Detects another protocol by a connection's first bytes and takes over the connection. */
 export interface ProtocolDetector {
@@ -77,7 +76,6 @@ export class RemotingServer implements Lifecycle {
       outputBudget: new BufferBudget(OUTPUT_BYTES, 'unread responses'),
       pushBudget: new MemoryBudget(UNREAD_BYTES),
       largeBodyParser: new LargeBodyParser(host.timers),
-      timeShares: new TimeShares(host.timers),
       ...options,
     };
     this.idleMs = options.idleMs ?? 120_000;
@@ -151,7 +149,8 @@ export class RemotingServer implements Lifecycle {
   }
 
   private serve(connection: Connection): void {
-    const peer = new RemotingPeer(this.host, connection, this.router, this.onClosed, this.options);
+    const { host, router, options } = this;
+    const peer = new RemotingPeer(host, connection, router, this.onClosed, options, host.network.timeShares);
     this.peers.set(peer.id, peer);
     peer.open();
   }

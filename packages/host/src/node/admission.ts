@@ -22,9 +22,10 @@ const REPORT_EVERY_MS = 10_000;
 export class Admission {
   /** All connections that were rejected or closed. */
   overLimit = 0;
+  /** Whether `share` has been called. */
+  isShared = false;
   private readonly byAddress = new Map<string, number>();
   private readonly open = new InboundConnections<Socket>();
-  private isShared = false;
   private rejected = 0;
   private reportedMs = -Infinity;
 

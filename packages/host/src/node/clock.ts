@@ -47,7 +47,7 @@ export function nodeKeepAlive(): Cancel {
 const ready = Promise.resolve();
 const { nextTick } = process;
 
-/** Scheduling on the Node.js event loop, used to drive the simulator. */
+/** Scheduling on the Node.js event loop. */
 export const nodeScheduler: Scheduler = {
   // nextTick waits for the microtask queue to drain only if it is called from a microtask.
   afterMicrotasks: (task) => void ready.then(() => nextTick(task)),

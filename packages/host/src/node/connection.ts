@@ -1,11 +1,11 @@
 import type { Socket } from 'node:net';
 import { HostError, textOf } from '../errors';
-import type { Connection, ConnectionHandlers, Logger } from '../host';
+import type { Connection, ConnectionHandlers, InputTurns, Logger, TimeOwner } from '../host';
 import { scheduleFlush } from './end-of-tick';
 
 /**
  * Adapts a Node.js socket to Connection. `pending` buffers undelivered data: bytes received before handlers were set,
- * bytes pushed back, and anything after them. A graceful close is reported only after it is drained.
+ * bytes pushed back or waiting for their turn, and anything after them. A graceful close is reported only after it is drained.
  */
 export class NodeConnection implements Connection {
   readonly remote: string;
@@ -141,7 +141,10 @@ export class NodeConnection implements Connection {
   }
 
   private arrived(bytes: Buffer): void {
-    if (this.handlers !== undefined && this.deliverable && this.pending.length === 0)
+    if (this.handlers?.turns !== undefined) {
+      if (this.pending.push(bytes) > 1) this.socket.pause();
+      if (this.deliverable) this.schedulePump();
+    } else if (this.handlers !== undefined && this.deliverable && this.pending.length === 0)
       this.deliver(this.handlers, bytes);
     else if (this.handlers !== undefined || !this.ending) this.pending.push(bytes);
   }
@@ -154,13 +157,33 @@ export class NodeConnection implements Connection {
   private schedulePump(): void {
     if (this.pumpScheduled) return;
     this.pumpScheduled = true;
-    setImmediate(this.pump);
+    const turns = this.handlers?.turns;
+    const [next] = this.pending;
+    if (turns === undefined || next === undefined) return void setImmediate(this.pump);
+    const owner = turns.ownerOf(next);
+    turns.shares.run(owner, () => this.takeTurn(turns, owner));
+  }
+
+  /** @returns whether to keep the turn. An anonymous connection never does, because it shares it with strangers */
+  private takeTurn(turns: InputTurns, owner: TimeOwner): boolean {
+    const { handlers, pending } = this;
+    const [next] = pending;
+    if (handlers?.turns === turns && this.deliverable && next !== undefined) {
+      const length = turns.lengthOf(next);
+      if (length < next.length) pending[0] = next.subarray(length);
+      else pending.shift();
+      this.deliver(handlers, length < next.length ? next.subarray(0, length) : next);
+      if (typeof owner === 'string' && this.pending.length > 0) return true;
+    }
+    this.pump();
+    return false;
   }
 
   /** Delivers pending data, then resumes reading or completes the close. */
   private readonly pump = (): void => {
     this.pumpScheduled = false;
     while (this.handlers !== undefined && this.deliverable && this.pending.length > 0) {
+      if (this.handlers.turns !== undefined) return this.schedulePump();
       this.deliver(this.handlers, this.pending.shift() as Buffer);
     }
     if (this.gone) this.report();

@@ -9,16 +9,22 @@ import type {
   Listener,
   Logger,
   Network,
+  TimeShares,
   TlsServerOptions,
 } from '../host';
 import { Admission, type AdmissionLimits } from './admission';
+import { nodeClock, nodeScheduler } from './clock';
 import { NodeConnection } from './connection';
 import type { PassedSockets } from './passed-sockets';
 import { openSocket, overrideRemoteAddress, type HandshakeDeps } from './handshake';
 import { socketTls } from './socket-tls';
+import { NodeTimeShares } from './time-shares';
 import { TlsAcceptor, makeTlsServer, tlsModule } from './tls-acceptor';
 
 const net = process.getBuiltinModule('node:net');
+
+/** One for all networks, as is the event loop. */
+const timeShares = new NodeTimeShares(nodeClock, nodeScheduler);
 
 /** TLS, PROXY protocol and connection limit settings for {@link nodeNetwork}. */
 export interface NetworkOptions extends AdmissionLimits {
@@ -153,6 +159,10 @@ export class NodeNetwork implements Network {
 
   shareConnections(): (remote: string, user: string) => void {
     return this.admission.share();
+  }
+
+  get timeShares(): TimeShares | undefined {
+    return this.admission.isShared ? timeShares : undefined;
   }
 
   connectionsOverLimit(): number {

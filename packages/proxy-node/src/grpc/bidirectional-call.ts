@@ -1,12 +1,13 @@
 import { constants } from 'node:http2';
 import type { GrpcMethod, GrpcStream } from '@batonmq/proxy';
-import { frame } from './framing';
+import { GrpcError, frame } from './framing';
 import { ServerCall, type CallOwner, type IncomingCall } from './server-call';
 
-/** The flow control window of a call, as in grpc-java: what a client can still send after reading has paused. */
-export const WINDOW_BYTES = 1024 * 1024;
-/** Reading pauses while the waiting messages exceed this. */
-const MAX_QUEUED_BYTES = 64 * 1024;
+/**
+ * A message that finds more than this waiting ends the call. Pausing the stream instead would not bound memory: each unread
+ * frame, however small, retains the socket buffer that it arrived in.
+ */
+const MAX_QUEUED_BYTES = 8 * 1024 * 1024;
 /** Approximate memory of a Buffer and its ArrayBuffer, so that empty messages count too. */
 const MESSAGE_BYTES = 256;
 
@@ -18,7 +19,7 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
   unsent = 0;
   private readonly queue: Buffer[] = [];
   /** Includes the messages that are being handled. */
-  private queuedBytes = 0;
+  protected requestBytes = 0;
   private isHalfClosed = false;
   private wake: (() => void) | undefined = undefined;
 
@@ -28,10 +29,6 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
     private readonly method: GrpcMethod & { readonly requestStream: true },
   ) {
     super(owner, incoming);
-  }
-
-  protected get requestBytes(): number {
-    return this.queuedBytes + (this.stream.isPaused() ? WINDOW_BYTES : 0);
   }
 
   override start(): void {
@@ -54,9 +51,14 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
   }
 
   receive(message: Buffer): void {
+    if (this.requestBytes > MAX_QUEUED_BYTES)
+      throw new GrpcError(
+        'RESOURCE_EXHAUSTED',
+        `${this.requestBytes} B of this stream wait, at most ${MAX_QUEUED_BYTES}`,
+        { hint: 'wait for the responses to earlier commands' },
+      );
     this.queue.push(message);
-    this.queuedBytes += MESSAGE_BYTES + message.length;
-    if (this.queuedBytes > MAX_QUEUED_BYTES) this.stream.pause();
+    this.requestBytes += MESSAGE_BYTES + message.length;
     this.wake?.();
   }
 
@@ -67,30 +69,23 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
 
   protected override closed(): void {
     super.closed();
+    this.queue.length = 0;
     this.wake?.();
   }
 
   private async deliver(): Promise<void> {
-    try {
-      const receiver = await this.method.open(this);
-      while (!this.cancelled) {
-        if (this.queue.length > 0) await this.deliverQueued(receiver);
-        else if (this.isHalfClosed) this.end();
-        else await new Promise<void>((resolve) => (this.wake = resolve));
-      }
-    } finally {
-      // A stream closes only after its remaining input is consumed.
-      this.stream.resume();
+    const receiver = await this.method.open(this);
+    while (!this.cancelled) {
+      if (this.queue.length > 0) await this.deliverNext(receiver);
+      else if (this.isHalfClosed) this.end();
+      else await new Promise<void>((resolve) => (this.wake = resolve));
     }
   }
 
-  private async deliverQueued(receiver: (message: Buffer) => Promise<void>): Promise<void> {
-    for (const message of this.queue.splice(0)) {
-      if (this.cancelled) return;
-      await receiver(message);
-      this.queuedBytes -= MESSAGE_BYTES + message.length;
-    }
-    if (this.queuedBytes <= MAX_QUEUED_BYTES) this.stream.resume();
+  private async deliverNext(receiver: (message: Buffer) => Promise<void>): Promise<void> {
+    const message = this.queue.shift() as Buffer;
+    await receiver(message);
+    this.requestBytes -= MESSAGE_BYTES + message.length;
     this.meter();
   }
 }

@@ -23,9 +23,10 @@ function deferred<T = void>() {
 }
 
 /** `/echo` returns its request, `/wait` does so once released, `/chat` echoes a stream once released. */
-async function setUp(settings: Partial<GrpcServerSettings> = {}) {
+async function start(hasUsers: boolean, settings: Partial<GrpcServerSettings> = {}) {
   const errors: string[] = [];
   const real = nodeHost({ ...silentLog, error: (_fields, text) => void errors.push(text) });
+  if (hasUsers) real.network.shareConnections?.();
   /** The keepalive task of each connection. */
   const keepalives: (() => void)[] = [];
   const every = (_periodMs: number, task: () => void) => (keepalives.push(task), () => {});
@@ -76,6 +77,12 @@ async function setUp(settings: Partial<GrpcServerSettings> = {}) {
   return { clock, server, raw, begin, clientWith, invoke, errors, echoed, keepalives, ...events };
 }
 
+/** With access control, the input reaches Node.js through a stream, one frame per turn. */
+const MODES = [
+  ['on a socket', start.bind(undefined, false)],
+  ['in turns', start.bind(undefined, true)],
+] as const;
+
 const statusOf = (stream: ClientHttp2Stream): Promise<number> =>
   new Promise((resolve) => {
     const take = (headers: IncomingHttpHeaders) => 'grpc-status' in headers && resolve(Number(headers['grpc-status']));
@@ -90,7 +97,7 @@ function http2Frame(type: number, flags: number, streamId: number, payload: Buff
   return Buffer.concat([head, payload]);
 }
 
-describe('with grpc-js as the client', () => {
+describe.each(MODES)('with grpc-js as the client, %s', (_mode, setUp) => {
   it.each([0, 1, 16_384, MAX_BYTES])('echoes %i B', async (length) => {
     const request = Buffer.alloc(length, 'abcdefg');
     expect((await (await setUp()).invoke('/echo', request))?.equals(request)).toBe(true);
@@ -139,7 +146,7 @@ describe('with grpc-js as the client', () => {
   });
 });
 
-describe('deadlines and cancellation', () => {
+describe.each(MODES)('deadlines and cancellation, %s', (_mode, setUp) => {
   it.each([
     ['2H', 7_200_000],
     ['3M', 180_000],
@@ -205,11 +212,13 @@ describe('deadlines and cancellation', () => {
     const call = await entered;
     raw.session.destroy();
     await server.stop();
+    // Node.js takes a tick to pass on the close of a stream that is no socket.
+    await new Promise(setImmediate);
     expect(call.cancelled).toBe(true);
   });
 });
 
-describe('malformed input', () => {
+describe.each(MODES)('malformed input, %s', (mode, setUp) => {
   it.each<[string, object, Buffer, number]>([
     ['an unknown method', { ':path': '/constructor' }, HELLO, status.UNIMPLEMENTED],
     ['an unknown encoding', { 'grpc-encoding': 'zip' }, HELLO, status.UNIMPLEMENTED],
@@ -292,11 +301,13 @@ describe('malformed input', () => {
   });
 
   // Node.js would reset this call from within its parser, which corrupts the heap only occasionally.
-  it('a call that arrives together with GOAWAY from the client is run', async () => {
-    const { server, echoed } = await setUp();
-    await sendFrames(server.port, [http2Frame(GOAWAY, 0, 0, Buffer.alloc(8)), ...request(1)]);
-    expect(echoed).toHaveLength(1);
-  });
+  // In turns, no two frames arrive together.
+  if (mode === 'on a socket')
+    it('a call that arrives together with GOAWAY from the client is run', async () => {
+      const { server, echoed } = await setUp();
+      await sendFrames(server.port, [http2Frame(GOAWAY, 0, 0, Buffer.alloc(8)), ...request(1)]);
+      expect(echoed).toHaveLength(1);
+    });
 
   it('a request that was reset instead of completed is not run', async () => {
     const { server, echoed } = await setUp();
@@ -305,7 +316,7 @@ describe('malformed input', () => {
   });
 });
 
-describe('a connection', () => {
+describe.each(MODES)('a connection, %s', (_mode, setUp) => {
   it('responds to frequent pings without calls', async () => {
     const { raw } = await setUp();
     await once(raw.session, 'connect');
@@ -360,17 +371,11 @@ describe('a connection', () => {
     await Promise.all([server.stop(), raw.closed]);
   });
 
-  it('stops reading a stream whose messages are not handled', async () => {
-    const { begin, opened, release } = await setUp();
-    const stream = begin('/chat').resume();
-    let isWritten = false;
-    const written = new Promise((resolve) => stream.write(frame(Array(30).fill(Buffer.alloc(100_000))), resolve));
-    void written.then(() => (isWritten = true));
-    await opened;
-    // The connection has carried more than those 3 MB after this.
-    await statusOf(begin('/echo').end(frame([Buffer.alloc(MAX_BYTES)])));
-    expect(isWritten).toBe(false);
-    release();
-    await written;
+  it('ends a stream whose messages are not handled, and no other', async () => {
+    const { begin } = await setUp();
+    const stream = begin('/chat');
+    stream.write(frame(Array(90).fill(Buffer.alloc(100_000))));
+    expect(await statusOf(stream)).toBe(status.RESOURCE_EXHAUSTED);
+    expect(await statusOf(begin('/echo').end(HELLO))).toBe(status.OK);
   });
 });

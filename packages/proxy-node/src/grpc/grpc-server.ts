@@ -1,12 +1,16 @@
 import type { Duplex } from 'node:stream';
-import type { Connection } from '@batonmq/host';
+import type { Connection, Host } from '@batonmq/host';
+import { NodeConnection } from '@batonmq/host/internals';
 import type { GrpcMethods, GrpcTransport, ProxySettings } from '@batonmq/proxy';
 import type { Acceptor } from '../node-acceptor';
+import { FrameBoundaries } from './frame-boundaries';
 import { MemoryBudget } from './memory-budget';
 import { ServerConnection, type ConnectionDeps } from './server-connection';
 
 /** Memory budget of all calls, in addition to one request of the maximum size. */
 const MAX_HELD_BYTES = 256 * 1024 * 1024;
+
+const ANONYMOUS = Symbol('anonymous');
 
 export type GrpcServerSettings = Pick<
   ProxySettings,
@@ -21,7 +25,7 @@ export class GrpcServer implements GrpcTransport {
   private isStopping = false;
 
   constructor(
-    host: ConnectionDeps['host'],
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network'>,
     private readonly acceptor: Acceptor,
     private readonly config: GrpcServerSettings,
     methods: GrpcMethods,
@@ -37,19 +41,34 @@ export class GrpcServer implements GrpcTransport {
 
   async start(): Promise<void> {
     const { bindAddress: host, grpcServerPort: port } = this.config;
-    this.opened = await this.acceptor.open({ host, port }, (socket) => this.serve(socket));
+    this.opened = await this.acceptor.open({ host, port }, (socket) => {
+      // Node.js reads a socket faster by itself, but then parses all that has arrived.
+      if (this.host.network.timeShares === undefined || socket.destroyed) return void this.serve(socket);
+      // The connection must count towards the limit for as long as its input waits.
+      socket.allowHalfOpen = true;
+      this.take(new NodeConnection(socket, this.host.log));
+    });
   }
 
   take(connection: Connection): void {
-    this.serve(this.acceptor.socketOf(connection));
+    const shares = this.host.network.timeShares;
+    const frames = new FrameBoundaries();
+    const turns = shares && {
+      shares,
+      ownerOf: () => served?.user ?? ANONYMOUS,
+      lengthOf: (next: Buffer) => frames.advance(next),
+    };
+    let served: ServerConnection | undefined = undefined;
+    served = this.serve(this.acceptor.socketOf(connection, turns));
   }
 
-  private serve(socket: Duplex): void {
+  private serve(socket: Duplex): ServerConnection | undefined {
     // A TLS handshake can complete after the port has closed.
     if (this.isStopping || socket.destroyed) return void socket.destroy();
     const connection = new ServerConnection(this.deps, socket);
     this.connections.add(connection);
     void connection.closed.then(() => this.connections.delete(connection));
+    return connection;
   }
 
   async close(): Promise<void> {

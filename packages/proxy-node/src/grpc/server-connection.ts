@@ -9,7 +9,7 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { textOf, type Cancel, type Host, type Logger } from '@batonmq/host';
 import { GrpcStatus, type GrpcMethods } from '@batonmq/proxy';
-import { BidirectionalCall, WINDOW_BYTES } from './bidirectional-call';
+import { BidirectionalCall } from './bidirectional-call';
 import { GrpcError } from './framing';
 import { CONTENT_TYPE, checkEncoding, failureTrailers, timeoutOf } from './headers';
 import type { ConnectionUsage, MemoryBudget } from './memory-budget';
@@ -25,6 +25,9 @@ export interface ConnectionDeps {
   /** A connection without calls is closed after this long. */
   readonly idleMs: number;
 }
+
+/** The flow control window of a call, as in grpc-java. */
+const WINDOW_BYTES = 1024 * 1024;
 
 const SESSION_OPTIONS = {
   // Clients queue further calls.
@@ -133,6 +136,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     const incoming = { stream, headers, headerBytes, deadlineMs };
     if (method.requestStream) return new BidirectionalCall(this, incoming, method);
     const call = new SingleRequestCall(this, incoming, method, budget);
+    if (this.user === undefined) method.identify?.(call);
     call.expireAfter(host.timers, timeoutMs);
     return call;
   }

@@ -20,6 +20,8 @@ import { authKeysOf } from './own-credentials';
  */
 export class ProxyAccess implements Lifecycle {
   readonly identity: ClientAuthenticator;
+  /** For the remoting port. */
+  readonly interceptor: RequestInterceptor;
   private readonly users: BrokerUsers;
   private readonly node: NodeAccess;
   private readonly signer: RequestSigner;
@@ -39,6 +41,7 @@ export class ProxyAccess implements Lifecycle {
     this.node = new NodeAccess(host, keys, { rocketmqHome, clusterName, users, catalog, isOwnAddress: () => false });
     this.signer = new RequestSigner(host.checksums);
     this.identity = new ClientAuthenticator(host, this.node.accounts);
+    this.interceptor = Object.assign(this.check, { identify: this.node.interceptor.identify });
   }
 
   async start(): Promise<void> {
@@ -51,8 +54,8 @@ export class ProxyAccess implements Lifecycle {
     await this.node.stop();
   }
 
-  /** Interceptor for the remoting port. Brokers do not push ACL changes, so it refreshes before denying a request. */
-  readonly interceptor: RequestInterceptor = (request, peer) => {
+  /** Brokers do not push ACL changes, so this refreshes before denying a request. */
+  private readonly check: RequestInterceptor = (request, peer) => {
     const { interceptor, authorizer } = this.node;
     const account = this.accountOf(accessKeyOf(request));
     if (account === undefined || authorizer.allows(account, request, peer)) return interceptor(request, peer);

@@ -7,7 +7,6 @@ import { RequestSigner } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
 import { userOf } from '../call';
 import { StatusError } from '../errors';
-import type { UserClients } from './user-clients';
 
 const RELEASE_MS = 3000;
 
@@ -23,7 +22,6 @@ export class Brokers extends MasterTable {
     nameServers: NameServers,
     private readonly own?: Credentials,
     catalog?: RequestCatalog,
-    private readonly userClients?: Pick<UserClients, 'of'>,
   ) {
     super(host.log, nameServers);
     this.signer = new RequestSigner(host.checksums);
@@ -74,8 +72,7 @@ export class Brokers extends MasterTable {
 
   private clientFor(context: CallContext): Pick<RemotingClient, 'invoke'> {
     const { via, credentials = via ? undefined : this.own } = context;
-    const user = userOf(context);
-    const client = via ?? (user === undefined ? undefined : this.userClients?.of(user)) ?? this.client;
+    const client = via ?? this.client.forUser(userOf(context));
     if (credentials === undefined) return client;
     return {
       invoke: (address, request, ms) => client.invoke(address, this.signer.signFor(address, credentials, request), ms),

@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@batonmq/host';
+import type { Host, Logger } from '@batonmq/host';
 import { SharedCount } from '@batonmq/remoting/internals';
 import type { ClientAuthenticator } from '../access/client-authenticator';
 import type { Call } from '../call';
@@ -6,12 +6,12 @@ import { StatusError } from '../errors';
 import { Caller } from './caller';
 import type { GrpcCall } from './transport';
 
-/** Authenticates calls and limits their concurrency. No user may run more calls than remain free. */
+/** Authenticates calls, limits their concurrency and runs them in their user's turn. No user may run more calls than remain free. */
 export class AdmissionControl {
   private readonly running = new SharedCount();
 
   constructor(
-    private readonly host: { readonly clock: Clock; readonly log: Logger },
+    private readonly host: Pick<Host, 'clock' | 'log' | 'network'>,
     /** Undefined if authentication is off. */
     private readonly identity: Pick<ClientAuthenticator, 'check'> | undefined,
     private readonly maxRunning: number,
@@ -33,10 +33,21 @@ export class AdmissionControl {
     }
     this.running.add(user, 1);
     try {
+      if (user !== undefined) await this.turnOf(caller);
       return await serve(caller);
     } finally {
       this.running.add(user, -1);
     }
+  }
+
+  /** See `GrpcMethod.identify`. A failure is reported when the call is admitted. */
+  readonly identify = (call: GrpcCall): void => {
+    if (this.identity !== undefined) this.authenticate(call).catch(() => {});
+  };
+
+  /** Resolves when the caller has time on the event loop; undefined if that is not shared. */
+  turnOf({ credentials }: Call): Promise<void> | undefined {
+    return credentials && this.host.network.timeShares?.turn(credentials.accessKey);
   }
 
   /** Authenticates without counting towards the limit, as long-lived streams need. */

@@ -23,6 +23,7 @@ export function unary<Q>(
   const [read, encode] = [readerOf<Q>(name), writerOf(name)];
   return {
     requestStream: false,
+    identify: admission.identify,
     async respond(call, request) {
       const done = latencies.start(name);
       let response: { readonly status?: { readonly code: number } };
@@ -46,6 +47,7 @@ export function streaming<Q>(
   const [read, encode] = [readerOf<Q>(name), writerOf(name)];
   return {
     requestStream: false,
+    identify: admission.identify,
     async respond(call, request) {
       const elements: Buffer[] = [];
       const write = (element: object): void => void elements.push(encode(element));
@@ -75,8 +77,10 @@ export function telemetry(admission: AdmissionControl, handler: TelemetryHandler
         channel.end();
       });
       return async (command) => {
+        if (!caller) return;
         try {
-          if (caller) await handler.take(read(command), caller, channel);
+          await admission.turnOf(caller);
+          await handler.take(read(command), caller, channel);
         } catch (error) {
           fail(stream, admission, error);
         }

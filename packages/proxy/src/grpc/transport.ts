@@ -20,7 +20,7 @@ export interface GrpcCall {
   readonly cancelled: boolean;
   /** @param name in lower case */
   header(name: string): string | undefined;
-  /** Reports who signed the call, so that the transport can charge its memory to that user. */
+  /** Reports who signed the call, so that the transport can charge its memory and time to that user. */
   authenticated?(user: string): void;
 }
 
@@ -39,6 +39,8 @@ export interface GrpcStream extends GrpcCall {
 export type GrpcMethod =
   | {
       readonly requestStream: false;
+      /** Calls `authenticated` if the headers prove a user, so that a large first request is already read as theirs. */
+      readonly identify?: (call: GrpcCall) => void;
       /** @returns all messages of the response */
       respond(call: GrpcCall, request: Buffer): Promise<readonly Buffer[]>;
     }

@@ -13,6 +13,7 @@ class Group implements MasterWatch {
   readonly asked: string[] = [];
   readonly again: string[] = [];
   readonly headers: ExtFields[] = [];
+  readonly users: (string | undefined)[] = [];
   readonly closed: string[] = [];
   responses: (RemotingCommand | Error)[] = [];
   private listeners = new Set<() => void>();
@@ -32,14 +33,18 @@ class Group implements MasterWatch {
       },
     },
     {
-      invoke: async (address, { code, header }) => {
-        this.headers.push(header ?? {});
-        this.again.push(String(header?.['batonAgain'] ?? 'no'));
-        this.asked.push(`${address} ${code} hop ${header?.[HOP]} ${header?.['a']}`);
-        const response = this.responses.shift() ?? responseOf(0);
-        if (response instanceof Error) throw response;
-        return response;
-      },
+      forUser: (user) => ({
+        invoke: async (address, { code, header }) => {
+          this.users.push(user);
+          this.headers.push(header ?? {});
+          this.again.push(String(header?.['batonAgain'] ?? 'no'));
+          this.asked.push(`${address} ${code} hop ${header?.[HOP]} ${header?.['a']}`);
+          const response = this.responses.shift() ?? responseOf(0);
+          if (response instanceof Error) throw response;
+          return response;
+        },
+        closeIfIdle: (address) => void this.closed.push(address),
+      }),
       closeIfIdle: (address) => void this.closed.push(address),
     },
     this,
@@ -180,4 +185,12 @@ describe('Forwarder', () => {
     expect(await group.forwarder.forward({ ...request(code), extFields })).toMatchObject({ code: responded });
     expect(group.again).toEqual(again);
   });
+});
+
+it("forwards on the connection of the client's user", async () => {
+  const group = new Group();
+  group.now = b;
+  for (const user of ['one', 'other'])
+    await group.forwarder.forward(request(QUERY), { remote: '', closed: false, user });
+  expect(group.users).toEqual(['one', 'other']);
 });

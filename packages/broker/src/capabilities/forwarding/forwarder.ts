@@ -46,7 +46,7 @@ export interface MasterWatch {
 }
 
 /** The connection on which a request arrived. */
-export type Origin = Pick<Peer, 'remote' | 'closed'>;
+export type Origin = Pick<Peer, 'remote' | 'closed' | 'user'>;
 
 const NO_ORIGIN: Origin = { remote: '', closed: false };
 
@@ -100,7 +100,7 @@ export class Forwarder {
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'random'> & { readonly timers: Pick<Host['timers'], 'after'> },
-    private readonly client: Pick<RemotingClient, 'invoke' | 'closeIfIdle'>,
+    private readonly client: Pick<RemotingClient, 'forUser' | 'closeIfIdle'>,
     private readonly watch: MasterWatch,
     private readonly options: ForwarderOptions,
   ) {
@@ -183,10 +183,10 @@ export class Forwarder {
     return (this.options.catalog ?? standardRequests).get(code);
   }
 
-  private release({ address }: Master, request: OutgoingRequest, response: RemotingCommand): void {
+  private release({ address }: Master, request: OutgoingRequest, response: RemotingCommand, client: Origin): void {
     const { brokerName, forwardTimeout, sign } = this.options;
     releasePopped(request, response, brokerName, (one) =>
-      this.invoke(address, sign?.(one, address) ?? one, forwardTimeout),
+      this.invoke(address, sign?.(one, address) ?? one, forwardTimeout, client),
     )
       // The messages then reappear after their invisible time.
       .catch(() => {});
@@ -217,10 +217,10 @@ export class Forwarder {
     const isRepeatable = this.typeOf(code)?.retry === 'idempotent' || (!keep && canDeduplicate(original));
     this.checkConnection(master);
     try {
-      const pending = this.invoke(master.address, request, timeoutMs);
+      const pending = this.invoke(master.address, request, timeoutMs, client);
       const response = await (isRepeatable ? this.unlessReplaced(master, pending) : pending);
       if (ForwardingHeader.field(response, 'notMaster')) return 'there is no master';
-      if (client.closed) this.release(master, request, response);
+      if (client.closed) this.release(master, request, response, client);
       return relayedResponse(response);
     } catch (error) {
       if (codeOf(error) === 'CONNECT_FAILED') return textOf(error);
@@ -239,12 +239,18 @@ export class Forwarder {
     this.lastTarget = master;
   }
 
-  private async invoke(address: string, request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand> {
+  private async invoke(
+    address: string,
+    request: OutgoingRequest,
+    timeoutMs: number,
+    { user }: Origin,
+  ): Promise<RemotingCommand> {
+    const client = this.client.forUser(user);
     try {
-      return await this.client.invoke(address, request, timeoutMs);
+      return await client.invoke(address, request, timeoutMs);
     } catch (error) {
       // TCP can take a minute to detect a connection that is half-open after the peer rebooted.
-      if (codeOf(error) === 'REQUEST_TIMEOUT') this.client.closeIfIdle(address, IDLE_MS);
+      if (codeOf(error) === 'REQUEST_TIMEOUT') client.closeIfIdle(address, IDLE_MS);
       throw error;
     }
   }

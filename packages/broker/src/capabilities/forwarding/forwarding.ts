@@ -100,7 +100,7 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
         return forwarder.forward(request, client);
       case 'serve':
         if (rejoining !== undefined && isWrite(code)) return rejoining.then(() => decide(request, client));
-        if (!isMaster && variantOf(pullRequests, code)) forwardCommit(request);
+        if (!isMaster && variantOf(pullRequests, code)) forwardCommit(request, client);
         return undefined;
     }
   }
@@ -125,12 +125,16 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
   }
 
   /** A slave serves the pull itself and forwards the offset commit in it to the master. */
-  function forwardCommit(request: RemotingCommand): void {
+  function forwardCommit(request: RemotingCommand, { user }: Origin): void {
     const pull = Requests.PullMessage.header.of(request);
     if ((pull.sysFlag & COMMIT_FLAG) === 0 || core.slaveCommits.isWithoutMaster) return;
     const commit = commandOf(Requests.UpdateConsumerOffset.request(pull));
     // It counts against the shares of the pull's user, here and at the master.
-    void forwarder.forward(withFields(commit, { [ACCESS_KEY]: accessKeyOf(request) }));
+    void forwarder.forward(withFields(commit, { [ACCESS_KEY]: accessKeyOf(request) }), {
+      remote: '',
+      closed: false,
+      user,
+    });
   }
 
   let wasMaster = false;

@@ -1,0 +1,77 @@
+import type { Clock, Scheduler, TimeShares, TimeOwner } from '../host';
+
+/** After this much of one event-loop tick, an owner's further tasks wait for the next. */
+const SHARE_MS = 10;
+/** A task that seems to take longer was interrupted, for example by a suspension of the process. */
+const MAX_CHARGE_MS = 500;
+
+interface Account {
+  /** Includes what earlier ticks have exceeded their share by. */
+  usedMs: number;
+  readonly tasks: (() => boolean | void)[];
+}
+
+/**
+ * Deficit round robin over the time of the event loop. One task runs at a time, and is measured until the microtask queue is
+ * empty, so that work after an `await` counts too.
+ */
+export class NodeTimeShares implements TimeShares {
+  private readonly accounts = new Map<TimeOwner, Account>();
+  /** The accounts that have tasks and time. The first one is being served. */
+  private readonly ready: Account[] = [];
+  private beganMs = 0;
+  private hasMoreWork = false;
+
+  constructor(
+    private readonly clock: Pick<Clock, 'monotonicMs'>,
+    private readonly scheduler: Scheduler,
+  ) {}
+
+  run(owner: TimeOwner, task: () => boolean | void): void {
+    if (this.accounts.size === 0) this.scheduler.nextIteration(this.refill);
+    let account = this.accounts.get(owner);
+    if (account === undefined) this.accounts.set(owner, (account = { usedMs: 0, tasks: [] }));
+    if (account.tasks.push(task) === 1) this.offer(account);
+  }
+
+  turn(owner: TimeOwner): Promise<void> {
+    return new Promise((resolve) => this.run(owner, resolve));
+  }
+
+  private offer(account: Account): void {
+    if (account.usedMs < SHARE_MS && this.ready.push(account) === 1)
+      this.scheduler.afterMicrotasks(() => this.beginTask(this.clock.monotonicMs()));
+  }
+
+  private beginTask(nowMs: number): void {
+    this.beganMs = nowMs;
+    this.hasMoreWork = false;
+    try {
+      this.hasMoreWork = this.ready[0]?.tasks[0]?.() === true;
+    } finally {
+      this.scheduler.afterMicrotasks(this.endTask);
+    }
+  }
+
+  private readonly endTask = (): void => {
+    const account = this.ready[0] as Account;
+    const { tasks } = account;
+    const nowMs = this.clock.monotonicMs();
+    account.usedMs += Math.min(nowMs - this.beganMs, MAX_CHARGE_MS);
+    const isExhausted = account.usedMs >= SHARE_MS;
+    if (!this.hasMoreWork) tasks.shift();
+    else if (isExhausted) tasks.push(...tasks.splice(0, 1));
+    if (isExhausted || tasks.length === 0) this.ready.shift();
+    if (this.ready.length > 0) this.beginTask(nowMs);
+  };
+
+  /** No account is ready here: the tasks of one run without returning to the event loop. */
+  private readonly refill = (): void => {
+    for (const [owner, account] of this.accounts) {
+      account.usedMs = Math.max(0, account.usedMs - SHARE_MS);
+      if (account.tasks.length > 0) this.offer(account);
+      else if (account.usedMs === 0) this.accounts.delete(owner);
+    }
+    if (this.accounts.size > 0) this.scheduler.nextIteration(this.refill);
+  };
+}

@@ -12,14 +12,14 @@ const output = new TimerOutput({ host: nodeHost(silentLog) } as never, {} as nev
 const keyOf = (phy: number): string => String(phy).padStart(400, 'k');
 
 /** Every 50th node is a marker. It recalls the message at the same distance from the other end of the slot. */
-function slotOf(count: number, from = 0, below = count) {
+function slotOf(count: number, from = 0, below = count, size = 1) {
   const isMarker = (phy: number): boolean => phy % 50 === 7;
   const shape = { precisionMs: 1000, slots: 300, windowSlots: 200 };
   const options = { storePathRootDir: '/s', shape, mappedFileSizeTimerLog: 100_000 };
   const timers = new TimerStore({ files: new MemoryDisk().boot(), log: silentLog }, options);
   const all = Array.from({ length: count }, (_, phy) => phy);
   for (const phy of all)
-    timers.link({ phy, size: 1, storeTimestamp: slotMs, dueMs: slotMs, topic: 'T', remove: isMarker(phy) }, undefined);
+    timers.link({ phy, size, storeTimestamp: slotMs, dueMs: slotMs, topic: 'T', remove: isMarker(phy) }, undefined);
   const delivered: number[] = [];
   const ports: SlotPorts = {
     hasBudget: true,
@@ -36,7 +36,7 @@ function slotOf(count: number, from = 0, below = count) {
   };
   const delivery = new SlotDelivery(timers.readSlot(timers.wheel.slots[0] as Slot), { slotMs, from, below }, ports);
   const expected = all.slice(from, below).filter((phy) => !isMarker(phy) && !isMarker(count - phy));
-  return { log: timers.log, delivery, delivered, expected };
+  return { log: timers.log, ports, delivery, delivered, expected };
 }
 
 it.each([
@@ -85,4 +85,10 @@ it('detects damage that appears after the first pass', () => {
   log.node = (position) => (node(position)?.phy === 1000 ? undefined : node(position));
   expect(() => delivery.step(2500, true)).toThrow('does not have the list');
   expect(delivery.doneBelow).toBe(500);
+});
+
+it('limits the bytes that a step reads without delivering them', () => {
+  const { ports, delivery } = slotOf(1000, 0, 1000, 1 << 20);
+  const read = jest.spyOn(ports, 'message');
+  expect([delivery.step(256, true), read.mock.calls.length]).toEqual(['more', 4]);
 });

@@ -7,6 +7,8 @@ import { SlotEntries, type TimerEntry } from './slot-entries';
 const NODES_PER_PART = 2000;
 /** Enough for the markers and messages of a small slot. */
 const REREADS_PER_STEP = 2;
+/** Delete markers and recalled messages are read, but not copied, so `hasBudget` does not count them. */
+const READ_BYTES_PER_STEP = 4 << 20;
 
 /** The messages of a slot with a commit log offset from `from` up to, but not including, `below`. */
 export interface SlotRange {
@@ -61,12 +63,17 @@ export class SlotDelivery {
     const { markers, messages, ports, range } = this;
     this.isListed ||= this.listPart();
     if (!this.isListed) return 'more';
-    for (let count = 0, rereads = 0; count < maxMessages && ports.hasBudget; count++) {
+    for (
+      let count = 0, rereads = 0, bytes = 0;
+      count < maxMessages && bytes < READ_BYTES_PER_STEP && ports.hasBudget;
+      count++
+    ) {
       const list = markers.isEmpty ? messages : markers;
       if (list.mustRead && ++rereads > REREADS_PER_STEP) break;
       const entry = list.oldest();
       if (entry === undefined) break;
       if (entry.roll && !mayRoll) return 'blocked';
+      bytes += entry.size;
       const message = ports.message(entry, range.slotMs);
       // A damaged delete marker could refer to any message, and a postponed message would leave its marker behind.
       if (message === 'damaged') {

@@ -161,6 +161,7 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
   /** Takes a Java master's progress, which is true of the log up to `logEnd`. */
   import(progress: Progress, logEnd: number): void {
     this.guarded(() => this.isCurrent && this.applier.import(progress, logEnd));
+    this.schedule(BATCH_MS);
   }
 
   // ---- work ----
@@ -198,8 +199,9 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
     this.lastError = undefined;
     const applyInMs = this.catchUp() ? Infinity : this.deps.store.isTruncating ? BATCH_MS : 0;
     const stepInMs = this.guarded(() => this.step()) ?? RETRY_MS;
+    const cleanUpInMs = this.guarded(() => this.isCurrent && this.machine.files?.cleanUp?.()) ? 0 : Infinity;
     this.isFailing = this.lastError !== undefined;
-    this.schedule(this.isFailing ? RETRY_MS : Math.min(applyInMs, stepInMs));
+    this.schedule(this.isFailing ? RETRY_MS : Math.min(applyInMs, stepInMs, cleanUpInMs));
   }
 
   /** @returns the milliseconds until the next step */

@@ -53,6 +53,12 @@ export interface StateFiles<Progress> {
   sync(): Promise<void>;
   /** A hash of the state that is the same on all replicas. Replaces the hash of the snapshot. @throws HostError */
   digest(progress: Progress | undefined): number;
+  /**
+   * Does a bounded part of the work that `advance` has left. It must not change the digest.
+   * @returns whether more remains
+   * @throws StoreError STORE_CORRUPT; HostError
+   */
+  cleanUp?(): boolean;
   close(): void;
 }
 

@@ -30,10 +30,14 @@ export class PendingTimers implements StateMachine<TimerProgress, TimerSnapshot,
     readonly java: TimerJava,
     readonly lead: (log: LeaderLog, progress: TimerProgress | undefined) => TimerLeader,
   ) {
-    const { timers, store } = deps;
+    const { timers, store, metrics } = deps;
     this.files = {
       sync: () => timers.sync(store.log.minOffset()),
       digest: (progress) => timers.digest(progress),
+      cleanUp: () => {
+        if (timers.hasDropped) metrics.dropped(timers.subtractDropped());
+        return timers.hasDropped;
+      },
       close: () => timers.log.close(),
     };
   }
@@ -51,7 +55,7 @@ export class PendingTimers implements StateMachine<TimerProgress, TimerSnapshot,
   }
 
   advance(progress: TimerProgress, previous: TimerProgress | undefined): void {
-    this.deps.metrics.dropped(this.deps.timers.dropDone(progress, previous));
+    this.deps.timers.dropDone(progress, previous);
   }
 
   snapshot(): TimerSnapshot {

@@ -16,6 +16,10 @@ const MARKER_MS = 1;
 /** The range of a slot's first messages, and of everything in earlier slots. */
 export const partOfSlot = (slotMs: number, below: number): DoneRange => [slotMs + MARKER_MS, below];
 
+/** Whether the delivery of a slot has begun, but not ended. */
+export const isBegun = (progress: TimerProgress | undefined, slotMs: number): boolean =>
+  progress?.some(([beforeMs]) => beforeMs === slotMs + MARKER_MS) === true;
+
 /** The range of a slot's messages and delete markers, and of everything in earlier slots. */
 export const wholeSlot = (slotMs: number, below: number): DoneRange => [slotMs + MARKER_MS + 1, below];
 

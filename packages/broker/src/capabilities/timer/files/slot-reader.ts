@@ -1,6 +1,6 @@
 import { StoreError } from '@batonmq/broker-store';
 import type { TimerLog } from './timer-log';
-import { hashOf, sumOf, type TimerNode } from './timer-node';
+import { differenceOf, hashOf, sumOf, type TimerNode } from './timer-node';
 import type { Slot } from './timer-wheel';
 
 /** Consecutive nodes of a slot's list, or all of them. */
@@ -43,6 +43,12 @@ export class SlotReader {
     }
     if (this.hash === slot.hash) return true;
     throw new StoreError('STORE_CORRUPT', `the timer log does not have the list of slot ${slot.timeMs}`);
+  }
+
+  /** The nodes that are not read yet. */
+  get rest(): SlotPart {
+    const { timeMs, first, hash } = this.slot;
+    return { timeMs, first, last: this.next, hash: differenceOf(hash, this.hash) };
   }
 
   /** The nodes that were read since the last call. They are verified only once the list is finished. */

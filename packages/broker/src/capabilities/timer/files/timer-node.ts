@@ -39,6 +39,7 @@ export const changeOf = ({ bits }: TimerNode): number => ((bits & NODE_BIT.remov
 const MODULUS = 4_294_967_291;
 
 export const sumOf = (a: number, b: number): number => (a + b) % MODULUS;
+export const differenceOf = (a: number, b: number): number => sumOf(a, MODULUS - b);
 
 /** Nodes are hashed as a set, by `sumOf`. */
 export const hashOf = ({ bits, slotMs, phy, size, topicHash }: TimerNode): number =>

@@ -84,6 +84,8 @@ it('counts pending messages per topic and deletes the files of expired ones', as
   await timers.sync(Infinity);
   expect(disk.boot().stat(`/s/timerlog/${'0'.repeat(20)}`)).toBeDefined();
   timers.dropDone([wholeSlot(START + 4000, Infinity)]);
+  await timers.sync(Infinity);
+  timers.subtractDropped();
   expect(timers.counts.size).toBe(0);
   await timers.sync(Infinity);
   expect(disk.boot().stat(`/s/timerlog/${'0'.repeat(20)}`)).toBeUndefined();
@@ -121,4 +123,31 @@ it('has the same pending messages whether it followed the log, was restored, or 
     }),
     { numRuns: 200 },
   );
+});
+
+describe('a large slot', () => {
+  function large(progress?: TimerProgress) {
+    const timers = open();
+    for (let i = 0; i < 5000; i++) timers.link(record(i, 1), progress);
+    return { timers, reads: jest.spyOn(timers.log, 'node') };
+  }
+
+  it('is dropped in steps, which continue after a restart', () => {
+    const { timers, reads } = large();
+    timers.dropDone([wholeSlot(START + 1000, Infinity)]);
+    expect([timers.wheel.slots.length, reads.mock.calls.length]).toEqual([0, 0]);
+    for (const total of [2000, 4000, 5000]) {
+      timers.subtractDropped();
+      expect(reads.mock.calls.length).toBe(total);
+      timers.restore(timers.snapshot());
+    }
+    expect([timers.hasDropped, timers.counts.size]).toEqual([false, 0]);
+  });
+
+  it.each([10, 4990])('is not read in full for the digest after %i deliveries', (count) => {
+    const progress = [partOfSlot(START + 1000, record(count).phy)];
+    const { timers, reads } = large();
+    expect(timers.digest(progress)).toBe(large(progress).timers.digest(progress));
+    expect(reads.mock.calls.length).toBe(2000);
+  });
 });

@@ -1,8 +1,8 @@
 import type { Host } from '@batonmq/host';
 import { javaHash } from '@batonmq/message/internals';
-import { ALL_SLOTS, doneBelow, type TimerProgress } from '../timer-progress';
+import { ALL_SLOTS, doneBelow, isBegun, type TimerProgress } from '../timer-progress';
 import { assignSlot, isAtWindowEnd, slotTime, type SlotAssignment, type WheelShape } from './slot-assignment';
-import { SlotReader } from './slot-reader';
+import { SlotReader, type SlotPart } from './slot-reader';
 import { TimerLog } from './timer-log';
 import { NODE_BIT, changeOf, hashOf, isMarker, sumOf, type TimerNode } from './timer-node';
 import { TimerWheel, type Slot } from './timer-wheel';
@@ -33,7 +33,11 @@ export interface TimerSnapshot {
   /** `TimerWheel.pack`, in base64. */
   readonly slots: string;
   readonly counts: readonly (readonly [topicHash: number, count: number])[];
+  readonly dropped?: readonly SlotPart[];
 }
+
+/** Producers choose the size of a slot, so no list is read at once. */
+const NODES_PER_TICK = 2000;
 
 const isDone = (progress: TimerProgress | undefined, node: TimerNode): boolean =>
   node.phy < doneBelow(progress, node.slotMs, isMarker(node));
@@ -48,6 +52,8 @@ export class TimerStore {
   readonly log: TimerLog;
   /** Messages minus delete markers, by the `javaHash` of their topic. */
   readonly counts = new Map<number, number>();
+  /** The nodes of dropped slots that `counts` still includes. */
+  private dropped: SlotPart[] = [];
   private syncedEnd = 0;
 
   constructor(
@@ -64,7 +70,12 @@ export class TimerStore {
   }
 
   snapshot(): TimerSnapshot {
-    return { end: this.log.end, slots: this.wheel.pack().toString('base64'), counts: [...this.counts] };
+    return {
+      end: this.log.end,
+      slots: this.wheel.pack().toString('base64'),
+      counts: [...this.counts],
+      dropped: [...this.dropped],
+    };
   }
 
   /** Deletes the timer log. */
@@ -78,10 +89,11 @@ export class TimerStore {
    * Returns to a snapshot without reading the lists. Each is verified when it is read.
    * @throws StoreError STORE_CORRUPT if the timer log is too short
    */
-  restore({ end, slots, counts }: TimerSnapshot): void {
+  restore({ end, slots, counts, dropped = [] }: TimerSnapshot): void {
     this.clear();
     this.log.load(this.host.log, end);
     this.syncedEnd = end;
+    this.dropped = [...dropped];
     this.wheel.unpack(Buffer.from(slots, 'base64'));
     for (const [topicHash, count] of counts) this.counts.set(topicHash, count);
   }
@@ -119,38 +131,63 @@ export class TimerStore {
     return true;
   }
 
-  /**
-   * Drops the slots that are done.
-   * @returns how much each topic hash lost of its count
-   * @throws StoreError STORE_CORRUPT
-   */
-  dropDone(progress: TimerProgress, previous: TimerProgress = []): Map<number, number> {
+  /** Drops the slots that are done. `subtractDropped` then updates the counts. */
+  dropDone(progress: TimerProgress, previous: TimerProgress = []): void {
     // Ranges from a wrong clock reach far ahead, so only the new ones are checked.
     const isNew = ([ms, below]: readonly number[]): boolean =>
       ms !== ALL_SLOTS && !previous.some((one) => one[0] === ms && one[1] === below);
     const beforeMs = Math.max(...progress.filter(isNew).map(([ms]) => ms));
     const done: Slot[] = [];
-    const lost = new Map<number, number>();
     for (const slot of this.wheel.slots) {
       if (slot.timeMs >= beforeMs) break;
       if (slot.lastPhy >= doneBelow(progress, slot.timeMs, true)) continue;
-      this.readSlot(slot).read((node) => lost.set(node.topicHash, (lost.get(node.topicHash) ?? 0) + changeOf(node)));
+      this.dropped.push(slot);
       done.push(slot);
     }
     for (const slot of done) this.wheel.drop(slot);
+  }
+
+  get hasDropped(): boolean {
+    return this.dropped.length > 0;
+  }
+
+  /**
+   * Subtracts some nodes of dropped slots from the counts.
+   * @returns how much each topic hash lost of its count
+   * @throws StoreError STORE_CORRUPT
+   */
+  subtractDropped(): Map<number, number> {
+    const lost = new Map<number, number>();
+    const unfinished: SlotPart[] = [];
+    let [parts, nodes] = [0, 0];
+    const visit = (node: TimerNode): void => {
+      nodes++;
+      lost.set(node.topicHash, (lost.get(node.topicHash) ?? 0) + changeOf(node));
+    };
+    while (parts < this.dropped.length && nodes < NODES_PER_TICK) {
+      const reader = this.readSlot(this.dropped[parts++] as SlotPart);
+      if (!reader.read(visit, NODES_PER_TICK - nodes)) unfinished.push(reader.rest);
+    }
+    this.dropped.splice(0, parts, ...unfinished);
     for (const [topicHash, count] of lost) this.count(topicHash, -count);
     return lost;
   }
 
-  readSlot(slot: Slot): SlotReader {
+  readSlot(slot: SlotPart): SlotReader {
     return new SlotReader(this.log, slot);
   }
 
-  /** A hash of the pending nodes, independent of their positions. @throws StoreError STORE_CORRUPT */
+  /**
+   * A hash of the pending nodes, independent of their positions. Of a slot that is being delivered, only the newest count.
+   * @throws StoreError STORE_CORRUPT
+   */
   digest(progress: TimerProgress | undefined): number {
     let sum = 0;
     for (const slot of this.wheel.slots) {
-      if (slot.firstPhy >= doneBelow(progress, slot.timeMs)) sum = sumOf(sum, slot.hash);
+      const from = doneBelow(progress, slot.timeMs);
+      if (isBegun(progress, slot.timeMs))
+        this.readSlot(slot).read((node) => node.phy < from || (sum = sumOf(sum, hashOf(node))), NODES_PER_TICK);
+      else if (slot.firstPhy >= from) sum = sumOf(sum, slot.hash);
       else this.readSlot(slot).read((node) => isDone(progress, node) || (sum = sumOf(sum, hashOf(node))));
     }
     return sum;
@@ -161,7 +198,8 @@ export class TimerStore {
     const { log } = this;
     log.write();
     const { end } = log;
-    log.removeExpired(minPhy, Math.min(this.wheel.oldest?.first ?? end, this.syncedEnd));
+    const needed = this.dropped.reduce((min, { first }) => Math.min(min, first), this.wheel.oldest?.first ?? end);
+    log.removeExpired(minPhy, Math.min(needed, this.syncedEnd));
     if (end !== this.syncedEnd) await log.sync(this.syncedEnd);
     this.syncedEnd = Math.min(end, log.end);
   }
@@ -180,5 +218,6 @@ export class TimerStore {
   private clear(): void {
     this.wheel.clear();
     this.counts.clear();
+    this.dropped = [];
   }
 }

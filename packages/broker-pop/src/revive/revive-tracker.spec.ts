@@ -99,6 +99,19 @@ describe('a revive queue', () => {
     expect(tracker.openCount).toBe(expected);
   });
 
+  it('lets a group wait for its acks while others exceed the limit', () => {
+    tracker = new ReviveTracker(-1, 20_000);
+    const early = new Set<string>();
+    for (let at = 0; at < 300; at++) {
+      tracker.readPoint(at, 0, { ...point(at, 1000), group: at % 100 === 0 ? 'modest' : `flood${at % 2}` });
+      for (let due = tracker.due(); due !== undefined; due = tracker.due()) {
+        early.add(due.point.group);
+        tracker.close(due);
+      }
+    }
+    expect([[...early].sort(), tracker.progress]).toEqual([['flood0', 'flood1'], -1]);
+  });
+
   it('skips unrecognized records', () => {
     tracker.skipTo(20);
     expect([tracker.next, tracker.progress]).toEqual([21, 20]);

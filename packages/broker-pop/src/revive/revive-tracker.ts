@@ -1,5 +1,6 @@
 import type { Ack } from '../records/ack';
 import { pointKey, reviveTime, type CheckPoint } from '../records/check-point';
+import { OpenByGroup } from './open-by-group';
 
 /** A checkpoint that has not been fully processed. */
 export interface OpenCheckpoint {
@@ -20,7 +21,7 @@ export interface OpenCheckpoint {
  * @source PopAckConstants.ackTimeInterval
  */
 const ACK_GRACE_MS = 2000;
-/** A few seconds of checkpoints. Beyond this the oldest are revived early, which can cause duplicates. */
+/** A few seconds of checkpoints. Beyond this those of the largest group are revived early, which can cause duplicates. */
 const MAX_OPEN_BYTES = 64 << 20;
 
 /** Estimated heap use. Each name is also in the key, and a character can take two bytes. */
@@ -37,7 +38,7 @@ export class ReviveTracker {
   /** Delivery time of the last record read. It can go back after a failover, when acks are delivered again. */
   private delivered = 0;
   private lastReviveTime = 0;
-  private openBytes = 0;
+  private readonly byGroup = new OpenByGroup<OpenCheckpoint>();
 
   constructor(
     /** Offset of the last record that was read. */
@@ -67,13 +68,19 @@ export class ReviveTracker {
     const known = this.open.get(key);
     // A duplicate, or checkpoints of two masters with the same pop time. Keep the acks and merge the offsets.
     if (known !== undefined) {
+      // Only an invalid name, which has the key's separator, can differ.
+      if (known.point.group !== point.group) return;
       const others = point.offsets.filter((offset) => !known.point.offsets.includes(offset));
       for (const offset of others) known.left.add(offset);
-      this.openBytes -= bytesOf(known.point);
+      const before = bytesOf(known.point);
       known.point = { ...point, offsets: [...known.point.offsets, ...others] };
       known.writtenAt = Math.max(known.writtenAt, writtenAt);
-    } else this.open.set(key, { point, offset, writtenAt, dueMs: reviveTime(point), left: new Set(point.offsets) });
-    this.openBytes += bytesOf(known?.point ?? point);
+      this.byGroup.resize(point.group, bytesOf(known.point) - before);
+      return;
+    }
+    const open = { point, offset, writtenAt, dueMs: reviveTime(point), left: new Set(point.offsets) };
+    this.open.set(key, open);
+    this.byGroup.push(point.group, open, bytesOf(point));
   }
 
   /** Caps the revive time of all open checkpoints. */
@@ -96,7 +103,8 @@ export class ReviveTracker {
   }
 
   /**
-   * Returns the oldest checkpoint if it is expired or fully acked. Call after each record, and `close` the result.
+   * Returns the oldest checkpoint if it is expired or fully acked, or one that must make room. Call after each record, and
+   * `close` the result.
    * @param ackedUntilMs all timely acks of the checkpoints that expire by this time have been read
    */
   due(ackedUntilMs = -Infinity): OpenCheckpoint | undefined {
@@ -104,11 +112,12 @@ export class ReviveTracker {
     if (first === undefined) return undefined;
     if (first.left.size === 0) return first;
     const isOver = first.dueMs <= ackedUntilMs || this.delivered - first.dueMs > ACK_GRACE_MS;
-    return isOver || this.openBytes > this.maxOpenBytes ? first : undefined;
+    if (isOver) return first;
+    return this.byGroup.bytes > this.maxOpenBytes ? this.byGroup.oldestOfLargest : undefined;
   }
 
   close({ point }: OpenCheckpoint): void {
-    if (this.open.delete(pointKey(point))) this.openBytes -= bytesOf(point);
+    if (this.open.delete(pointKey(point))) this.byGroup.shift(point.group, bytesOf(point));
   }
 
   /** Offset up to which all records are processed, inclusive. */

@@ -86,11 +86,13 @@ export class FutureCheckpoints {
   }
 
   private reviveDue(now: Now): boolean {
+    const { redelivery } = this.deps;
+    redelivery.beginTurn();
     let count = 0;
     for (const [key, open] of this.open) {
       if (open.countdown.remainingMs(open.point.popTime, open.point.invisibleTime, now) > 0) continue;
       if ((count += open.left.size) > PER_TICK) return true;
-      if (this.isHeldByTimer(open, now) && !this.revive(open)) return false;
+      if (this.isHeldByTimer(open, now) && !this.revive(open)) return !redelivery.hasBudget;
       this.open.delete(key);
     }
     return false;
@@ -102,10 +104,11 @@ export class FutureCheckpoints {
     return this.deps.store.queryByKey(this.reviveTopic, uniqueKey, 1, 0, Number.MAX_SAFE_INTEGER).records.length === 0;
   }
 
-  /** @returns false if the store is rejecting writes */
+  /** @returns false if the store is rejecting writes, or the budget is used up */
   private revive(open: Open): boolean {
     const { point, left, reviveQueueId } = open;
     for (const offset of left) {
+      if (!this.deps.redelivery.hasBudget) return false;
       if (this.deps.redelivery.revive(open, offset, reviveQueueId, this.deps.log) === undefined) return false;
       left.delete(offset);
       // Keeps the timer's copy of the checkpoint, and the next master, from reviving the message again.

@@ -54,9 +54,15 @@ const ARCHIVE_BACKOFF_MS = 30_000;
 /** So are those that are this late: all groups share a revive queue, and one can fill it with messages that need a load each. */
 const MAX_ARCHIVE_DELAY_MS = 10_000;
 
+/** Small checkpoints can refer to large messages, which are read even if they are not copied. */
+const BYTES_PER_TICK = 1 << 20;
+/** What handling a checkpoint or a message costs besides its bytes. */
+export const ENTRY_COST = 1024;
+
 /** Copies unacked messages to their retry topic. */
 export class Redelivery {
   count = 0;
+  private spentBytes = 0;
   private loadFailedMs = -Infinity;
 
   constructor(
@@ -64,12 +70,26 @@ export class Redelivery {
     private readonly settings: () => RedeliverySettings,
   ) {}
 
+  /** Renews the budget. Each caller of `revive` does so once per tick. */
+  beginTurn(): void {
+    this.spentBytes = 0;
+  }
+
+  get hasBudget(): boolean {
+    return this.spentBytes < BYTES_PER_TICK;
+  }
+
+  spend(bytes: number): void {
+    this.spentBytes += bytes;
+  }
+
   /**
    * Revives one message. If only this message fails, it gets a new checkpoint and does not block those after it.
    * @returns the log end offset of what was written, 0 if nothing was; undefined if the store is rejecting writes,
    *   or the message is being loaded
    */
   revive(expired: ExpiredCheckpoint, offset: number, reviveQueueId: number, time: Time): number | undefined {
+    this.spend(ENTRY_COST);
     if (this.isObsolete(expired, offset)) return 0;
     try {
       const outcome = this.copy(expired, offset);
@@ -140,6 +160,7 @@ export class Redelivery {
       const { status, messages } = reader.getMessages(topic, queueId, offset, 1, 1);
       if (status === 'DAMAGED') throw new Error('the message is damaged and not repaired yet');
       const [record] = messages;
+      this.spend(record?.length ?? 0);
       const message = record && decodeMessage(record);
       if (message?.queueOffset === offset) return message;
     }

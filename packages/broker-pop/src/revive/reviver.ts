@@ -4,11 +4,11 @@ import type { MessageStore } from '@batonmq/broker-store';
 import { numberOf, type StoredMessage } from '@batonmq/message';
 import type { PopCounts } from '../pop-metrics';
 import { decodeReviveRecord } from '../records/revive-message';
-import type { Redelivery } from './redelivery';
+import { ENTRY_COST, type Redelivery } from './redelivery';
 import { ReviveTracker } from './revive-tracker';
 
 export interface ReviverDeps {
-  readonly log: Pick<LeaderLog, 'now' | 'end'>;
+  readonly log: Pick<LeaderLog, 'now'>;
   readonly store: Pick<MessageStore, 'scan' | 'maxOffsetInQueue'>;
   readonly counts: PopCounts;
   readonly redelivery: Redelivery;
@@ -20,14 +20,9 @@ export interface ReviverDeps {
  */
 const recordsPerTick = (unread: number): number => Math.min(512, Math.max(4, Math.ceil(unread / 16)));
 
-/** Small checkpoints can refer to large messages, so the copies of one tick are limited too. */
-const BYTES_PER_TICK = 1 << 20;
-
 /** Consumes one revive queue on the master and copies unacked messages to their retry topic. */
 export class Reviver {
   private readonly tracker: ReviveTracker;
-  /** The log offset at which this tick stops copying. */
-  private pauseAt = 0;
 
   /** @param from the queue offset below which all checkpoints are processed */
   constructor(
@@ -65,7 +60,7 @@ export class Reviver {
    */
   run(ackedUntilMs: number): boolean {
     const { tracker } = this;
-    this.pauseAt = this.deps.log.end + BYTES_PER_TICK;
+    this.deps.redelivery.beginTurn();
     const read = this.read();
     // The timer delivers a checkpoint just before it expires, so a later time comes from a wrong clock or a bad record.
     tracker.expireBy(this.deps.log.now().wallMs + MAX_CLOCK_SKEW_MS);
@@ -74,7 +69,7 @@ export class Reviver {
   }
 
   private get hasBudget(): boolean {
-    return this.deps.log.end < this.pauseAt;
+    return this.deps.redelivery.hasBudget;
   }
 
   /** @returns `stuck` if a checkpoint cannot be revived now, or the next record is damaged */
@@ -83,12 +78,13 @@ export class Reviver {
     const { topic, queueId, tracker } = this;
     if (!this.reviveDue()) return 'stuck';
     const most = recordsPerTick(this.unread);
-    for (let count = 0; count < most;) {
+    for (let count = 0; count < most && this.hasBudget;) {
       const from = tracker.next;
       if (from >= store.maxOffsetInQueue(topic, queueId)) return 'all';
       const { records, next } = readQueue(store, topic, queueId, from, most - count);
       for (const message of records) {
         this.take(message);
+        this.deps.redelivery.spend(message.totalSize);
         if (!this.reviveDue()) return 'stuck';
       }
       if (next <= from) return 'stuck';
@@ -123,6 +119,8 @@ export class Reviver {
         due.left.delete(offset);
       }
       this.tracker.close(due);
+      this.deps.redelivery.spend(ENTRY_COST);
+      if (!this.hasBudget) return false;
     }
     return true;
   }

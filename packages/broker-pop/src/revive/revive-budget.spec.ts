@@ -1,0 +1,55 @@
+import { pair } from '@batonmq/message';
+import { MAGIC_V1 } from '@batonmq/message/internals';
+import { PopCounts } from '../pop-metrics';
+import { pointMessage } from '../records/revive-message';
+import { FutureCheckpoints } from './future-checkpoints';
+import { Redelivery } from './redelivery';
+import { Reviver } from './reviver';
+
+function recordOf(body: Buffer, properties: string): Buffer {
+  const tail = Buffer.from(`\u0001T00${properties}`);
+  tail.writeUInt16BE(properties.length, 2);
+  const record = Buffer.concat([Buffer.alloc(88), body, tail]);
+  record.writeInt32BE(record.length, 0);
+  record.writeInt32BE(MAGIC_V1, 4);
+  record.writeInt32BE(body.length, 84);
+  return record;
+}
+
+/** One checkpoint of three offsets. Each read returns another, large message, as after compaction, so nothing is copied. */
+function fixture(popTime: number) {
+  const id = { topic: 'T', group: 'g', queueId: 0, startOffset: 1, popTime, brokerName: 'b' };
+  const { body, properties } = pointMessage('R', 0, { ...id, invisibleTime: 0, offsets: [1, 2, 3], rePutTimes: 0 }, 0);
+  const checkpoints = [recordOf(Buffer.from(body), properties + pair('REAL_TOPIC', 'R'))];
+  const store = {
+    scan: (_topic: string, _id: number, from: number) => ({ messages: checkpoints.slice(from), nextBeginOffset: 1 }),
+    maxOffsetInQueue: () => 1,
+    offsetByTime: () => 0,
+    queryByKey: () => ({ records: [] }),
+  };
+  const getMessages = jest.fn(() => ({ messages: [recordOf(Buffer.alloc(1 << 20), '')] }));
+  const table = { get: () => ({}), deletedAt() {} };
+  const shared = { host: { log: { warn() {} } }, topics: table, groups: table, offsets: { lastReset() {} } };
+  const redelivery = new Redelivery({ ...shared, readers: [{ getMessages }] } as never, () => ({}) as never);
+  const deps = { log: { end: 0, now: () => NOW }, store, redelivery, counts: new PopCounts(), points: { ack() {} } };
+  const readsPerTick = (run: () => boolean): number[] => {
+    const reads: number[] = [];
+    for (let hasMore = true; hasMore; reads.push(getMessages.mock.calls.splice(0).length)) hasMore = run();
+    return reads.filter((count) => count > 0);
+  };
+  return { deps: deps as never, readsPerTick };
+}
+
+const NOW = { wallMs: 1000, monotonicMs: 0 };
+
+it('limits the bytes that a revive queue reads per tick', () => {
+  const { deps, readsPerTick } = fixture(0);
+  const reviver = new Reviver(deps, 'R', 0, 0);
+  expect(readsPerTick(() => reviver.run(NOW.wallMs))).toEqual([1, 1, 1]);
+});
+
+it('does so for the checkpoints of a clock that was ahead', () => {
+  const { deps, readsPerTick } = fixture(1_000_000);
+  const future = new FutureCheckpoints(deps, 'R');
+  expect(readsPerTick(() => future.run(NOW))).toEqual([1, 1, 1]);
+});

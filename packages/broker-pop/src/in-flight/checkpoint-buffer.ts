@@ -21,6 +21,8 @@ interface Buffered {
 
 /** A checkpoint that would stay buffered for less than this is written immediately. */
 const MARGIN_MS = 1500;
+/** A consumer can make all of its checkpoints expire at once. */
+const MAX_PER_FLUSH = 10_000;
 
 /**
  * Buffers checkpoints when `enablePopBufferMerge` is set. A checkpoint that is fully acked while buffered is never
@@ -76,9 +78,11 @@ export class CheckpointBuffer {
     store: (point: CheckPoint, reviveQueueId: number, acked: readonly number[]) => number | undefined,
   ): void {
     const { popCkStayBufferTime, popCkStayBufferTimeOut, enablePopBufferMerge } = this.limits();
+    let count = 0;
     for (const [key, { point, reviveQueueId, inFlightBatch, acked }] of this.points) {
       const isOld = Math.abs(nowMs - point.popTime) >= popCkStayBufferTime || !enablePopBufferMerge;
       if (!isOld && reviveTime(point) - nowMs >= popCkStayBufferTimeOut) continue;
+      if (++count > MAX_PER_FLUSH) return;
       const logEnd = store(point, reviveQueueId, acked);
       this.points.delete(key);
       // A rejected checkpoint moves to the end, so that it does not block the others.

@@ -9,6 +9,8 @@ import { generationOf, type History } from '../history';
 const COPIES = 3;
 /** Maximum number of records scanned on becoming master. */
 const MAX_RECORDS = 50_000;
+/** More than as many checkpoints have. Any producer can schedule large messages with their tag. */
+const MAX_BYTES = 64 << 20;
 const AT_ONCE = 512;
 const AT_ONCE_BYTES = 4 << 20;
 
@@ -43,7 +45,7 @@ export class RecentCheckpoints {
     const [since] = this.marks;
     if (since === undefined) return;
     let at = Math.max(since.queueOffset, end - MAX_RECORDS);
-    while (at < end) {
+    for (let left = MAX_BYTES; at < end && left > 0;) {
       const read = this.store.scan(TIMER_TOPIC, 0, at, AT_ONCE, AT_ONCE_BYTES, onlyPoints);
       for (const bytes of read.messages)
         for (const { at: start, size } of recordsOf(bytes)) {
@@ -54,6 +56,7 @@ export class RecentCheckpoints {
           if (point !== undefined && generationOf(this.history, point) < since.logOffset) yield point;
         }
       if (read.nextBeginOffset <= at) return;
+      left -= read.bytes;
       at = read.nextBeginOffset;
     }
   }

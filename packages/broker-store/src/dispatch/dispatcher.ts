@@ -13,6 +13,8 @@ import type { AppendResult } from '../queue/consume-queue';
 import type { QueueTable, Topic } from '../queue/queue-table';
 
 const WINDOW_BYTES = 1 << 20;
+/** A few bytes of KEYS or of LMQ names make an index entry or a unit, so each counts as this many more. */
+const LIST_BYTE_COST = 16;
 
 type LmqVisitor = (name: string, offset: number) => void;
 
@@ -95,7 +97,7 @@ export class Dispatcher {
   private scan(limit: number, maxBytes: number, onlyLmqs: boolean): boolean {
     const { log, cursor, header } = this;
     if (this.position < log.min) this.position = log.min;
-    const pause = this.position + maxBytes;
+    let pause = this.position + maxBytes;
     const end = Math.min(limit, log.writtenEnd);
     while (this.position < end) {
       if (this.position >= pause) return true;
@@ -104,6 +106,9 @@ export class Dispatcher {
         if (onlyLmqs) this.addLmqUnits(this.topicOf(cursor.buffer, header), cursor.buffer, header);
         else this.dispatch(cursor.buffer, header);
         this.position += found;
+        const { keysStart, keysEnd, lmqNamesStart, lmqNamesEnd } = this.properties;
+        if (keysStart > 0) pause -= LIST_BYTE_COST * (keysEnd - keysStart);
+        if (lmqNamesStart > 0) pause -= LIST_BYTE_COST * (lmqNamesEnd - lmqNamesStart);
       } else if (found === FOUND.blank) {
         const next = this.position + log.fileSize - (this.position % log.fileSize);
         // On a slave, the rest of the blank record has not been replicated yet, and may never be.

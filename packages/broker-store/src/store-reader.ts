@@ -130,7 +130,8 @@ export class StoreReader {
 
   /**
    * Finds the latest `maxNum` (at most `maxMsgsNumBatch`) visible records with this topic and key, stored in [begin,
-   * end] at one-second resolution. Returns them oldest first, without hash collisions.
+   * end] at one-second resolution. Returns them oldest first, without hash collisions. Check `isTruncated` before
+   * concluding that a message does not exist.
    * @throws StoreError RECORD_DAMAGED while the index is being rebuilt
    */
   queryByKey(topic: string, key: string, maxNum: number, begin: number, end: number, kind?: KeyKind): KeyQueryResult {
@@ -138,10 +139,10 @@ export class StoreReader {
   }
 
   /**
-   * Finds the latest `maxNum` records of any topic with this UNIQ_KEY that `queryByKey` cannot return yet, because they
+   * Finds the latest `maxNum` records with this topic and UNIQ_KEY that `queryByKey` cannot return yet, because they
    * are not confirmed or not dispatched. Without a working index, also those in the last 16 MiB. Returns them oldest first.
    */
-  queryUnindexed(uniqueKey: string, maxNum: number): Buffer[] {
-    return this.services.readService.queryUnindexed(uniqueKey, maxNum);
+  queryUnindexed(topic: string, uniqueKey: string, maxNum: number): Buffer[] {
+    return this.services.readService.queryUnindexed(topic, uniqueKey, maxNum);
   }
 }

@@ -11,8 +11,6 @@ const ENTRY_WORDS = ENTRY_BYTES / SLOT_BYTES;
 /** Maximum entries buffered before a write is forced. */
 const MAX_PENDING = 4096;
 const READ_ENTRIES = 8192;
-/** Maximum hash chain length followed per file, which bounds queries for very common keys. */
-const MAX_CHAIN = 100_000;
 
 export type EntrySum = readonly [count: number, crc: number];
 const NO_SUM: EntrySum = [1, 0];
@@ -320,11 +318,13 @@ export class IndexFile {
    * Visits the physical offsets of entries with this hash and a time in [begin, end], newest first. Entry times have
    * one-second resolution.
    * @param visit returns false to stop
+   * @param mayStep called before each entry of the hash chain; returns false to stop
    */
-  query(hash: number, begin: number, end: number, visit: (phy: number) => boolean): boolean {
+  query(hash: number, begin: number, end: number, visit: (phy: number) => boolean, mayStep = () => true): boolean {
     const entry = Buffer.alloc(ENTRY_BYTES);
     let number = this.slotOf(hash);
-    for (let steps = 0; number > 0 && number < this.count && steps < MAX_CHAIN; steps++) {
+    while (number > 0 && number < this.count) {
+      if (!mayStep()) return false;
       const { source, at } = this.entry(number, entry);
       const time = this.beginTimestamp + source.readInt32BE(at + 12) * 1000;
       if (time + 1000 < begin) break;

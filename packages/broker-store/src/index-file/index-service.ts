@@ -275,12 +275,13 @@ export class IndexService implements RecordIndexer {
     return Math.min(...this.list.map(({ droppedPhy }) => (droppedPhy < 0 ? Infinity : droppedPhy)));
   }
 
-  /** Visits matching physical offsets, newest first, until `visit` returns false. */
-  query(hash: number, begin: number, end: number, visit: (phy: number) => boolean): void {
+  /** Visits matching physical offsets, newest first, until `visit` or `mayStep` (see `IndexFile.query`) returns false. */
+  query(hash: number, begin: number, end: number, visit: (phy: number) => boolean, mayStep?: () => boolean): void {
     for (let i = this.list.length - 1; i >= 0; i--) {
       const file = this.list[i] as IndexFile;
       if (i === this.list.length - 1 && !this.trusted) file.prepare(false);
-      if (file.beginTimestamp <= end && file.endTimestamp >= begin && !file.query(hash, begin, end, visit)) return;
+      if (file.beginTimestamp <= end && file.endTimestamp >= begin && !file.query(hash, begin, end, visit, mayStep))
+        return;
       if (file.beginTimestamp < begin) return;
     }
   }

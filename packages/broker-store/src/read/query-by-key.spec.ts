@@ -39,3 +39,34 @@ it('verifies the topic, key and rollback status of each index hit', async () => 
   expect(found.records).toEqual([store.recordAtTrustedOffset(places[0] as number)]);
   await store.stop();
 });
+
+describe('behind the colliding keys of another topic', () => {
+  async function hidden(count: number, bodyBytes: number, keys: number) {
+    const sizes = { mappedFileSizeCommitLog: 16 << 20, maxMessageSize: 2 << 20, maxIndexNum: 60_000 };
+    const { store } = await Fixture.open(tempRoot(), sizes);
+    store.put(message('Aa', 0, 'wanted', { properties: 'KEYS\u0001k\u0002' }));
+    for (let i = 0; i < count; i++) {
+      store.put(message('BB', 0, Buffer.alloc(bodyBytes), { properties: `KEYS\u0001${'k '.repeat(keys)}\u0002` }));
+      await store.whenDispatched(store.log.maxOffset());
+    }
+    const { records, isTruncated } = store.queryByKey('Aa', 'k', 9, 0, 2 ** 50);
+    await store.stop();
+    return [records.length, isTruncated];
+  }
+
+  it('finds a message however large the others are', async () => {
+    expect(await hidden(34, 1 << 20, 1)).toEqual([1, false]);
+  });
+
+  it('limits the entries that it reads in all files, and says so', async () => {
+    expect(await hidden(11, 1, 10_000)).toEqual([0, true]);
+  });
+
+  it('finds a message that is not indexed yet', async () => {
+    const { store } = await Fixture.open(tempRoot());
+    for (const topic of ['T', 'U', 'U'])
+      store.put(message(topic, 0, `of ${topic}`, { properties: 'UNIQ_KEY\u0001k\u0002' }));
+    expect(store.queryUnindexed('T', 'k', 2).map((record) => record.includes('of T'))).toEqual([true]);
+    await store.stop();
+  });
+});

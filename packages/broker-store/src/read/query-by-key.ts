@@ -3,6 +3,8 @@ import { indexHash, javaHash } from '@batonmq/message/internals';
 import type { IndexService } from '../index-file/index-service';
 import type { RecordReader } from './record-reader';
 
+/** Entries of hash chains, in all files, after which a query gives up. */
+const MAX_STEPS = 100_000;
 /** Bytes of colliding records after which a query gives up. */
 const MAX_WASTED_BYTES = 32 << 20;
 /** Bytes of matches after which older ones are omitted. No response could carry more. */
@@ -16,6 +18,8 @@ export type KeyKind = 'key' | 'tag';
 /** Matching records, oldest first, with the storeTimestamp and physical offset of the last indexed record. */
 export interface KeyQueryResult {
   readonly records: Buffer[];
+  /** The search reached a limit other than `maxNum`, so older matches may exist even if `records` is empty. */
+  readonly isTruncated: boolean;
   readonly indexLastUpdateTimestamp: number;
   readonly indexLastUpdatePhyoffset: number;
 }
@@ -28,7 +32,7 @@ export interface KeyQueryResult {
  */
 export function queryByKey(
   index: IndexService | undefined,
-  reader: Pick<RecordReader, 'recordAt'>,
+  reader: Pick<RecordReader, 'recordAt'> & { isOfOtherTopic?(phy: number): boolean },
   topic: string,
   key: string,
   maxNum: number,
@@ -40,22 +44,24 @@ export function queryByKey(
   const hash = indexHash(javaHash(key, keyPrefixHash(topic, kind)));
   const records: Buffer[] = [];
   const seen = new Set<number>();
-  let [found, wasted] = [0, 0];
+  let [found, wasted, steps] = [0, 0, 0];
+  const isSpent = (): boolean => found >= MAX_FOUND_BYTES || wasted >= MAX_WASTED_BYTES || steps > MAX_STEPS;
   const visit = (phy: number): boolean => {
     if (seen.has(phy)) return true;
     seen.add(phy);
     if (phy >= limit) return true;
-    const record = reader.recordAt(phy);
+    const record = reader.isOfOtherTopic?.(phy) ? undefined : reader.recordAt(phy);
     if (record !== undefined && hasKey(record, topic, key, kind)) {
       records.push(record);
       found += record.length;
     } else wasted += READ_COST + (record === undefined ? 0 : costOf(record, topic));
-    return records.length < maxNum && found < MAX_FOUND_BYTES && wasted < MAX_WASTED_BYTES;
+    return records.length < maxNum && !isSpent();
   };
-  if (maxNum > 0) index?.query(hash, begin, end, visit);
+  if (maxNum > 0) index?.query(hash, begin, end, visit, () => ++steps <= MAX_STEPS);
   records.reverse();
   return {
     records,
+    isTruncated: records.length < maxNum && isSpent(),
     indexLastUpdateTimestamp: index?.lastTimestamp ?? 0,
     indexLastUpdatePhyoffset: index?.lastPhyOffset ?? 0,
   };

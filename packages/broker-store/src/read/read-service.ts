@@ -10,6 +10,7 @@ import { getBatches } from './get-batches';
 import { MessageGetter, type TransferLimits } from './get-messages';
 import type { GetResult, MessageFilter } from './get-result';
 import { type KeyKind, type KeyQueryResult, MAX_FOUND_BYTES, queryByKey } from './query-by-key';
+import { claimedPosition } from './record-position';
 import { RecordReader } from './record-reader';
 import { TimeSearch } from './time-search';
 import { UnindexedKeys } from './unindexed-keys';
@@ -189,7 +190,10 @@ export class ReadService {
       });
     return queryByKey(
       index,
-      { recordAt: (offset) => this.recordAt(offset, false) },
+      {
+        recordAt: (offset) => this.recordAt(offset, false),
+        isOfOtherTopic: (offset) => this.isOfOtherTopic(offset, topic),
+      },
       topic,
       key,
       limit,
@@ -200,13 +204,19 @@ export class ReadService {
     );
   }
 
-  queryUnindexed(uniqueKey: string, maxNum: number): Buffer[] {
+  /** The other queue must confirm it, so that a damaged topic name hides no record. */
+  private isOfOtherTopic(offset: number, topic: string): boolean {
+    const position = claimedPosition(this.reader, offset);
+    return position !== undefined && position[0] !== topic && this.logOffsetOf(...position) === offset;
+  }
+
+  queryUnindexed(topic: string, uniqueKey: string, maxNum: number): Buffer[] {
     try {
       this.deps.commitLog.writePending(); // makes this tick's appends readable
     } catch {
       // The log keeps its failure, and the end of the tick reports it to every pending put.
     }
-    const offsets = this.unindexedKeys.find(uniqueKey, this.unindexedFrom()).slice(-maxNum);
+    const offsets = this.unindexedKeys.find(topic, uniqueKey, this.unindexedFrom()).slice(-maxNum);
     const records: Buffer[] = [];
     let bytes = 0;
     for (const offset of offsets.reverse()) {

@@ -7,7 +7,7 @@ it('finds a record from its append until its dispatch, across files and truncati
   const { store } = await Fixture.open(tempRoot(), { enableControllerMode: true, mappedFileSizeCommitLog: 4096 });
   const put = (key: string, body: string) =>
     store.put(message('T', 0, body.padEnd(1500), { properties: pair('UNIQ_KEY', key) })).physicalOffset;
-  const find = (key: string) => store.queryUnindexed(key, 9).map((one) => String(decodeMessage(one).body).trim());
+  const find = (key: string) => store.queryUnindexed('T', key, 9).map((one) => String(decodeMessage(one).body).trim());
 
   put('a', 'first');
   const second = put('b', 'second');
@@ -31,6 +31,6 @@ it('finds the records of the last 16 MiB if there is no key index', async () => 
   const keys = [...'abcdefg'];
   for (const key of keys) put(key);
   await store.whenDispatched(store.log.maxOffset());
-  expect(keys.filter((key) => store.queryUnindexed(key, 9).length === 1).join('')).toBe('bcdefg');
+  expect(keys.filter((key) => store.queryUnindexed('T', key, 9).length === 1).join('')).toBe('bcdefg');
   await store.stop();
 });

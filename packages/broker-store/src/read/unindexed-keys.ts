@@ -10,7 +10,7 @@ const WINDOW_BYTES = 64 << 10;
  * It reads that part on demand, each record once, so appends cost nothing extra.
  */
 export class UnindexedKeys {
-  /** Physical offsets by UNIQ_KEY, ordered by the last offset of each key. */
+  /** Physical offsets by topic and UNIQ_KEY, ordered by the last offset of each key. */
   private readonly offsets = new Map<string, number[]>();
   private readonly header = new RecordHeader();
   private readonly cursor: LogCursor;
@@ -21,10 +21,10 @@ export class UnindexedKeys {
   }
 
   /** @returns the physical offsets of the written records, from the one at `from` on, that have this key */
-  find(key: string, from: number): number[] {
+  find(topic: string, key: string, from: number): number[] {
     this.forgetBelow(from);
     this.scanFrom(Math.max(this.scannedTo, from));
-    return this.offsets.get(key)?.filter((offset) => offset >= from) ?? [];
+    return this.offsets.get(`${topic}#${key}`)?.filter((offset) => offset >= from) ?? [];
   }
 
   /** Called after the log is truncated. */
@@ -53,8 +53,9 @@ export class UnindexedKeys {
       if (found <= 0) return;
       this.scannedTo += found;
       const properties = cursor.buffer.toString('utf8', header.propertiesStart, header.propertiesEnd);
-      const key = propertyOf(properties, PROPERTY.uniqueKey);
-      if (key === undefined) continue;
+      const uniqueKey = propertyOf(properties, PROPERTY.uniqueKey);
+      if (uniqueKey === undefined) continue;
+      const key = `${cursor.buffer.toString('utf8', header.topicStart, header.topicEnd)}#${uniqueKey}`;
       const earlier = offsets.get(key) ?? [];
       earlier.push(at);
       offsets.delete(key);

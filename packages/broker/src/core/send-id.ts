@@ -4,8 +4,8 @@ import { pair, propertyOf, withoutProperty, type StoredMessage } from '@batonmq/
 import { appendProperties } from '@batonmq/message/internals';
 import { sendRequests } from '@batonmq/protocol';
 import { ForwardingHeader, SEND_ID_PROPERTY, variantOf } from '@batonmq/protocol/internals';
-import type { RemotingCommand } from '@batonmq/remoting';
-import { messagesWithKey } from './messages-with-key';
+import { RequestRejected, ResponseCode, type RemotingCommand } from '@batonmq/remoting';
+import { MAX_COPIES, searchByKey } from './messages-with-key';
 
 const VALID_ID = /^[\w-]{1,32}$/;
 /** The id must not push a message over the limit of 32,767 bytes; without it a retry is stored twice. */
@@ -32,6 +32,7 @@ export function canDeduplicate(request: RemotingCommand): boolean {
  * send id proves that one of them came from this request.
  * @param placed the message after the put hooks, which may have redirected it to a system topic
  * @returns undefined when the message is to be stored
+ * @throws RequestRejected SYSTEM_ERROR if other messages may hide the record; the producer decides whether to send again
  */
 export function findEarlierAttempt(
   { store, host }: { store: Pick<MessageStore, 'queryByKey' | 'queryUnindexed'>; host: Pick<Host, 'clock'> },
@@ -43,10 +44,19 @@ export function findEarlierAttempt(
   const key = propertyOf(placed.properties, 'UNIQ_KEY');
   if (id === undefined || key === undefined) return undefined;
   const destinationOf = ({ topic, properties }: MessageInput): string => propertyOf(properties, 'REAL_TOPIC') ?? topic;
-  return messagesWithKey(store, placed.topic, key, host.clock.wallMs() - MAX_AGE_MS).find(
+  const { messages, isTruncated } = searchByKey(store, placed.topic, key, host.clock.wallMs() - MAX_AGE_MS);
+  const earlier = messages.find(
     (stored) =>
       propertyOf(stored.properties, SEND_ID_PROPERTY) === id &&
       destinationOf(stored) === destinationOf(placed) &&
       stored.body.equals(placed.body),
+  );
+  // A system topic has the keys of all users.
+  const isCrowded =
+    messages.length >= MAX_COPIES && messages.some((one) => destinationOf(one) !== destinationOf(placed));
+  if (earlier !== undefined || !(isTruncated || isCrowded)) return earlier;
+  throw new RequestRejected(
+    ResponseCode.SYSTEM_ERROR,
+    'too many keys collide with UNIQ_KEY to tell whether an earlier attempt has stored the message',
   );
 }

@@ -39,6 +39,11 @@ export function routeQueryRequests(
       const { indexLastUpdateTimestamp, indexLastUpdatePhyoffset } = found;
       const response = reply({ indexLastUpdateTimestamp, indexLastUpdatePhyoffset });
       if (found.records.length > 0) return { ...response, body: found.records };
+      if (found.isTruncated)
+        throw new RequestRejected(
+          ResponseCode.SYSTEM_ERROR,
+          'the search is incomplete because too many keys collide with this one; narrow the time range, or query by offset id',
+        );
       return {
         ...response,
         code: ResponseCode.QUERY_NOT_FOUND,

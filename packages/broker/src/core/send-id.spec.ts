@@ -1,0 +1,17 @@
+import { pair } from '@batonmq/message';
+import { ForwardingHeader } from '@batonmq/protocol/internals';
+import { findEarlierAttempt } from './send-id';
+
+it('stores a retried send again only after a complete search', () => {
+  const find = (isTruncated: boolean) =>
+    findEarlierAttempt(
+      {
+        store: { queryByKey: () => ({ records: [], isTruncated }), queryUnindexed: () => [] },
+        host: { clock: { wallMs: () => 0 } },
+      } as never,
+      { extFields: ForwardingHeader.encode({ isResend: true, sendId: 'id' } as never) } as never,
+      { topic: 'T', properties: pair('UNIQ_KEY', 'k') } as never,
+    );
+  expect(find(false)).toBeUndefined();
+  expect(() => find(true)).toThrow('too many keys collide');
+});

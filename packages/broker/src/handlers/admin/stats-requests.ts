@@ -1,7 +1,6 @@
 import { brokerAddresses } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
-import { decodeMessages } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
 
 export type StatsRequestDeps = Pick<
@@ -21,11 +20,10 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
   const { brokerName } = deps.config;
 
   /** Store time of the message before `offset`; 0 if it has expired. */
-  const timeBefore = (topic: string, queueId: number, offset: number): number => {
-    const found = offset > 0 ? store.getMessages(topic, queueId, offset - 1, 1, 1) : undefined;
-    const first = found?.messages[0];
-    return first === undefined ? 0 : (decodeMessages(first)[0]?.storeTimestamp ?? 0);
-  };
+  const timeBefore = (topic: string, queueId: number, offset: number): number =>
+    offset > store.minOffsetInQueue(topic, queueId) && offset <= store.maxOffsetInQueue(topic, queueId)
+      ? Math.max(0, store.timeAt(topic, queueId, offset - 1))
+      : 0;
 
   router.handle(Requests.GetTopicStatsInfo, ({ header: { topic }, reply }) => {
     const config = topics.get(topic);

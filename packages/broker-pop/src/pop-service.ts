@@ -110,7 +110,7 @@ export class PopService {
       this.revival.leader?.future.observe(message.bornTimestamp);
       return deps.put(message);
     };
-    const { clock, timers, random } = host;
+    const { clock, random } = host;
     const { brokerName, brokerClusterName } = settings();
     this.reviveTopic = reviveTopic(brokerClusterName);
     this.inFlightBatches = new InFlightBatches(offsets, () => settings().popCkOffsetMaxQueueSize);
@@ -121,8 +121,8 @@ export class PopService {
     this.retryTopics = new RetryTopics(deps, settings);
     this.recent = new RecentCheckpoints(store, this.reviveTopic, deps);
     this.out = new InheritedInFlight(offsets);
-    this.suspended = new SuspendedPops(timers, settings);
-    this.suspendedNotifications = new SuspendedPops(timers, settings);
+    this.suspended = new SuspendedPops(host, settings);
+    this.suspendedNotifications = new SuspendedPops(host, settings);
     const { inFlightBatches, out, points, ordered, suspended, suspendedNotifications, retryTopics, counts } = this;
     const readers = [queues, new MessageReader(store, host.checksums)];
     const onLoaded = (): void => this.revival.wake();

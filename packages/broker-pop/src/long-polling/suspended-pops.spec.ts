@@ -20,6 +20,8 @@ class ManualTimers {
 describe('suspended pops', () => {
   const limits = { popPollingSize: 2, maxPopPollingSize: 5, popLongPollingForceNotifyInterval: 100 };
   const timers = new ManualTimers();
+  let workMs = 0;
+  const host = { timers, clock: { monotonicMs: () => workMs } };
   let suspended: SuspendedPops;
   let woken: string[];
   const pop = (name: string, queueId = -1, more: Partial<SuspendedPop> = {}): SuspendedPop => ({
@@ -36,7 +38,42 @@ describe('suspended pops', () => {
   beforeEach(() => {
     woken = [];
     timers.tasks.clear();
-    suspended = new SuspendedPops(timers, () => limits);
+    suspended = new SuspendedPops(host, () => limits);
+  });
+
+  describe('of many groups', () => {
+    const flood = (more: (again: () => void) => Partial<SuspendedPop>): void => {
+      suspended = new SuspendedPops(host, () => ({ ...limits, maxPopPollingSize: 1000 }));
+      const reserve = () => ({ user: 'flood', release() {} });
+      const suspend = (group: string): void =>
+        void suspended.suspend(pop(group, -1, { group, reserve, ...more(() => suspend(group)) }), 1000);
+      for (let i = 0; i < 100; i++) suspend(`g${i}`);
+      workMs = 0;
+      for (let offset = 1; offset < 100; offset++) suspended.arrived('t', 0, offset, 7);
+    };
+
+    it('are woken over several ticks, in turns with those of other users', () => {
+      flood((again) => ({
+        wake: () => {
+          workMs += 5;
+          again();
+        },
+      }));
+      expect([workMs, suspended.size]).toEqual([20, 100]);
+      suspended.suspend(pop('other', -1, { topic: 'u' }), 1000);
+      suspended.arrived('u', 0, 1, 7);
+      timers.pass(0);
+      expect([workMs, woken]).toEqual([40, ['other']]);
+      for (let tick = 0; tick < 50; tick++) timers.pass(0);
+      expect(workMs).toBe(20 + 100 * 5);
+    });
+
+    it('are not compared with every message of a batch', () => {
+      flood(() => ({ matchesTags: () => ++workMs < 0 }));
+      expect(workMs).toBe(100);
+      suspended.wakeAll();
+      expect([woken.length, suspended.size]).toEqual([100, 0]);
+    });
   });
 
   it('are woken one at a time, oldest first', () => {

@@ -1,4 +1,5 @@
-import type { Cancel, Timers } from '@batonmq/host';
+import { TimeSlices } from '@batonmq/broker/internals';
+import type { Cancel, Clock, Timers } from '@batonmq/host';
 import { popRetryTopic } from '@batonmq/protocol/internals';
 import { SharedCount, type Reservation } from '@batonmq/remoting/internals';
 
@@ -40,6 +41,8 @@ interface WaitList {
 }
 
 const ANY = -1;
+/** Comparing this many groups with every message of a tick is cheap enough. */
+const FEW_GROUPS = 32;
 
 /**
  * Long polling for pops that found no messages. A new message wakes one request per group, since only one can receive
@@ -51,11 +54,14 @@ export class SuspendedPops {
   /** Wait lists by the topic that wakes them: their own topic and its retry topics. */
   private readonly byArrival = new Map<string, Set<WaitList>>();
   private readonly count = new SharedCount();
+  private readonly slices: TimeSlices;
 
   constructor(
-    private readonly timers: Pick<Timers, 'after'>,
+    private readonly host: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly timers: Pick<Timers, 'after'> },
     private readonly limits: () => LongPollingLimits,
-  ) {}
+  ) {
+    this.slices = new TimeSlices(host);
+  }
 
   get size(): number {
     return this.count.total;
@@ -79,7 +85,7 @@ export class SuspendedPops {
       return false;
     }
     const waitList = this.waitListOf(pop);
-    const cancel = this.timers.after(waitMs, () => this.expire(waitList, queueId, waiter));
+    const cancel = this.host.timers.after(waitMs, () => this.expire(waitList, queueId, waiter));
     const waiter: Waiter = { pop, cancel, reservation };
     const waiters = waitList.queues.get(queueId);
     if (waiters === undefined) waitList.queues.set(queueId, [waiter]);
@@ -95,14 +101,18 @@ export class SuspendedPops {
     if (waitLists === undefined) return;
     const interval = this.limits().popLongPollingForceNotifyInterval;
     const isForced = interval > 0 && offset % interval === 0;
-    for (const waitList of [...waitLists]) {
-      const isRetry = waitList.topic !== topic;
-      const matches = (pop: SuspendedPop): boolean => isForced || isRetry || pop.matchesTags(tagsCode);
-      if (this.wakeFirst(waitList, ANY, matches)) continue;
-      // A retry message can go to a request for any queue.
-      const queues = isRetry ? [...waitList.queues.keys()] : [queueId];
-      queues.some((id) => this.wakeFirst(waitList, id, matches));
-    }
+    // A woken request leaves its list until its turn, so further messages are not compared with it.
+    const isOverloaded = waitLists.size > FEW_GROUPS && this.slices.isSpent;
+    this.slices.charge(() => {
+      for (const waitList of [...waitLists]) {
+        const wakesAny = isOverloaded || waitList.topic !== topic;
+        const matches = (pop: SuspendedPop): boolean => isForced || wakesAny || pop.matchesTags(tagsCode);
+        if (this.wakeFirst(waitList, ANY, matches)) continue;
+        // A retry message can go to a request for any queue.
+        const queues = wakesAny ? [...waitList.queues.keys()] : [queueId];
+        queues.some((id) => this.wakeFirst(waitList, id, matches));
+      }
+    });
   }
 
   /**
@@ -117,7 +127,8 @@ export class SuspendedPops {
   wakeAll(): void {
     for (const waitList of [...this.waitLists.values()])
       for (const [queueId, waiters] of [...waitList.queues])
-        for (const waiter of [...waiters]) if (this.remove(waitList, queueId, waiter)) waiter.pop.wake();
+        for (const waiter of [...waiters]) if (this.remove(waitList, queueId, waiter)) this.release(waiter).wake();
+    this.slices.flush();
   }
 
   private wakeFirst(waitList: WaitList, queueId: number, matches: (pop: SuspendedPop) => boolean): boolean {
@@ -125,15 +136,34 @@ export class SuspendedPops {
     for (let waiter = waiters[0]; waiter !== undefined; waiter = waiters[0]) {
       if (waiter.pop.isOpen() && !matches(waiter.pop)) return false;
       this.remove(waitList, queueId, waiter);
-      if (!waiter.pop.isOpen()) continue;
-      waiter.pop.wake();
-      return true;
+      if (waiter.pop.isOpen()) {
+        this.wake(waiter);
+        return true;
+      }
+      this.release(waiter);
     }
     return false;
   }
 
   private expire(waitList: WaitList, queueId: number, waiter: Waiter): void {
-    if (this.remove(waitList, queueId, waiter) && waiter.pop.isOpen()) waiter.pop.wake();
+    if (!this.remove(waitList, queueId, waiter)) return;
+    if (waiter.pop.isOpen()) this.wake(waiter);
+    else this.release(waiter);
+  }
+
+  /** The request counts against the limits until its turn. */
+  private wake(waiter: Waiter): void {
+    this.slices.run(waiter.reservation.user, () => {
+      const pop = this.release(waiter);
+      if (pop.isOpen()) pop.wake();
+      else this.wakeOne(pop.topic, pop.group, pop.queueId);
+    });
+  }
+
+  private release({ pop, reservation }: Waiter): SuspendedPop {
+    reservation.release();
+    this.count.add(reservation.user, -1);
+    return pop;
   }
 
   private remove(waitList: WaitList, queueId: number, waiter: Waiter): boolean {
@@ -142,8 +172,6 @@ export class SuspendedPops {
     if (at < 0) return false;
     waiters.splice(at, 1);
     waiter.cancel();
-    waiter.reservation.release();
-    this.count.add(waiter.reservation.user, -1);
     if (waiters.length === 0) waitList.queues.delete(queueId);
     if (waitList.queues.size === 0) this.removeWaitList(waitList);
     return true;

@@ -65,6 +65,8 @@ const MAX_FIFO_LOCKS = 500_000;
 const MAX_ATTEMPT_ID = 256;
 /** A request this far past its deadline is rejected, because the client has timed out. */
 const LATE_MS = 500;
+/** A woken pop whose turn comes this long after its deadline gets no messages: it was authorized only on arrival. */
+const MAX_OVERDUE_MS = 5000;
 /** A long poll ends this long before the client's deadline. */
 const EARLY_MS = 50;
 
@@ -169,6 +171,8 @@ export class PopRequests {
     const wake = (): void =>
       resume({ peer, request }, () => {
         this.deps.validator.requireMaster();
+        if (clock.monotonicMs() > deadlineMs + MAX_OVERDUE_MS)
+          throw new RequestRejected(ResponseCode.POLLING_TIMEOUT, 'the request was resumed too late');
         this.deps.validator.validateConsumer(header, this.deps.limits.of(request));
         return this.handle(request, peer, header, filter, deadlineMs);
       });

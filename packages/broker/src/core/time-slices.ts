@@ -1,0 +1,89 @@
+import type { Cancel, Clock, Timers } from '@batonmq/host';
+
+const SLICE_MS = 20;
+/** Work that takes less than a slice in this time is never deferred. */
+const WINDOW_MS = 40;
+
+/**
+ * Limits the time per event loop tick of work that one event can multiply, such as waking every consumer for every message of
+ * a batch. A task runs at once while the slice lasts. The rest wait for later ticks, in which their owners take turns.
+ * Callers bound the number of waiting tasks.
+ */
+export class TimeSlices {
+  /** By owner, then by key. */
+  private readonly waiting = new Map<unknown, Map<unknown, () => void>>();
+  private windowStartMs = -Infinity;
+  private spentMs = 0;
+  private runningSinceMs: number | undefined;
+  private isScheduled = false;
+
+  constructor(
+    private readonly host: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly timers: Pick<Timers, 'after'> },
+  ) {}
+
+  /** Whether a task would have to wait. */
+  get isSpent(): boolean {
+    const runningMs = this.runningSinceMs === undefined ? 0 : this.host.clock.monotonicMs() - this.runningSinceMs;
+    return this.isScheduled || this.spentMs + runningMs >= SLICE_MS;
+  }
+
+  /** @param key a task replaces the owner's waiting one with the same key */
+  run(owner: unknown, task: () => void, key: unknown = task): void {
+    if (!this.isSpent) return this.charge(task);
+    this.waiting.set(owner, (this.waiting.get(owner) ?? new Map<unknown, () => void>()).set(key, task));
+    this.schedule();
+  }
+
+  /** Like `Timers.after`. Node.js runs all due timers in one tick. */
+  after(owner: unknown, delayMs: number, task: () => void): Cancel {
+    const key = {};
+    const cancel = this.host.timers.after(delayMs, () => this.run(owner, task, key));
+    return () => {
+      cancel();
+      const tasks = this.waiting.get(owner);
+      if (tasks?.delete(key) && tasks.size === 0) this.waiting.delete(owner);
+    };
+  }
+
+  /** Runs work that cannot wait, and counts its time. */
+  charge(work: () => void): void {
+    if (this.runningSinceMs !== undefined) return work();
+    const startMs = (this.runningSinceMs = this.host.clock.monotonicMs());
+    if (startMs - this.windowStartMs > WINDOW_MS) [this.windowStartMs, this.spentMs] = [startMs, 0];
+    try {
+      work();
+    } finally {
+      this.runningSinceMs = undefined;
+      this.spentMs += this.host.clock.monotonicMs() - startMs;
+      if (this.spentMs >= SLICE_MS || this.waiting.size > 0) this.schedule();
+    }
+  }
+
+  /** Runs the waiting tasks now. */
+  flush(): void {
+    const tasks = [...this.waiting.values()].flatMap((own) => [...own.values()]);
+    this.waiting.clear();
+    for (const task of tasks) task();
+  }
+
+  private schedule(): void {
+    if (this.isScheduled) return;
+    this.isScheduled = true;
+    this.host.timers.after(0, () => {
+      this.isScheduled = false;
+      this.windowStartMs = -Infinity;
+      this.charge(() => this.takeTurns());
+    });
+  }
+
+  private takeTurns(): void {
+    for (const [owner, tasks] of this.waiting) {
+      const [key, task] = tasks.entries().next().value as [unknown, () => void];
+      tasks.delete(key);
+      this.waiting.delete(owner);
+      if (tasks.size > 0) this.waiting.set(owner, tasks);
+      task();
+      if (this.isSpent) return;
+    }
+  }
+}

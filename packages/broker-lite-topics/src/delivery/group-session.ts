@@ -1,4 +1,4 @@
-import type { Cancel, Host } from '@batonmq/host';
+import type { Cancel, Clock, Timers } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { Peer } from '@batonmq/remoting';
 import type { Payer, Reservation, SharedCount } from '@batonmq/remoting/internals';
@@ -73,7 +73,7 @@ export class GroupSession {
 
   /** @param scan for a wildcard group */
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers'>,
+    private readonly host: { readonly clock: Clock; readonly timers: Pick<Timers, 'after'> },
     private readonly totals: Totals,
     /** Replaced when the attributes change, except for the parent and `isWildcard`. */
     public group: BoundGroup,

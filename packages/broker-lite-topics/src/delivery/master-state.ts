@@ -1,4 +1,4 @@
-import type { BrokerCore } from '@batonmq/broker/internals';
+import { TimeSlices, type BrokerCore } from '@batonmq/broker/internals';
 import { parseLiteQueueName } from '@batonmq/message/internals';
 import { RequestRejected, ResponseCode, type Peer } from '@batonmq/remoting';
 import { SharedCount, type Payer } from '@batonmq/remoting/internals';
@@ -24,6 +24,8 @@ export class MasterState {
   private readonly sessions = new Map<string, GroupSession>();
   private readonly byParent = new Map<string, Set<GroupSession>>();
   private readonly inheritedEnd: number;
+  /** One message can wake any number of groups and clients. Parent topics take turns. */
+  private readonly slices: TimeSlices;
 
   constructor(
     private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'groups' | 'offsets' | 'acks' | 'limits'>,
@@ -31,6 +33,7 @@ export class MasterState {
     readonly catalog: Catalog,
     deletions: DeletionLog,
   ) {
+    this.slices = new TimeSlices(core.host);
     this.records = new GroupRecords(core, deletions);
     this.cursors = new Cursors(core, catalog, this.records);
     this.inheritedEnd = core.store.log.maxOffset();
@@ -66,7 +69,8 @@ export class MasterState {
     if (known !== undefined) this.closeSession(known);
     checkNameLengths(group);
     const scan = group.isWildcard ? new WildcardScan(this.core, this.records, group) : undefined;
-    const session = new GroupSession(this.core.host, this.totals, group, scan);
+    const timers = { after: this.slices.after.bind(this.slices, group.parent) };
+    const session = new GroupSession({ clock: this.core.host.clock, timers }, this.totals, group, scan);
     this.sessions.set(group.name, session);
     this.byParent.set(group.parent, (this.byParent.get(group.parent) ?? new Set<GroupSession>()).add(session));
     return session;
@@ -87,7 +91,11 @@ export class MasterState {
   /** Call when an LMQ has a new message. */
   arrived(queue: string): void {
     const parsed = this.sessions.size === 0 ? undefined : parseLiteQueueName(queue);
-    if (parsed !== undefined) for (const session of this.sessionsOf(parsed.parent)) session.arrived(parsed.liteTopic);
+    if (parsed === undefined) return;
+    const notify = (): void => {
+      for (const session of this.sessionsOf(parsed.parent)) session.arrived(parsed.liteTopic);
+    };
+    this.slices.run(parsed.parent, notify, queue);
   }
 
   /** Call when an LMQ was deleted. Subscriptions stay, but its batches no longer block it. */

@@ -1,0 +1,31 @@
+import { liteQueueName } from '@batonmq/message/internals';
+import { MasterState } from './master-state';
+
+function subscribed(count: number) {
+  const due: (() => void)[] = [];
+  const work = { ms: 0 };
+  const timers = { after: (_: number, task: () => void) => (due.push(task), () => {}) };
+  const core = { host: { clock: { monotonicMs: () => work.ms }, timers }, store: { log: { maxOffset: () => 0 } } };
+  const state = new MasterState(core as never, {} as never, {} as never, {} as never);
+  const session = state.open({ name: 'g', parent: 'P', isWildcard: false } as never);
+  for (let id = 0; id < count; id++) {
+    const client = session.join(`c${id}`, {} as never, { reserve() {} } as never);
+    session.subscribe(client, 'l');
+    client.inbox.waiters.set(id, { retry: () => ++work.ms > 0, end() {} });
+  }
+  const tick = (): number => (due.splice(0).forEach((task) => task()), work.ms);
+  return { session, work, tick, arrive: () => state.arrived(liteQueueName('P', 'l')) };
+}
+
+it('wakes many subscribers over several ticks', () => {
+  const { tick, arrive } = subscribed(50);
+  arrive();
+  expect([tick(), tick(), tick()]).toEqual([20, 40, 50]);
+});
+
+it('merges the arrivals that do not fit in a tick', () => {
+  const { session, work, tick, arrive } = subscribed(0);
+  session.arrived = () => void work.ms++;
+  for (let i = 0; i < 1000; i++) arrive();
+  expect([work.ms, tick(), tick()]).toEqual([20, 21, 21]);
+});

@@ -20,7 +20,7 @@ import { newRequestBudget } from '@batonmq/remoting/internals';
 import { BrokerError } from '../errors';
 import { StateRuntime } from '../state/state-runtime';
 import { ClientRegistry } from './clients/client-registry';
-import { notifyGroup } from './clients/notify-group';
+import { groupNotifier } from './clients/notify-group';
 import { SubscriptionGroups } from './groups/subscription-groups';
 import { QueueLocks } from './locks/queue-locks';
 import { JsonFile } from './metadata/json-file';
@@ -172,7 +172,7 @@ export class BrokerCore implements Lifecycle {
     this.rates = new Rates(host, this.traffic);
     this.queues = new Queues(host.timers, this.store);
     this.tenants = new Tenants(config.maxClientStateBytes, clock);
-    this.clients = new ClientRegistry(clock, (group) => notifyGroup(this, group), this.config);
+    this.clients = new ClientRegistry(clock, groupNotifier(host, this), this.config);
     this.locks = new QueueLocks(clock);
     const fallback = internalAddressFallback(host.timers, (address) => internalAddresses.lookup(address));
     this.remoting = new RemotingClient(host, { fallback, requestBudget: newRequestBudget() });

@@ -1,4 +1,6 @@
+import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
+import { TimeSlices } from '../time-slices';
 import type { ConsumerGroupState } from './client-registry';
 
 /** The settings that enable membership notifications. */
@@ -7,8 +9,19 @@ interface NotifyDeps {
   readonly groups: { get(name: string): { readonly notifyConsumerIdsChangedEnable: boolean } | undefined };
 }
 
+/** When all members leave at once, each is told of every other. Changes that have to wait share one notification. */
+export function groupNotifier(
+  host: Pick<Host, 'clock' | 'timers'>,
+  deps: NotifyDeps,
+): (group: ConsumerGroupState) => void {
+  const slices = new TimeSlices(host);
+  return (group) => {
+    if (group.connections.size > 0) slices.run(undefined, () => notifyGroup(deps, group), group.group);
+  };
+}
+
 /** Tells a group's members to rebalance. Broadcasting groups are skipped, since every member reads all queues. */
-export function notifyGroup({ config, groups }: NotifyDeps, group: ConsumerGroupState): void {
+function notifyGroup({ config, groups }: NotifyDeps, group: ConsumerGroupState): void {
   if (group.messageModel === 'BROADCASTING' || !config.notifyConsumerIdsChangedEnable) return;
   if (groups.get(group.group)?.notifyConsumerIdsChangedEnable === false) return;
   const request = Requests.NotifyConsumerIdsChanged.request({ consumerGroup: group.group });

@@ -72,6 +72,17 @@ describe('SuspendedPulls', () => {
     expect(woken).toHaveLength(100);
   });
 
+  it('counts the comparisons of all queues together, but spares those with few pulls', () => {
+    const pulls = make();
+    const filter = tagFilter('red');
+    for (let id = 0; id < 4000; id++) pulls.suspend('Orders', id % 2, pull(id, { filter }));
+    pulls.suspend('News', 0, pull(-1, { filter }));
+    for (let i = 0; i < 1002; i++) pulls.arrived('Orders', i % 2, 6, 0);
+    pulls.arrived('News', 0, 6, 0);
+    for (let tick = 0; tick < 50; tick++) nextTick();
+    expect([woken.length, pulls.size]).toEqual([4000, 1]);
+  });
+
   it('wakes each once, at its deadline at the latest', () => {
     const pulls = make();
     pulls.suspend('Orders', 0, pull(1));

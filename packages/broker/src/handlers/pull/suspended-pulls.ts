@@ -21,13 +21,15 @@ const WOKEN_PER_TICK = 100;
 
 /** Every message is compared with every pull of its queue. Beyond this many comparisons between sweeps, all are woken. */
 const MAX_COMPARISONS = 2_000_000;
+/** Queues with no more pulls than this are exempt, so that one user does not end the long polls of all others. */
+const FEW_PULLS = 32;
 
 /** Pulls that found nothing and wait for a message (long polling). @source PullRequestHoldService */
 export class SuspendedPulls {
   private readonly queues = new Map<string, SuspendedPull[]>();
   private readonly count = new SharedCount();
-  /** By queue, since the last sweep. */
-  private readonly comparisons = new Map<string, number>();
+  /** Since the last sweep. */
+  private comparisons = 0;
   /** Pulls that are ready but not yet resumed. */
   private woken: SuspendedPull[] = [];
   private isWaking = false;
@@ -74,9 +76,8 @@ export class SuspendedPulls {
     const key = keyOf(topic, queueId);
     const waiting = this.queues.get(key);
     if (waiting === undefined) return;
-    const comparisons = (this.comparisons.get(key) ?? 0) + waiting.length;
-    this.comparisons.set(key, comparisons);
-    if (comparisons > MAX_COMPARISONS) this.release(key, () => true);
+    if (waiting.length > FEW_PULLS && (this.comparisons += waiting.length) > MAX_COMPARISONS)
+      this.release(key, () => true);
     else this.release(key, (pull) => maxOffset > pull.offset && pull.filter?.matchesTags?.(tagsCode) !== false);
   }
 
@@ -85,7 +86,7 @@ export class SuspendedPulls {
   }
 
   private sweep(): void {
-    this.comparisons.clear();
+    this.comparisons = 0;
     const now = this.host.clock.monotonicMs();
     for (const key of [...this.queues.keys()]) this.release(key, (pull) => now >= pull.deadlineMs || pull.peer.closed);
   }
@@ -97,7 +98,7 @@ export class SuspendedPulls {
     const rest = waiting.filter((pull) => !due(pull));
     if (rest.length === 0) this.queues.delete(key);
     else this.queues.set(key, rest);
-    this.woken = this.woken.length === 0 ? ready : this.woken.concat(ready);
+    for (const pull of ready) this.woken.push(pull);
     if (!this.isWaking) this.wakeSome();
   }
 

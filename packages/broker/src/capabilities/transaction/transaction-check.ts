@@ -24,6 +24,9 @@ export interface TransactionCheckOptions {
 
 const SCANNED_PER_TICK = 4096;
 const CHECKS_PER_TICK = 64;
+const BYTES_PER_TICK = 4 << 20;
+/** The cost of checking the permission of one producer, in bytes read. */
+const PRODUCER_COST = 1024;
 /**
  * Checks include the message, so this bounds what is buffered for a user's stalled producers. The rest wait for
  * later rounds.
@@ -39,6 +42,9 @@ const RESEND_MS = 500;
  */
 export class TransactionCheck {
   private cancelTick: Cancel = () => {};
+  private tickBytes = 0;
+  /** Set until the round has examined every open transaction once. */
+  private scanning: TransactionLeader | undefined;
   private nextProducer = 0;
   /** In this round, by `accountOf`. */
   private readonly sentBytes = new Map<string, number>();
@@ -64,18 +70,26 @@ export class TransactionCheck {
   private round(): void {
     const { leader } = this.transactions;
     if (leader === undefined || this.deps.acks.rejection() !== undefined) return;
+    // Starting over would never reach the transactions behind another user's backlog.
+    if (this.scanning === leader) return;
+    this.scanning = leader;
     this.cancelTick();
     this.sentBytes.clear();
     this.unsent = [];
     this.scan(leader, leader.open());
   }
 
-  /** Transactions that start during the round come last and are not yet due. */
-  private scan(leader: TransactionLeader, halves: IterableIterator<Half>): void {
+  /** Transactions that start during the round come last, and wait for the next. */
+  private scan(leader: TransactionLeader, halves: IterableIterator<Half>, logEnd = leader.log.end): void {
     let checked = 0;
-    for (let looked = 0; looked < SCANNED_PER_TICK && checked < CHECKS_PER_TICK; looked++) {
+    this.tickBytes = 0;
+    for (
+      let looked = 0;
+      looked < SCANNED_PER_TICK && checked < CHECKS_PER_TICK && this.tickBytes < BYTES_PER_TICK;
+      looked++
+    ) {
       const next = halves.next();
-      if (next.done === true) return this.resendLater(leader);
+      if (next.done === true || next.value.physicalOffset >= logEnd) return this.resendLater(leader);
       if (leader.hasEnded(next.value)) continue;
       try {
         checked += this.examine(next.value, leader.checksOf(next.value), leader.log.now());
@@ -83,10 +97,11 @@ export class TransactionCheck {
         this.deps.host.log.error({ error: textOf(error) }, 'transaction check failed; retrying next round');
       }
     }
-    this.cancelTick = leader.log.scope.timers.after(1, () => this.scan(leader, halves));
+    this.cancelTick = leader.log.scope.timers.after(1, () => this.scan(leader, halves, logEnd));
   }
 
   private resendLater(leader: TransactionLeader): void {
+    this.scanning = undefined;
     if (this.unsent.length === 0) return;
     this.cancelTick = leader.log.scope.timers.after(RESEND_MS, () => this.scan(leader, this.unsent.splice(0).values()));
   }
@@ -129,6 +144,7 @@ export class TransactionCheck {
       this.transactions.ended(half.offset);
       return 1;
     }
+    this.tickBytes += record.length;
     const message = decodeMessage(record);
     if (producer === undefined) {
       this.discard(half, message);
@@ -157,7 +173,9 @@ export class TransactionCheck {
    * joins under the name of a topic, and has no producers for other topics.
    */
   private producerOf({ producerGroup, realTopic }: Half): ClientConnection | undefined {
-    const fit = [...(this.deps.clients.producerGroup(producerGroup)?.values() ?? [])].filter(
+    const members = [...(this.deps.clients.producerGroup(producerGroup)?.values() ?? [])];
+    this.tickBytes += members.length * PRODUCER_COST;
+    const fit = members.filter(
       (one) => !one.peer.closed && (!one.isProxy || producerGroup === realTopic) && this.mayPublish(one, realTopic),
     );
     return fit[this.nextProducer++ % Math.max(1, fit.length)];

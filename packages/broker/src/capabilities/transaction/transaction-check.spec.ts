@@ -1,0 +1,24 @@
+import { TransactionCheck } from './transaction-check';
+
+it('checks few transactions of a large producer group per tick, and reaches the last although rounds overlap', () => {
+  const due: (() => void)[] = [];
+  const scope = { timers: { after: (_: number, task: () => void) => (due.push(task), () => {}) } };
+  const halves = [0, 1, 2].map((physicalOffset) => ({ physicalOffset, realTopic: 'T', producerGroup: 'g' }));
+  const examined: number[] = [];
+  const leader = {
+    log: { scope, end: 3, now: () => ({ monotonicMs: 0 }) },
+    open: () => halves.values(),
+    hasEnded: ({ physicalOffset }: { physicalOffset: number }) => examined.push(physicalOffset) < 0,
+    checksOf: () => ({ count: 0, seenMs: 0, countdown: { remainingMs: () => 0 } }),
+  };
+  const deps = {
+    topics: { get: () => ({}), deletedAt() {} },
+    acks: { rejection() {} },
+    clients: { producerGroup: () => Array(5000).fill({ peer: {}, principal: {} }) },
+    publishers: { mayPublish: () => false },
+  };
+  const options = { transactionCheckMax: 15, transactionCheckInterval: 1 };
+  new TransactionCheck(deps as never, { leader } as never, options as never).lead(scope as never);
+  const tick = (): number[] => (due.splice(0).forEach((task) => task()), examined.splice(0));
+  expect(Array.from({ length: 5 }, tick)).toEqual([[0], [1], [2], [], [0]]);
+});

@@ -12,6 +12,8 @@ export interface Call extends CallContext {
   readonly deadlineMs: number;
   /** The client cancelled the call or disconnected. */
   readonly cancelled: boolean;
+  /** Resolves when its user has time on the event loop. Undefined if that is not shared. */
+  readonly nextTurn?: (() => Promise<void>) | undefined;
 }
 
 /** Undefined without access control. */

@@ -29,7 +29,7 @@ function clusterOf(brokers: Record<string, RequestHandler>) {
     await cluster.world.run(limitMs, () => outcome !== '');
     return outcome;
   };
-  return { ...cluster, cluster, world: cluster.world, invoke, end };
+  return { ...cluster, cluster, world: cluster.world, all, invoke, end };
 }
 
 describe('a call to a group of brokers', () => {
@@ -41,6 +41,16 @@ describe('a call to a group of brokers', () => {
     world.after(1300, () => (cluster.master = 'two'));
     expect(await end()).toBe('from two');
     expect(world.now()).toBeLessThan(2000);
+  });
+
+  it('fails at once if its user has too many waiting for groups that do not exist', async () => {
+    const { cluster, world, all } = clusterOf({ one: silent });
+    const failed: string[] = [];
+    const deadlineMs = cluster.proxyHost.clock.monotonicMs() + TIMEOUT_MS;
+    for (const user of [...Array<string>(2001).fill('hostile'), 'honest'])
+      all.invoke('invented', SOME_REQUEST, { deadlineMs, user }).catch(() => failed.push(user));
+    await world.run(100, () => false);
+    expect(failed).toEqual(['hostile']);
   });
 
   it('abandons a hung master as soon as a new one is routed', async () => {

@@ -37,7 +37,7 @@ function setUp(language = 'JAVA', group: GroupSettings = DEFAULT_GROUP) {
   };
   const take = (command: object): Promise<void> =>
     telemetry.take(decode(encode(command)) as TelemetryCommand, call, line);
-  return { world, sessions, transactions, told, take };
+  return { world, metadataCache, sessions, transactions, told, take };
 }
 
 const subscriber = { settings: { subscription: { group: { name: 'g' }, subscriptions: [{ topic: { name: 't' } }] } } };
@@ -59,6 +59,20 @@ describe('telemetry', () => {
     expect(told[0]?.backoffPolicy?.exponentialBackoff?.multiplier).toBe(2);
     await world.run(MINUTE, () => false);
     expect(told).toHaveLength(5);
+  });
+
+  it('resends only the latest settings', async () => {
+    const { world, told, take } = setUp('HTTP');
+    for (let count = 0; count < 10; count++) await take(subscriber);
+    await world.run(MINUTE, () => false);
+    expect(told).toHaveLength(10 + 4);
+  });
+
+  it("looks up a producer's topics one at a time", async () => {
+    const { metadataCache, take } = setUp();
+    const typesOf = jest.spyOn(metadataCache, 'typesOf').mockReturnValue(new Promise(() => {}));
+    await take({ settings: { publishing: { topics: [{ name: 'a' }, { name: 'b' }] } } });
+    expect(typesOf).toHaveBeenCalledTimes(1);
   });
 
   it.each([

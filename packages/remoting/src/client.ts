@@ -122,7 +122,11 @@ export class RemotingClient {
       response.catch((error: unknown) => {
         if (codeOf(error) === 'REQUEST_TIMEOUT') void this.closeIfMoved(peer);
       });
-    return response;
+    const { user } = this.options;
+    const shares = this.host.network.timeShares;
+    if (user === undefined || shares === undefined) return response;
+    // Responses arrive in the user's turns, but any number of requests can fail at once.
+    return response.catch((error: Error) => shares.turn(user).then(() => Promise.reject(error)));
   }
 
   /** A replaced machine does not reset its connections, and TCP takes minutes to give up on them. */

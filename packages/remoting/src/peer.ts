@@ -86,10 +86,11 @@ const MAX_UNREAD_BYTES = 2 * MAX_FRAME_BYTES;
 /** Less output is not charged to `outputBudget`. It is also the high-water mark of a user who has much unread output. */
 const SMALL_OUTPUT_BYTES = 32 * 1024;
 
-/** Large headers take long to authenticate. They queue separately, so that they cannot keep new clients waiting. */
+/** Larger headers take long to authenticate. */
 const SMALL_HEADER_BYTES = 2048;
+/** A first frame with a small header has a queue of its own, so that anonymous traffic cannot keep new clients waiting. */
+const NEW_CONNECTION = Symbol('new connection');
 const ANONYMOUS = Symbol('anonymous');
-const ANONYMOUS_LARGE = Symbol('anonymous, large header');
 
 let lastPeerId = 0;
 export const nextPeerId = (): number => (lastPeerId += 1);
@@ -121,6 +122,7 @@ export class RemotingPeer implements Peer, FrameHolder {
   private readonly maxPending: number;
   private readonly highWaterBytes: number;
   private paused = false;
+  private isNew = true;
   private awaitsFirstTurn = false;
   /** Requests decoded after reading was paused; dispatched when it resumes. */
   private deferredRequests: RemotingCommand[] = [];
@@ -306,6 +308,7 @@ export class RemotingPeer implements Peer, FrameHolder {
   };
 
   private readonly onCommand = (command: RemotingCommand): void => {
+    this.isNew = false;
     if (isResponse(command)) {
       // An unmatched response is not an error: the request may have timed out.
       this.settle(command.opaque)?.resolve(command);
@@ -335,7 +338,9 @@ export class RemotingPeer implements Peer, FrameHolder {
   };
 
   private ownerOf(next: Buffer): TimeOwner {
-    return this.user ?? (this.reader.headerBytes(next) > SMALL_HEADER_BYTES ? ANONYMOUS_LARGE : ANONYMOUS);
+    return (
+      this.user ?? (this.isNew && this.reader.headerBytes(next) <= SMALL_HEADER_BYTES ? NEW_CONNECTION : ANONYMOUS)
+    );
   }
 
   private handle(command: RemotingCommand): void {

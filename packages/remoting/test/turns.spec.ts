@@ -33,6 +33,7 @@ async function setUp() {
     handled.push({ ...now, opaque, peer: peer.id });
     return { code: 0 };
   });
+  server.handle(2, () => undefined);
   await server.start();
   const local = { address: 'local:1', router: server.router, peerClosed: () => {} };
   const client = new RemotingClient(host, { local });
@@ -48,13 +49,14 @@ async function setUp() {
 }
 
 it.each([
-  ['a user', { user: 'tenant' }],
-  ['an anonymous client', {}],
-])('spreads the requests of %s over ticks, in order, and loses none when it closes', async (_who, header) => {
+  ['a user', { user: 'tenant' }, 10],
+  // Its first request has the share of new connections.
+  ['an anonymous client', {}, 9],
+])('spreads the requests of %s over ticks, in order, and loses none when it closes', async (_who, header, ticks) => {
   const { pipeline, distinct } = await setUp();
   await pipeline(header, TEN);
   expect(distinct('opaque')).toEqual(TEN);
-  expect(distinct('tick')).toHaveLength(10);
+  expect(distinct('tick')).toHaveLength(ticks);
 });
 
 it('charges the first request of each connection to its user', async () => {
@@ -69,6 +71,19 @@ it('does not queue new clients behind large anonymous headers', async () => {
   await pipeline({ padding: 'x'.repeat(200_000) }, [1]);
   await pipeline({}, [2]);
   expect(distinct('owner')).toHaveLength(2);
+});
+
+it('does not queue new clients behind those that have failed to authenticate', async () => {
+  const { pipeline, distinct } = await setUp();
+  await pipeline({}, [1, 2]);
+  expect(distinct('owner')).toHaveLength(2);
+});
+
+it("reports failures in their user's turns", async () => {
+  const { client, now } = await setUp();
+  const unanswered = () => client.forUser('tenant').invoke('local:1', { code: 2 }, 1);
+  const ticks = await Promise.all(TEN.map(() => unanswered().catch(() => ((now.ms += 10), now.tick))));
+  expect(new Set(ticks).size).toBe(10);
 });
 
 it('spreads the requests of a user in the same process', async () => {

@@ -10,6 +10,10 @@ import { ServerConnection, type ConnectionDeps } from './server-connection';
 /** Memory budget of all calls, in addition to one request of the maximum size. */
 const MAX_HELD_BYTES = 256 * 1024 * 1024;
 
+/** Enough for the preface, the settings and a first call. */
+const FIRST_TURNS = 12;
+/** They have a queue of their own, so that anonymous traffic cannot keep new clients waiting. */
+const NEW_CONNECTION = Symbol('new connection');
 const ANONYMOUS = Symbol('anonymous');
 
 export type GrpcServerSettings = Pick<
@@ -53,9 +57,10 @@ export class GrpcServer implements GrpcTransport {
   take(connection: Connection): void {
     const shares = this.host.network.timeShares;
     const frames = new FrameBoundaries();
+    let anonymousTurns = 0;
     const turns = shares && {
       shares,
-      ownerOf: () => served?.user ?? ANONYMOUS,
+      ownerOf: () => served?.user ?? (++anonymousTurns <= FIRST_TURNS ? NEW_CONNECTION : ANONYMOUS),
       lengthOf: (next: Buffer) => frames.advance(next),
     };
     let served: ServerConnection | undefined = undefined;

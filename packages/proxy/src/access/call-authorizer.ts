@@ -55,6 +55,7 @@ class CallWithCredentials implements Call {
   readonly version: string;
   readonly remote: string;
   readonly deadlineMs: number;
+  readonly nextTurn: Call['nextTurn'];
 
   constructor(
     private readonly call: Call,
@@ -66,6 +67,7 @@ class CallWithCredentials implements Call {
     this.version = call.version;
     this.remote = call.remote;
     this.deadlineMs = call.deadlineMs;
+    this.nextTurn = call.nextTurn;
   }
 
   get cancelled(): boolean {

@@ -3,6 +3,7 @@ import { LMQ_PREFIX } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import type { RemotingCommand, RequestType } from '@batonmq/remoting';
 import { commandOf, type RequestBody, type RequestHeader } from '@batonmq/remoting/internals';
+import { StatusError } from '../errors';
 import { groupName, topicName } from '../names';
 import type { MessageQueue, Resource, SendMessageRequest, TelemetryCommand } from '../proto/messaging.gen';
 
@@ -21,8 +22,23 @@ const command = <T extends RequestType>(
 
 export const sendTo = (topic: string): RemotingCommand => command(Requests.SendMessageV2, { topic });
 
-/** The LMQs that a message is dispatched to besides its topic. */
-const lmqNamesIn = (names = ''): string[] => names.split(',').filter((name) => name.startsWith(LMQ_PREFIX));
+/** Each costs a permission check. */
+const MAX_DESTINATIONS = 10_000;
+
+/** The topics of a send, and the LMQs that its messages are dispatched to besides. */
+function destinationsOf({ messages }: SendMessageRequest): string[] {
+  const names = new Set<string>();
+  for (const { topic, userProperties } of messages) {
+    names.add(topicName(topic));
+    for (const name of userProperties[PROPERTY.lmqNames]?.split(',') ?? [])
+      if (name.startsWith(LMQ_PREFIX)) names.add(name);
+    if (names.size > MAX_DESTINATIONS)
+      throw new StatusError('BAD_REQUEST', `the request names more than ${MAX_DESTINATIONS} topics and LMQs`, {
+        hint: 'split it',
+      });
+  }
+  return [...names];
+}
 
 const topicOf = ({ topic, messageQueue }: ResourceNames): string => topicName(messageQueue?.topic ?? topic);
 const both = (request: ResourceNames) => ({ topic: topicOf(request), consumerGroup: groupName(request.group) });
@@ -53,10 +69,7 @@ export const requestsByCall: Readonly<Record<string, (request: never) => readonl
   Heartbeat: () => [],
   NotifyClientTermination: () => [],
   QueryRoute: onTopic(Requests.GetRouteInfoByTopic),
-  SendMessage: ({ messages }: SendMessageRequest) =>
-    messages.flatMap(({ topic, userProperties }) =>
-      [topicName(topic), ...lmqNamesIn(userProperties[PROPERTY.lmqNames])].map(sendTo),
-    ),
+  SendMessage: (request: SendMessageRequest) => destinationsOf(request).map(sendTo),
   EndTransaction: onTopic(Requests.EndTransaction),
   RecallMessage: onTopic(Requests.RecallMessage),
   QueryAssignment: (request: ResourceNames) => [command(Requests.QueryAssignment, {}, both(request))],

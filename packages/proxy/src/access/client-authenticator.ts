@@ -11,6 +11,9 @@ import { StatusError } from '../errors';
  */
 const DATE_TIME = /^(\d{5,8}T\d{6}Z|\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d))$/;
 
+/** Clients send three. */
+const MAX_FIELDS = 8;
+
 /** Further calls with an unknown signature are rejected without waiting for the users to be fetched. */
 const MAX_WAITING = 10_000;
 
@@ -30,7 +33,7 @@ export class ClientAuthenticator {
   /** @throws StatusError UNAUTHORIZED */
   async check(authorization: string, dateTime: string): Promise<Credentials> {
     const { Credential = '', Signature = '' } = fieldsOf(authorization);
-    const accessKey = Credential.split('/')[0] ?? '';
+    const accessKey = Credential.split('/', 1)[0] ?? '';
     if (accessKey === '' || Signature === '') {
       throw new StatusError('UNAUTHORIZED', 'the request is not signed', {
         hint: 'give the client an access key and its secret',
@@ -68,7 +71,7 @@ export class ClientAuthenticator {
 }
 
 function fieldsOf(authorization: string): Partial<Record<string, string>> {
-  const list = authorization.slice(authorization.indexOf(' ') + 1).split(',');
+  const list = authorization.slice(authorization.indexOf(' ') + 1).split(',', MAX_FIELDS);
   const pairs = list.map((part) => {
     const split = part.indexOf('=');
     return [part.slice(0, split).trim(), part.slice(split + 1).trim()] as const;

@@ -72,6 +72,7 @@ export class ProxyAccess implements Lifecycle {
     let account = this.callerOf(call);
     if (!requests.every((request) => authorizer.allows(account, request, call))) {
       await this.users.refresh();
+      await call.nextTurn?.();
       account = this.callerOf(call);
     }
     for (const request of requests) {

@@ -31,7 +31,7 @@ export interface Session {
   seenMs: number;
   reservation: Reservation;
   /** The proxy's response to the settings, for a client that needs it again. */
-  response?: object;
+  response?: { readonly id: number; readonly command: object };
 }
 
 /** @param isSilent the client has timed out here, and may be connected to another proxy */

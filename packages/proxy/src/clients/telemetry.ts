@@ -14,6 +14,8 @@ import type { TelemetryChannel, Sessions } from './sessions';
 
 /** Handles the long-lived telemetry stream, which carries client settings and server commands. */
 export class Telemetry {
+  private responses = 0;
+
   constructor(
     private readonly host: Pick<Host, 'timers'>,
     private readonly sessions: Sessions,
@@ -30,17 +32,18 @@ export class Telemetry {
     channel.send(response);
     const session = this.sessions.of(clientKeyOf(call));
     if (session === undefined || !isNodeClient(call)) return;
-    session.response = response;
-    this.resendLater(clientKeyOf(call));
+    session.response = { id: (this.responses += 1), command: response };
+    this.resendLater(clientKeyOf(call), this.responses, call.nextTurn);
   }
 
   /** The timers retain only the key: replaced settings are no longer charged to the memory budget. */
-  private resendLater(clientKey: string): void {
-    const resend = (): void => {
+  private resendLater(clientKey: string, id: number, nextTurn: Call['nextTurn']): void {
+    const resend = async (): Promise<void> => {
+      if (nextTurn !== undefined) await nextTurn();
       const { channel, response } = this.sessions.of(clientKey) ?? {};
-      if (response !== undefined) channel?.send(response);
+      if (response?.id === id) channel?.send(response.command);
     };
-    for (const laterMs of RESEND_SETTINGS_MS) this.host.timers.after(laterMs, resend);
+    for (const laterMs of RESEND_SETTINGS_MS) this.host.timers.after(laterMs, () => void resend());
   }
 
   private async register(settings: Settings, call: Call, channel: TelemetryChannel): Promise<object> {
@@ -49,7 +52,7 @@ export class Telemetry {
     if (publishing) {
       const topics = publishing.topics.map(topicName);
       this.sessions.register(call, { settings, group: undefined, topics, channel });
-      for (const topic of topics) void this.lookForTransactions(topic);
+      void this.lookForTransactions(call, topics);
       return producerSettings(settings, this.config);
     }
     if (subscription) {
@@ -68,9 +71,16 @@ export class Telemetry {
     throw new StatusError('BAD_REQUEST', 'the settings have neither publishing nor subscription');
   }
 
-  /** A restarted producer must receive checks for transactions that it began earlier. */
-  private async lookForTransactions(topic: string): Promise<void> {
-    const types = await this.metadataCache.typesOf(topic);
-    if (types.includes(MessageType.TRANSACTION)) this.transactions.add(topic);
+  /**
+   * A restarted producer must receive checks for transactions that it began earlier. Looks up one topic at a time, because all
+   * users share the connections for that, and stops when the settings are replaced.
+   */
+  private async lookForTransactions(call: Call, topics: readonly string[]): Promise<void> {
+    for (const topic of topics) {
+      const types = await this.metadataCache.typesOf(topic);
+      await call.nextTurn?.();
+      if (this.sessions.of(clientKeyOf(call))?.topics !== topics) return;
+      if (types.includes(MessageType.TRANSACTION)) this.transactions.add(topic);
+    }
   }
 }

@@ -3,17 +3,23 @@ import { codeOf, type Host } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
 import { releasePopped } from '@batonmq/protocol/internals';
 import type { Credentials, OutgoingRequest, RemotingClient, RemotingCommand } from '@batonmq/remoting';
-import { RequestSigner } from '@batonmq/remoting/internals';
+import { RequestSigner, SharedCount } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
 import { userOf } from '../call';
 import { StatusError } from '../errors';
 
 const RELEASE_MS = 3000;
+/** Requests that wait for a group that the name servers do not list. A client can invent such names, and they all retry together. */
+const MAX_UNLISTED = 4000;
+
+const noMaster = (brokerName: string): StatusError =>
+  new StatusError('HA_NOT_AVAILABLE', `no broker is master of ${brokerName}`);
 
 /** Sends requests to the current master of a replica group, with the credentials and deadline of a client's call. */
 export class Brokers extends MasterTable {
   private readonly caller: MasterCaller;
   private readonly signer: RequestSigner;
+  private readonly unlisted = new SharedCount();
   private readonly masterlessSinceMs = new Map<string, number>();
 
   constructor(
@@ -51,6 +57,11 @@ export class Brokers extends MasterTable {
    */
   async invoke(brokerName: string, request: OutgoingRequest, context: CallContext): Promise<RemotingCommand> {
     const targetAt = (address: string | undefined) => (address === undefined ? undefined : { brokerName, address });
+    const waiter = this.cachedReplicas.has(brokerName) ? undefined : userOf(context);
+    if (waiter !== undefined) {
+      if (!this.unlisted.allows(waiter, MAX_UNLISTED)) throw noMaster(brokerName);
+      this.unlisted.add(waiter, 1);
+    }
     try {
       const { response } = await this.caller.invoke({
         client: this.clientFor(context),
@@ -64,15 +75,17 @@ export class Brokers extends MasterTable {
       });
       return response;
     } catch (error) {
-      throw codeOf(error) === 'NO_ROUTE'
-        ? new StatusError('HA_NOT_AVAILABLE', `no broker is master of ${brokerName}`)
-        : error;
+      throw codeOf(error) === 'NO_ROUTE' ? noMaster(brokerName) : error;
+    } finally {
+      if (waiter !== undefined) this.unlisted.add(waiter, -1);
     }
   }
 
   private clientFor(context: CallContext): Pick<RemotingClient, 'invoke'> {
     const { via, credentials = via ? undefined : this.own } = context;
-    const client = via ?? this.client.forUser(userOf(context));
+    const user = userOf(context);
+    // A broker charges a connection to its first signer, so what the proxy signs for a user needs another one.
+    const client = via ?? this.client.forUser(user && context.credentials === undefined ? `proxy for ${user}` : user);
     if (credentials === undefined) return client;
     return {
       invoke: (address, request, ms) => client.invoke(address, this.signer.signFor(address, credentials, request), ms),

@@ -1,3 +1,4 @@
+import { checkBatchSize, mapInTurns } from '../batches';
 import { clientKeyOf, type Call } from '../call';
 import { OK, commonStatus, statusOf, type WrittenStatus } from '../errors';
 import { groupName, topicName } from '../names';
@@ -5,9 +6,6 @@ import type { AckMessageRequest } from '../proto/messaging.gen';
 import type { AckBatcher } from './ack-batcher';
 import type { Deliveries } from './deliveries';
 import { mayBeRenewed, resolveDelivery, type ReceiptDeps } from './resolve-delivery';
-
-/** As many as one receive returns. Each can be a request on a broker connection that all calls of the user share. */
-const ACKS_AT_ONCE = 32;
 
 /** Handles AckMessage, with one status per receipt handle. */
 export class AckMessage {
@@ -22,9 +20,8 @@ export class AckMessage {
       const status = await this.ack(receiptHandle, group, topic, call).catch(statusOf);
       return { messageId, receiptHandle, status };
     };
-    const entries = [];
-    for (let at = 0; at < request.entries.length; at += ACKS_AT_ONCE)
-      entries.push(...(await Promise.all(request.entries.slice(at, at + ACKS_AT_ONCE).map(resultOf))));
+    checkBatchSize(request.entries, 'entries');
+    const entries = await mapInTurns(call, request.entries, resultOf);
     return { status: commonStatus(entries.map(({ status }) => status)), entries };
   };
 

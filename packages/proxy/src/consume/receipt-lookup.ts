@@ -4,6 +4,7 @@ import { Requests } from '@batonmq/protocol';
 import { ackKey, renewalKey } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import type { CallContext } from '../access/call-context';
+import { userOf } from '../call';
 import type { Brokers } from '../cluster/brokers';
 import type { Delivery } from './deliveries';
 import { readHandle, storedTopic, type ReceiptHandle } from './receipt-handle';
@@ -53,7 +54,10 @@ export class ReceiptLookup {
       beginTimestamp: handle.popTime - SKEW_MS,
       endTimestamp: Number.MAX_SAFE_INTEGER,
     });
-    const response = await this.brokers.invoke(handle.brokerName, request, { deadlineMs: context.deadlineMs });
+    const response = await this.brokers.invoke(handle.brokerName, request, {
+      deadlineMs: context.deadlineMs,
+      user: userOf(context),
+    });
     if (response.code !== ResponseCode.SUCCESS || response.body === undefined) return undefined;
     // A Java broker lets any producer schedule a message with this key, but not for the revive topic.
     return decodeMessages(response.body).findLast(({ properties }) =>

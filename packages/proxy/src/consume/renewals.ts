@@ -165,12 +165,12 @@ export class Renewals {
         if (held.renewing !== undefined) continue;
         if (nowMs > held.lastMs) this.drop(held, 'renewMaxTimeMillis is exceeded');
         else if (nowMs > held.expiresMs) this.drop(held, 'the invisible time ended before a renewal');
-        else if (held.expiresMs - nowMs <= aheadMs) this.backlogOf(held.delivery.handle.brokerName).due.push(held);
+        else if (held.expiresMs - nowMs <= aheadMs) this.backlogOf(held).due.push(held);
       }
-    for (const [brokerName, backlog] of backlogs) {
+    for (const [key, backlog] of backlogs) {
       backlog.due.sort((a, b) => b.expiresMs - a.expiresMs);
       while (backlog.due.length > 0 && backlog.workers < MAX_CONCURRENT) void this.drain(backlog);
-      if (backlog.workers === 0) backlogs.delete(brokerName);
+      if (backlog.workers === 0) backlogs.delete(key);
     }
     if (this.dropped === 0) return;
     this.host.log.warn(
@@ -180,9 +180,10 @@ export class Renewals {
     this.dropped = 0;
   }
 
-  private backlogOf(brokerName: string): Backlog {
-    let backlog = this.backlogs.get(brokerName);
-    if (backlog === undefined) this.backlogs.set(brokerName, (backlog = { due: [], workers: 0 }));
+  private backlogOf({ delivery, user = '' }: Renewal): Backlog {
+    const key = `${delivery.handle.brokerName} ${user}`;
+    let backlog = this.backlogs.get(key);
+    if (backlog === undefined) this.backlogs.set(key, (backlog = { due: [], workers: 0 }));
     return backlog;
   }
 
@@ -216,14 +217,14 @@ export class Renewals {
 
   /** @returns undefined if another proxy has handled the message */
   private async changeInvisibleTime(
-    { delivery, wasRenewed }: Renewal,
+    { delivery, wasRenewed, user }: Renewal,
     invisibleMs: number,
     deadlineMs: number,
   ): Promise<ReceiptHandle | undefined> {
     const hasReceipts = delivery.handle.reviveQueueId !== ORDERED;
-    if (hasReceipts && (await this.receiptLookup.isHandledElsewhere(delivery, { deadlineMs }, wasRenewed)))
+    if (hasReceipts && (await this.receiptLookup.isHandledElsewhere(delivery, { deadlineMs, user }, wasRenewed)))
       return undefined;
-    return this.deliveries.changeInvisibleTime(delivery, invisibleMs, { deadlineMs });
+    return this.deliveries.changeInvisibleTime(delivery, invisibleMs, { deadlineMs, user });
   }
 
   private drop({ clientKey, given }: Pick<Renewal, 'clientKey' | 'given'>, reason: string): void {

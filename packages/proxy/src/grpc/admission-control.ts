@@ -33,7 +33,7 @@ export class AdmissionControl {
     }
     this.running.add(user, 1);
     try {
-      if (user !== undefined) await this.turnOf(caller);
+      if (caller.nextTurn !== undefined) await caller.nextTurn();
       return await serve(caller);
     } finally {
       this.running.add(user, -1);
@@ -45,17 +45,15 @@ export class AdmissionControl {
     if (this.identity !== undefined) this.authenticate(call).catch(() => {});
   };
 
-  /** Resolves when the caller has time on the event loop; undefined if that is not shared. */
-  turnOf({ credentials }: Call): Promise<void> | undefined {
-    return credentials && this.host.network.timeShares?.turn(credentials.accessKey);
-  }
-
   /** Authenticates without counting towards the limit, as long-lived streams need. */
   async authenticate(call: GrpcCall): Promise<Call> {
     const caller = new Caller(call, this.host.clock);
     if (this.identity !== undefined) {
       caller.credentials = await this.identity.check(caller.header('authorization'), caller.header('x-mq-date-time'));
-      call.authenticated?.(caller.credentials.accessKey);
+      const { accessKey } = caller.credentials;
+      const shares = this.host.network.timeShares;
+      caller.nextTurn = shares?.turn.bind(shares, accessKey);
+      call.authenticated?.(accessKey);
     }
     return caller;
   }

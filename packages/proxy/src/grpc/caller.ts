@@ -18,6 +18,7 @@ export class Caller implements Call {
   readonly deadlineMs: number;
   readonly remote: string;
   credentials: Credentials | undefined = undefined;
+  nextTurn: Call['nextTurn'] = undefined;
 
   /** @throws StatusError CLIENT_ID_REQUIRED, BAD_REQUEST */
   constructor(

@@ -79,7 +79,7 @@ export function telemetry(admission: AdmissionControl, handler: TelemetryHandler
       return async (command) => {
         if (!caller) return;
         try {
-          await admission.turnOf(caller);
+          await caller.nextTurn?.();
           await handler.take(read(command), caller, channel);
         } catch (error) {
           fail(stream, admission, error);

@@ -15,3 +15,13 @@ it.each([
   const rejection = { code: 'BAD_REQUEST', message: expect.stringMatching(text) };
   expect(() => readerOf('QueryRoute')(bytes)).toThrow(expect.objectContaining(rejection));
 });
+
+it.each([
+  ['ReceiveMessage', { messageQueue: { acceptMessageTypes: Array(3000).fill(1) } }, 'more than 2000 fields'],
+  ['AckMessage', { entries: Array(6000).fill({}) }, 'more than 5000 fields'],
+  ['Telemetry', { settings: { publishing: { topics: Array(11_000).fill({ name: 't' }) } } }, 'more than 20000 fields'],
+  ['SendMessage', { messages: Array(5).fill({ userProperties: { a: 'x'.repeat(1 << 20) } }) }, 'characters of text'],
+])('limits what a request of %s decodes to', (method, request, text) => {
+  const { requestSerialize } = messagingService[method] as (typeof messagingService)[string];
+  expect(() => readerOf(method)(requestSerialize(request))).toThrow(text);
+});

@@ -8,6 +8,14 @@ const PACKAGE = 'apache.rocketmq.v2';
 const SERVICE = 'MessagingService';
 /** Size limit for requests other than SendMessage. The largest are thread dumps. */
 const MAX_WITHOUT_BODIES = 4 * 1024 * 1024;
+/** Fields per request, for those with lists. A send may have 1,000 messages with 50 properties each. */
+const MAX_FIELDS: Readonly<Record<string, number>> = {
+  SendMessage: 200_000,
+  SyncLiteSubscription: 200_000,
+  Telemetry: 20_000,
+  AckMessage: 5000,
+};
+const MAX_FIELDS_WITHOUT_LISTS = 2000;
 
 const root = protobuf.Root.fromJSON(messagingDescriptor as unknown as protobuf.INamespace);
 
@@ -49,7 +57,7 @@ export function readerOf<Q>(method: string): (bytes: Buffer) => Q {
   return (bytes) => {
     try {
       if (bytes.length > maxBytes) throw new RangeError(`it has ${bytes.length} B, at most ${maxBytes}`);
-      return type.decode(new CountingReader(bytes)) as Q;
+      return type.decode(new CountingReader(bytes, MAX_FIELDS[method] ?? MAX_FIELDS_WITHOUT_LISTS)) as Q;
     } catch (cause) {
       const hint = 'use a RocketMQ 5.x client, and batches of at most a thousand';
       throw new StatusError('BAD_REQUEST', `the ${type.name} cannot be read: ${textOf(cause)}`, { hint, cause });

@@ -174,7 +174,7 @@ export class Relay {
     const credentials = changesOnRetry ? access?.verifiedSignerOf(request) : undefined;
     const outgoing = relayedRequest(request, credentials && { [SIGNATURE]: undefined });
     const mayRetry = (): boolean => !isAbandoned() && groups.failed(name, type.code, this.peer.user);
-    const context = { deadlineMs, via: this.via(call), credentials, isAbandoned, mayRetry };
+    const context = { deadlineMs, via: this.via(call), credentials, user: this.peer.user, isAbandoned, mayRetry };
     const response = await brokers.invoke(name, outgoing, context);
     if (!isNotMaster(type, response.code)) groups.served(name, type.code, this.peer.user);
     return response;

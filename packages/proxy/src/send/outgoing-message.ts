@@ -22,6 +22,8 @@ export interface OutgoingMessage {
   readonly properties: ReadonlyMap<string, string>;
 }
 
+/** Characters of an invalid text that an error repeats. */
+const QUOTED = 200;
 const GZIPPED = 1;
 const PREPARED = 4;
 // eslint-disable-next-line no-control-regex
@@ -188,7 +190,7 @@ function checkUserProperties(
     if (CONTROL.test(name) || CONTROL.test(value)) {
       throw new StatusError(
         'ILLEGAL_MESSAGE_PROPERTY_KEY',
-        `the ${CONTROL.test(name) ? 'key' : 'value'} of property cannot contain control character: ${JSON.stringify(name)}`,
+        `the ${CONTROL.test(name) ? 'key' : 'value'} of property cannot contain control character: ${JSON.stringify(name.slice(0, QUOTED))}`,
       );
     }
     bytes += Buffer.byteLength(name) + Buffer.byteLength(value);
@@ -208,6 +210,6 @@ function textIn(text: string | null | undefined, what: string, code: StatusName,
   if (text === null || text === undefined || (text === '' && !needed)) return undefined;
   if (text.trim() === '') throw new StatusError(code, `${what} cannot be the char sequence of whitespace`);
   if (CONTROL.test(text))
-    throw new StatusError(code, `${what} cannot contain control character: ${JSON.stringify(text)}`);
+    throw new StatusError(code, `${what} cannot contain control character: ${JSON.stringify(text.slice(0, QUOTED))}`);
   return text;
 }

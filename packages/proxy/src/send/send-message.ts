@@ -6,6 +6,7 @@ import { RequestCode, ResponseCode, type ExtFields, type RemotingCommand } from 
 import { encodeProperties } from '@batonmq/message';
 import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
+import { checkBatchSize, mapInTurns } from '../batches';
 import { clientKeyOf, type Call } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
@@ -62,6 +63,7 @@ export class SendMessage {
   readonly respond = async ({ messages }: SendMessageRequest, call: Call): Promise<object> => {
     const [first] = messages;
     if (first === undefined) throw new StatusError('MESSAGE_CORRUPTED', 'there is no message to send');
+    checkBatchSize(messages, 'messages');
     const topic = topicName(first.topic);
     if (messages.some((message) => message.topic?.name !== topic)) {
       throw new StatusError('MESSAGE_CORRUPTED', 'topic in message is not same', {
@@ -79,24 +81,23 @@ export class SendMessage {
     if (writableQueues(route).length === 0)
       throw new StatusError('FORBIDDEN', `the topic ${topic} has no queue that can be written`);
     const deadlineMs = Math.min(call.deadlineMs - RESERVE_MS, host.clock.monotonicMs() + LONGEST_MS);
-    const entries = await this.sendAll(outgoing, route, withDeadline(call, deadlineMs));
+    const entries = await this.sendAll(outgoing, route, call, deadlineMs);
     const status = commonStatus(entries.map((entry) => entry.status));
     const isRejected = entries.length === 1 && entries[0]?.messageId === undefined;
     return { status, entries: isRejected ? [] : entries };
   };
 
   /** Sends concurrently, or sequentially if any message has a message group. */
-  private async sendAll(
+  private sendAll(
     messages: readonly OutgoingMessage[],
     route: TopicRoute,
-    context: CallContext,
+    call: Call,
+    deadlineMs: number,
   ): Promise<Entry[]> {
+    const context = withDeadline(call, deadlineMs);
     const send = (message: OutgoingMessage): Promise<Entry> =>
       this.sendOne(message, route, context).catch((error: unknown) => ({ status: statusOf(error) }));
-    if (messages.every(({ group }) => group === undefined)) return Promise.all(messages.map(send));
-    const entries: Entry[] = [];
-    for (const message of messages) entries.push(await send(message));
-    return entries;
+    return mapInTurns(call, messages, send, messages.some(({ group }) => group !== undefined) ? 1 : undefined);
   }
 
   private async checkTypes(topic: string, messages: readonly OutgoingMessage[]): Promise<void> {

@@ -87,7 +87,7 @@ const MAX_UNREAD_BYTES = 2 * MAX_FRAME_BYTES;
 const SMALL_OUTPUT_BYTES = 32 * 1024;
 
 /** Larger headers take long to authenticate. */
-const SMALL_HEADER_BYTES = 2048;
+const SMALL_HEADER_BYTES = 1024;
 /** A first frame with a small header has a queue of its own, so that anonymous traffic cannot keep new clients waiting. */
 const NEW_CONNECTION = Symbol('new connection');
 const ANONYMOUS = Symbol('anonymous');

@@ -7,7 +7,7 @@ import type { ReceiptLookup } from './receipt-lookup';
 import type { ReceiptHandle } from './receipt-handle';
 
 const MAX_MESSAGES = 500_000;
-/** Per broker, so that an unreachable broker delays no other. */
+/** Per broker and user, so that an unreachable broker or a busy user delays no other. */
 const MAX_CONCURRENT = 512;
 /** Renewals start this much earlier for each held message, so that all finish in time even if they expire together. */
 const AHEAD_MS_PER_MESSAGE = 0.25;
@@ -53,7 +53,7 @@ interface Backlog {
 export class Renewals {
   /** By `clientKeyOf`, then by the client's handle. */
   private readonly held = new Map<string, Map<string, Renewal>>();
-  /** By broker name. */
+  /** By broker name and user. */
   private readonly backlogs = new Map<string, Backlog>();
   private readonly count = new SharedCount();
   /** Messages whose renewal stopped since the last warning. */

@@ -36,7 +36,10 @@ describe('a relayed request under access control', () => {
       closeIfIdle: () => {},
     };
     const watch = { current: () => ({ address: 'master', epoch: 3 }), whenChanged: () => () => {} };
-    const slave = new Forwarder(work.host, client, watch, { brokerName: 'broker-a', forwardTimeout: 30_000 });
+    const slave = new Forwarder(work.host, { ...client, forUser: () => client }, watch, {
+      brokerName: 'broker-a',
+      forwardTimeout: 30_000,
+    });
     const known = { topic: 'orders', consumerGroup: 'readers', queueId: '0', lo: 'false' };
     const header = { ...known, other: 'x', AccessKey: 'shop', Signature: 'of shop' };
     await slave.forward(commandOf({ code: RequestCode.QUERY_CONSUMER_OFFSET, header }));

@@ -43,7 +43,7 @@ export interface PopDeps
   readonly limits: PopRequestDeps['limits'];
   readonly timersPendingFrom: BrokerCore['timersPendingFrom'];
   readonly priorityFactor: PriorityFactor;
-  readonly recordStart: QueuePopperDeps['recordStart'];
+  readonly recordStarts: QueuePopperDeps['recordStarts'];
   /** Creates a topic if it does not exist. */
   readonly makeTopic: (name: string, queues: number) => void;
   /** Stores a message, through the timer if it is scheduled. */
@@ -141,7 +141,7 @@ export class PopService {
         ordered,
         retryTopics,
         brokerName,
-        recordStart: deps.recordStart,
+        recordStarts: deps.recordStarts,
       },
       settings,
     );

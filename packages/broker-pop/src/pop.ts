@@ -166,7 +166,7 @@ function partsOf(core: Core): PopDeps {
       topics.get(topic)?.attributes['message.type'] === 'PRIORITY'
         ? Number(groups.get(group)?.attributes['priority.factor'] ?? 100)
         : 0,
-    recordStart: (start) => core.offsetChanges.start(start),
+    recordStarts: (starts) => core.offsetChanges.start(starts),
     makeTopic: (name, queues) => {
       // The pop has normally charged its user. A rejection postpones the retry, which stays in the log.
       const topic = ensureTopic(

@@ -142,7 +142,7 @@ export class PopFixture {
           logEnd <= store.dispatchedOffset() ? Math.min(...this.pendingSlots.values()) : undefined,
         tenants: new Tenants(1 << 28, host.clock),
         limits: { of: () => ({ offset: () => {}, expectTopic: () => {} }) as never },
-        recordStart: () => {},
+        recordStarts: () => {},
         makeTopic: (name, queues) => this.makeTopic(name, queues),
         put: (message) => this.put(message),
         priorityFactor: () => 0,

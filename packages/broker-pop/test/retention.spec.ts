@@ -42,6 +42,7 @@ async function setUp(more: Record<string, string> = {}, count = 1) {
   return {
     world,
     invoke,
+    core: broker.core,
     take: async (fields: Record<string, string> = {}) => {
       const times = { invisibleTime: '20000', pollTime: '0', bornTime: String(host.clock.wallMs()) };
       const { code, extFields, body } = await invoke(RequestCode.POP_MESSAGE, {
@@ -105,4 +106,24 @@ it('finds the oldest message behind more checkpoints than one pass reads', async
   const min = await clean(15);
   expect(min).toBeGreaterThan(0);
   expect(min).toBeLessThanOrEqual(1000);
+});
+
+it('records the start of a group on many queues in few records, and saves them together', async () => {
+  const { world, invoke, take, core } = await setUp();
+  const queues = { topic: 'wide', readQueueNums: '1024', writeQueueNums: '1024' };
+  await invoke(RequestCode.UPDATE_AND_CREATE_TOPIC, {
+    ...queues,
+    defaultTopic: 'TBW102',
+    perm: '6',
+    topicFilterType: 'SINGLE_TAG',
+    order: 'false',
+  });
+  const append = jest.spyOn(core.metadataLog, 'append');
+  const save = jest.spyOn(core.metadata, 'save');
+  const apply = jest.spyOn(core.offsets, 'applyStart');
+  await take({ topic: 'wide', queueId: '-1', initMode: '1' });
+  await world.run(100);
+  expect(new Set(apply.mock.calls.map(([{ queueId }]) => queueId)).size).toBe(1024);
+  expect(append.mock.calls.length).toBeLessThan(40);
+  expect(save.mock.calls.length).toBeLessThan(10);
 });

@@ -41,6 +41,8 @@ export class PopAccumulator {
   error: unknown;
   /** The ordered queues that this pop has locked. */
   readonly locked: number[] = [];
+  /** The offsets that this pop has initialized, and not recorded yet. */
+  readonly starts: { topic: string; group: string; queueId: number; offset: number }[] = [];
 }
 
 /** Yields the position, size and queue offset of each record in the buffer. */

@@ -19,8 +19,8 @@ export interface QueuePopperDeps {
   readonly ordered: OrderedQueues;
   readonly retryTopics: RetryTopics;
   readonly brokerName: string;
-  /** Replicates the first offset of a group that starts at the end of a queue. */
-  readonly recordStart: (start: { topic: string; group: string; queueId: number; offset: number }) => void;
+  /** Replicates the first offsets of a group that starts at the end of its queues. */
+  readonly recordStarts: (starts: PopAccumulator['starts']) => void;
 }
 
 export interface QueuePopperSettings {
@@ -52,7 +52,7 @@ export class QueuePopper {
         return;
       }
     }
-    const from = inFlightBatches.next(topic, group, queueId) ?? this.begin(call, topic, queueId);
+    const from = inFlightBatches.next(topic, group, queueId) ?? this.begin(call, topic, queueId, popped);
     if (
       popped.count >= call.maxCount ||
       popped.isSpent ||
@@ -66,6 +66,11 @@ export class QueuePopper {
     if (result.count > 0) this.deliver(call, topic, queueId, start, result, popped);
     else if (result.nextBeginOffset > start) this.advance(call, topic, queueId, result.nextBeginOffset);
     popped.rest += Math.max(0, result.maxOffset - result.nextBeginOffset);
+  }
+
+  /** Call after the last `take` of a pop. Every replica saves all offsets of the group for each record, so they share one. */
+  recordStarts({ starts }: PopAccumulator): void {
+    if (starts.length > 0) this.deps.recordStarts(starts.splice(0));
   }
 
   /** Returns the offset of the group's next pop, without initializing it. */
@@ -107,6 +112,7 @@ export class QueuePopper {
     const { brokerName, points, ordered } = this.deps;
     const offsets = result.messages.flatMap((bytes) => [...recordsOf(bytes)].map(({ queueOffset }) => queueOffset));
     const mark = retryMark(topic);
+    this.recordStarts(popped);
     if (call.order) {
       call.chargeLock(queueId);
       const batch = ordered.give(topic, group, queueId, call.attemptId, popTime, invisibleTime, offsets);
@@ -168,7 +174,7 @@ export class QueuePopper {
   /**
    * Initializes a group's offset to the first or last message. A queue with only recent messages starts at the first.
    */
-  private begin(call: PopCall, topic: string, queueId: number): number {
+  private begin(call: PopCall, topic: string, queueId: number, popped: PopAccumulator): number {
     const { store, offsets, out } = this.deps;
     const first = store.minOffsetInQueue(topic, queueId);
     let offset = retryMark(topic) === '0' ? first : this.deps.retryTopics.initialOffset(topic, call.group, queueId);
@@ -176,7 +182,7 @@ export class QueuePopper {
       offset = out.begin(topic, call.group, queueId) ?? Math.max(0, store.maxOffsetInQueue(topic, queueId) - 1);
     offsets.commit(topic, call.group, queueId, offset);
     if (call.begin === 'last' && retryMark(topic) === '0')
-      this.deps.recordStart({ topic, group: call.group, queueId, offset });
+      popped.starts.push({ topic, group: call.group, queueId, offset });
     return offset;
   }
 

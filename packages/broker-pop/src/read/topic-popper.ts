@@ -28,7 +28,7 @@ export class TopicPopper {
     private readonly readQueues: ReadQueues,
     private readonly priorityFactor: PriorityFactor,
     private readonly retryTopics: (topic: string, group: string) => readonly string[],
-    private readonly queuePopper: Pick<QueuePopper, 'take' | 'position'>,
+    private readonly queuePopper: Pick<QueuePopper, 'take' | 'recordStarts' | 'position'>,
     private readonly settings: () => TopicPopperSettings,
   ) {}
 
@@ -58,6 +58,7 @@ export class TopicPopper {
     if (retryFirst) for (const topic of retryTopics) takeFrom(topic, -1);
     takeFrom(call.topic, call.queueId);
     if (!retryFirst && popped.count < call.maxCount) for (const topic of retryTopics) takeFrom(topic, -1);
+    this.queuePopper.recordStarts(popped);
     return popped;
   }
 

@@ -12,6 +12,8 @@ import type { GetResult, GetStatus, MessageFilter } from './get-result';
 import type { RecordReader } from './record-reader';
 import { UnitWindows } from './unit-windows';
 
+const MAX_FILTERED_COUNT = 16_384;
+
 export interface TransferLimits {
   readonly maxTransferBytesOnMessageInMemory: number;
   readonly maxTransferCountOnMessageInMemory: number;
@@ -103,7 +105,9 @@ export class MessageGetter {
     filter?: MessageFilter,
   ): GetResult {
     const { minOffset, maxOffset } = queue;
-    const maxUnits = Math.max(Math.ceil(this.limits.maxFilterMessageSize / UNIT_BYTES), maxCount);
+    // A client chooses `maxCount`, and a filter that rejects everything would never reach it.
+    const wanted = filter === undefined ? maxCount : Math.min(maxCount, MAX_FILTERED_COUNT);
+    const maxUnits = Math.max(Math.ceil(this.limits.maxFilterMessageSize / UNIT_BYTES), wanted);
     const byteLimit = Math.max(LEAST_BYTES, Math.min(maxBytes, MAX_BYTES));
     this.next = offset;
     this.isSpent = filterBudget(filter);

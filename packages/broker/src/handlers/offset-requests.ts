@@ -6,6 +6,9 @@ import { offsetsSince } from '../core/sync/offset-sync';
 import { PageRequest } from '../core/sync/sync-headers';
 import { fullTableResponse } from '../core/replicated-table';
 
+/** Offsets that QueryCorrectionOffset looks up, in one event-loop tick. */
+const MAX_COMPARED = 250_000;
+
 export type OffsetRequestDeps = Pick<
   BrokerCore,
   | 'host'
@@ -106,8 +109,13 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
   router.handle(Requests.QueryCorrectionOffset, ({ header: { topic, compareGroup, filterGroups = '' }, reply }) => {
     const excluded = new Set(filterGroups.split(','));
     const compared = offsets.groupsOf(topic).filter((group) => !excluded.has(group));
+    const queueCount = topics.get(topic)?.readQueueNums ?? 0;
+    if (compared.length * queueCount > MAX_COMPARED) {
+      const remark = `${compared.length} groups on ${queueCount} queues, at most ${MAX_COMPARED} offsets; exclude some with filterGroups`;
+      return { code: ResponseCode.SYSTEM_ERROR, remark };
+    }
     const correctionOffsets = new Map<number, number | bigint>();
-    for (let queueId = 0; queueId < (topics.get(topic)?.readQueueNums ?? 0); queueId += 1) {
+    for (let queueId = 0; queueId < queueCount; queueId += 1) {
       const first = queues.minOffsetInQueue(topic, queueId);
       const lowest = compared
         .flatMap((group) => offsets.query(topic, group, queueId) ?? [])

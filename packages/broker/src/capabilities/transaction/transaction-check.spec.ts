@@ -1,6 +1,13 @@
 import { TransactionCheck } from './transaction-check';
 
-it('checks few transactions of a large producer group per tick, and reaches the last although rounds overlap', () => {
+it.each([
+  [
+    'checks few transactions per tick among unauthorized producers, and reaches the last although rounds overlap',
+    false,
+    [[0], [1], [2], [], [0]],
+  ],
+  ['looks no further than the next authorized producer', true, [[0, 1, 2]]],
+])('%s', (_what, mayPublish, expected) => {
   const due: (() => void)[] = [];
   const scope = { timers: { after: (_: number, task: () => void) => (due.push(task), () => {}) } };
   const halves = [0, 1, 2].map((physicalOffset) => ({ physicalOffset, realTopic: 'T', producerGroup: 'g' }));
@@ -15,10 +22,11 @@ it('checks few transactions of a large producer group per tick, and reaches the 
     topics: { get: () => ({}), deletedAt() {} },
     acks: { rejection() {} },
     clients: { producerGroup: () => Array(5000).fill({ peer: {}, principal: {} }) },
-    publishers: { mayPublish: () => false },
+    publishers: { mayPublish: () => mayPublish },
+    store: { recordAtTrustedOffset() {}, log: { minOffset: () => 0 } },
   };
   const options = { transactionCheckMax: 15, transactionCheckInterval: 1 };
   new TransactionCheck(deps as never, { leader } as never, options as never).lead(scope as never);
   const tick = (): number[] => (due.splice(0).forEach((task) => task()), examined.splice(0));
-  expect(Array.from({ length: 5 }, tick)).toEqual([[0], [1], [2], [], [0]]);
+  expect(Array.from({ length: expected.length }, tick)).toEqual(expected);
 });

@@ -174,11 +174,13 @@ export class TransactionCheck {
    */
   private producerOf({ producerGroup, realTopic }: Half): ClientConnection | undefined {
     const members = [...(this.deps.clients.producerGroup(producerGroup)?.values() ?? [])];
-    this.tickBytes += members.length * PRODUCER_COST;
-    const fit = members.filter(
-      (one) => !one.peer.closed && (!one.isProxy || producerGroup === realTopic) && this.mayPublish(one, realTopic),
-    );
-    return fit[this.nextProducer++ % Math.max(1, fit.length)];
+    for (let left = members.length; left > 0; left--) {
+      const one = members[this.nextProducer++ % members.length] as ClientConnection;
+      if (one.peer.closed || (one.isProxy && producerGroup !== realTopic)) continue;
+      this.tickBytes += PRODUCER_COST;
+      if (this.mayPublish(one, realTopic)) return one;
+    }
+    return undefined;
   }
 
   private mayPublish({ principal: { username }, peer, clientAddress }: ClientConnection, topic: string): boolean {

@@ -16,7 +16,8 @@ export function groupNotifier(
 ): (group: ConsumerGroupState) => void {
   const slices = new TimeSlices(host);
   return (group) => {
-    if (group.connections.size > 0) slices.run(undefined, () => notifyGroup(deps, group), group.group);
+    const [member] = group.connections.values();
+    if (member !== undefined) slices.run(member.peer.user, () => notifyGroup(deps, group), group.group);
   };
 }
 

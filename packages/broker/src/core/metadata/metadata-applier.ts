@@ -9,16 +9,20 @@ import type { MetadataKey } from './metadata-key';
 import { METADATA_TOPIC, decodeRecord } from './metadata-record';
 
 interface MetadataApplierDeps {
-  readonly host: Pick<Host, 'cipher' | 'log'>;
+  readonly host: Pick<Host, 'cipher' | 'log' | 'timers'>;
   readonly store: Pick<MessageStore, 'log'>;
   readonly metadata: Metadata;
   readonly state: Pick<StateRuntime, 'addLongLived'>;
 }
 
+/** Further saves of one event-loop tick are combined: each can write all offsets of a group. */
+const SAVES_PER_TICK = 4;
+
 /** Applies confirmed metadata records, each between the messages around it. */
 export class MetadataApplier implements Lifecycle {
   private isRunning = false;
   private isPaused = false;
+  private savesThisTick = 0;
   private readonly reader: InputReader;
 
   constructor(private readonly deps: MetadataApplierDeps) {
@@ -30,9 +34,12 @@ export class MetadataApplier implements Lifecycle {
         isEncrypted: true,
         from: () => (this.isApplying ? metadata.position : undefined),
         apply: (record) => this.apply(record),
-        applied: () => this.save(),
+        applied: () => this.saveSoon(),
       },
-      rewind: (logEnd) => metadata.limitTo(logEnd),
+      rewind: (logEnd) => {
+        this.saveRest();
+        metadata.limitTo(logEnd);
+      },
       neededFrom: () =>
         Math.min(metadata.replayFrom, metadata.followsLog && !this.isApplying ? metadata.position : Infinity),
       digest: () => (this.isApplying ? parseInt(metadata.digest, 16) : undefined),
@@ -46,11 +53,13 @@ export class MetadataApplier implements Lifecycle {
   }
 
   async stop(): Promise<void> {
+    this.saveRest();
     this.isRunning = false;
   }
 
   /** Suspends applying while a snapshot is installed. */
   pause(): void {
+    this.saveRest();
     this.isPaused = true;
   }
 
@@ -74,6 +83,16 @@ export class MetadataApplier implements Lifecycle {
     const record = decodeRecord(host, metadata.key as MetadataKey, message, store.log.fileSize);
     if (record !== undefined) metadata.apply(record.changes, endOf(message), message.physicalOffset);
     else host.log.warn({ offset: message.physicalOffset }, 'ignoring a metadata record that fails authentication');
+  }
+
+  private saveSoon(): void {
+    if (++this.savesThisTick <= SAVES_PER_TICK) this.save();
+    if (this.savesThisTick === 1) this.deps.host.timers.endOfTick(() => this.saveRest());
+  }
+
+  private saveRest(): void {
+    if (this.savesThisTick > SAVES_PER_TICK) this.save();
+    this.savesThisTick = 0;
   }
 
   private save(): void {

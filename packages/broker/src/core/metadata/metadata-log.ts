@@ -76,6 +76,12 @@ export class MetadataLog {
     }));
   }
 
+  /** Changes up to this size share a record, and so take effect together. */
+  get maxRecordBytes(): number {
+    const { store } = this.deps;
+    return Math.min(RECORD_BYTES, store.options.maxMessageSize / 2, store.log.fileSize / 2);
+  }
+
   /** Resolves when everything appended so far is applied, or after the commit timeout. */
   async whenApplied(): Promise<void> {
     const { store, metadata } = this.deps;
@@ -122,7 +128,7 @@ export class MetadataLog {
     if (!role.isMaster || key === undefined) return NOT_MASTER;
     if (this.last.queueOffset - store.maxOffsetInQueue(METADATA_TOPIC, 0) >= MAX_UNCONFIRMED_RECORDS)
       return `${MAX_UNCONFIRMED_RECORDS} earlier changes are waiting for replication`;
-    const maxBytes = Math.min(RECORD_BYTES, store.options.maxMessageSize / 2, store.log.fileSize / 2);
+    const maxBytes = this.maxRecordBytes;
     for (const changes of batchesOf(all, maxBytes)) {
       const body = encodeRecord(host, key, { at: store.log.maxOffset(), changes });
       const result = store.putReserved({ ...MESSAGE, bornTimestamp: host.clock.wallMs(), body });

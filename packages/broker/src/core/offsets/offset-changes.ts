@@ -5,6 +5,8 @@ import { Tombstones } from '../metadata/tombstones';
 import { resetKey, type OffsetReset, type StartOffset } from './consumer-offsets';
 
 const FILE = 'subscriptionGroup.json';
+/** More than a start offset takes with the longest names. */
+const START_BYTES = 1024;
 
 interface ResetRow extends OffsetReset {
   /** No pull has returned the new offset yet, so commits still refer to the old one. */
@@ -87,8 +89,12 @@ export class OffsetChanges {
    * Records where a group that consumes from the end of a queue has started. Unlike a routine commit this must not be lost:
    * the next master would start the group at the new end, skipping the messages in between.
    */
-  start(start: StartOffset): void {
-    this.deps.metadataLog.append([this.starts.change('', start), this.starts.change('', undefined)]);
+  start(starts: readonly StartOffset[]): void {
+    const perRecord = Math.ceil(this.deps.metadataLog.maxRecordBytes / START_BYTES);
+    for (let at = 0; at < starts.length; at += perRecord) {
+      const changes = starts.slice(at, at + perRecord).map((start) => this.starts.change('', start));
+      this.deps.metadataLog.append([...changes, this.starts.change('', undefined)]);
+    }
   }
 
   /** The changes that remove all offsets of groups. */

@@ -19,6 +19,9 @@ import { PERM_READ } from '../../core/topics/topic-config';
 import { SuspendedPulls, type SuspendedPull } from './suspended-pulls';
 import { suggestedBroker } from './suggested-broker';
 
+/** A woken pull whose turn comes this long after its deadline must be sent again: it was authorized only on arrival. */
+const MAX_OVERDUE_MS = 5000;
+
 const COMMIT_FLAG = 1;
 const SUSPEND_FLAG = 2;
 const SUBSCRIPTION_FLAG = 4;
@@ -97,7 +100,8 @@ export class PullProcessor {
   private rerun(pull: SuspendedPull): void {
     const { request, peer, offset } = pull;
     // Backpressure: a client that suspends thousands of pulls and reads nothing would buffer one copy for each.
-    if (peer.busy) return peer.respond(request, responsesUnread(offset));
+    if (peer.busy || this.deps.host.clock.monotonicMs() > pull.deadlineMs + MAX_OVERDUE_MS)
+      return peer.respond(request, responsesUnread(offset));
     resume(
       pull,
       () => this.pull(Requests.PullMessage.header.of(request), request, peer, 'resumed'),

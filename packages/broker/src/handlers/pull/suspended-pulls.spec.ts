@@ -69,7 +69,7 @@ describe('SuspendedPulls', () => {
     arrive(1000);
     expect(woken).toEqual([]);
     arrive(1);
-    expect(woken).toHaveLength(100);
+    expect(woken).toHaveLength(2000);
   });
 
   it('counts the comparisons of all queues together, but spares those with few pulls', () => {
@@ -116,13 +116,13 @@ describe('SuspendedPulls', () => {
     expect(pulls.suspend('Orders', 1, pull(2))).toBe(true);
   });
 
-  it('wakes 100 pulls per event-loop tick', () => {
-    const pulls = make();
-    for (let at = 0; at < 1000; at++) pulls.suspend('Orders', 0, pull(at));
+  it('resumes pulls for 20 ms per event-loop tick, users taking turns', () => {
+    const users: unknown[] = [];
+    const pulls = new SuspendedPulls(host, ({ reservation }) => ((now += 10), users.push(reservation.user)));
+    for (const user of 'aaaaab') pulls.suspend('Orders', 0, pull(0, { reservation: { user, release: () => {} } }));
     pulls.arrived('Orders', 0, 6, 0);
-    expect([woken.length, pulls.size]).toEqual([100, 900]);
-    pulls.suspend('Orders', 0, pull(1000, { offset: 6 }));
-    for (let tick = 0; tick < 9; tick++) nextTick();
-    expect([woken.length, pulls.size]).toEqual([1000, 1]);
+    expect([users.join(''), pulls.size]).toEqual(['aa', 4]);
+    nextTick();
+    expect([users.join(''), pulls.size]).toEqual(['aaab', 2]);
   });
 });

@@ -1,8 +1,8 @@
 import type { MessageFilter } from '@batonmq/broker-store';
-import { MAX_FILTER_WORK } from '@batonmq/broker-store/internals';
 import type { Cancel, Clock, Timers } from '@batonmq/host';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import { SharedCount, type Reservation } from '@batonmq/remoting/internals';
+import { TimeSlices } from '../../core/time-slices';
 
 export interface SuspendedPull {
   readonly request: RemotingCommand;
@@ -16,9 +16,6 @@ export interface SuspendedPull {
 
 const SWEEP_MS = 500;
 
-/** Pulls resumed per event-loop tick. Thousands may be waiting for the same message. */
-const WOKEN_PER_TICK = 100;
-
 /** Every message is compared with every pull of its queue. Beyond this many comparisons between sweeps, all are woken. */
 const MAX_COMPARISONS = 2_000_000;
 /** Queues with no more pulls than this are exempt, so that one user does not end the long polls of all others. */
@@ -30,9 +27,8 @@ export class SuspendedPulls {
   private readonly count = new SharedCount();
   /** Since the last sweep. */
   private comparisons = 0;
-  /** Pulls that are ready but not yet resumed. */
-  private woken: SuspendedPull[] = [];
-  private isWaking = false;
+  /** Thousands of pulls may be waiting for the same message. */
+  private readonly slices: TimeSlices;
   private cancelSweep: Cancel = () => {};
 
   constructor(
@@ -40,7 +36,9 @@ export class SuspendedPulls {
     /** Resumes the pull. It must not be suspended again. */
     private readonly wake: (pull: SuspendedPull) => void,
     private readonly limit = 100_000,
-  ) {}
+  ) {
+    this.slices = new TimeSlices(host);
+  }
 
   start(): void {
     this.cancelSweep = this.host.timers.every(SWEEP_MS, () => this.sweep());
@@ -49,7 +47,7 @@ export class SuspendedPulls {
   stop(): void {
     this.cancelSweep();
     this.wakeAll();
-    while (this.woken.length > 0) this.wakeSome();
+    this.slices.flush();
   }
 
   get size(): number {
@@ -98,29 +96,13 @@ export class SuspendedPulls {
     const rest = waiting.filter((pull) => !due(pull));
     if (rest.length === 0) this.queues.delete(key);
     else this.queues.set(key, rest);
-    for (const pull of ready) this.woken.push(pull);
-    if (!this.isWaking) this.wakeSome();
+    for (const pull of ready) this.slices.run(pull.reservation.user, () => this.resume(pull));
   }
 
-  private wakeSome(): void {
-    const some = this.woken.splice(0, WOKEN_PER_TICK);
-    this.isWaking = true;
-    let work = 0;
-    for (const [at, pull] of some.entries()) {
-      const { reservation, filter } = pull;
-      this.count.add(reservation.user, -1);
-      reservation.release();
-      const before = filter?.work?.() ?? 0;
-      if (!pull.peer.closed) this.wake(pull);
-      work += (filter?.work?.() ?? 0) - before;
-      if (work < MAX_FILTER_WORK) continue;
-      // Other users go first in the next tick.
-      const isOwn = (other: SuspendedPull): number => Number(other.reservation.user === reservation.user);
-      this.woken = [...some.slice(at + 1), ...this.woken].sort((a, b) => isOwn(a) - isOwn(b));
-      break;
-    }
-    this.isWaking = this.woken.length > 0 || work >= MAX_FILTER_WORK;
-    if (this.isWaking) this.host.timers.after(0, () => this.wakeSome());
+  private resume(pull: SuspendedPull): void {
+    this.count.add(pull.reservation.user, -1);
+    pull.reservation.release();
+    if (!pull.peer.closed) this.wake(pull);
   }
 }
 

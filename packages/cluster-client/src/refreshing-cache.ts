@@ -26,13 +26,14 @@ export class RefreshingCache<T> {
 
   constructor(
     private readonly host: Pick<Host, 'clock'>,
-    private readonly load: (key: string) => Promise<T>,
+    /** @param user on whose behalf, if the caller of `get` or `refresh` names one */
+    private readonly load: (key: string, user?: string) => Promise<T>,
     private readonly options: RefreshingCacheOptions,
   ) {}
 
   /** The cached value, or a newly loaded one if it is missing or expired. Rejects with the error of `load`. */
-  async get(key: string): Promise<T> {
-    return this.cached(key) ?? this.refresh(key);
+  async get(key: string, user?: string): Promise<T> {
+    return this.cached(key, user) ?? this.refresh(key, user);
   }
 
   /** Removes an entry, so that the next `get` loads it. */
@@ -41,7 +42,7 @@ export class RefreshingCache<T> {
   }
 
   /** The value if it is cached and has not expired. Starts a refresh if it is stale. */
-  cached(key: string): T | undefined {
+  cached(key: string, user?: string): T | undefined {
     const entry = this.known.get(key);
     if (entry === undefined) return undefined;
     const ageMs = this.host.clock.monotonicMs() - entry.loadedMs;
@@ -49,16 +50,16 @@ export class RefreshingCache<T> {
     if (ageMs > entry.staleMs) {
       // If the refresh fails, the stale value is used until it expires.
       entry.staleMs = ageMs + RETRY_MS;
-      this.refresh(key).catch(() => {});
+      this.refresh(key, user).catch(() => {});
     }
     return entry.value;
   }
 
   /** Reloads an entry. Concurrent calls share one load. */
-  refresh(key: string): Promise<T> {
+  refresh(key: string, user?: string): Promise<T> {
     const running = this.inFlight.get(key);
     if (running !== undefined) return running;
-    const loading = this.load(key)
+    const loading = this.load(key, user)
       .then((value) => this.keep(key, value))
       .finally(() => this.inFlight.delete(key));
     this.inFlight.set(key, loading);

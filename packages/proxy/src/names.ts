@@ -46,7 +46,7 @@ function checked(resource: Resource | null | undefined, what: string, max: numbe
   if ((resource?.resourceNamespace?.length ?? 0) > MAX_NAMESPACE)
     throw new StatusError(code, `the namespace of the ${what} has more than ${MAX_NAMESPACE} characters`);
   if (!NAME.test(name)) {
-    throw new StatusError(code, `invalid ${what} name ${JSON.stringify(name)}`, {
+    throw new StatusError(code, `invalid ${what} name ${JSON.stringify(name.slice(0, 300))}`, {
       hint: 'letters, digits, %, |, _ and - only',
     });
   }

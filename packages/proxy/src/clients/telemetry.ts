@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { clientKeyOf, type Call } from '../call';
+import { clientKeyOf, userOf, type Call } from '../call';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import { OK, StatusError, statusOf } from '../errors';
 import { groupOfConsumer, isMismatch } from '../lite/lite-groups';
@@ -15,6 +15,8 @@ import type { TelemetryChannel, Sessions } from './sessions';
 /** Handles the long-lived telemetry stream, which carries client settings and server commands. */
 export class Telemetry {
   private responses = 0;
+  /** By user. */
+  private readonly lastLookups = new Map<string | undefined, Promise<unknown>>();
 
   constructor(
     private readonly host: Pick<Host, 'timers'>,
@@ -52,19 +54,23 @@ export class Telemetry {
     if (publishing) {
       const topics = publishing.topics.map(topicName);
       this.sessions.register(call, { settings, group: undefined, topics, channel });
-      void this.lookForTransactions(call, topics);
+      void this.lookForTransactions(call, new WeakRef(topics));
       return producerSettings(settings, this.config);
     }
     if (subscription) {
       const group = groupName(subscription.group);
       const topics = subscription.subscriptions.map(({ topic }) => topicName(topic));
-      const known = await groupOfConsumer(this.metadataCache, group, settings.clientType, topics[0]).catch(
-        (error: unknown) => {
-          // An error status fails the client's startup; after a plain stream error it reconnects forever (proxy.md 5.1).
-          if (isMismatch(error)) channel.send({ status: statusOf(error) });
-          throw error;
-        },
-      );
+      const known = await groupOfConsumer(
+        this.metadataCache,
+        userOf(call),
+        group,
+        settings.clientType,
+        topics[0],
+      ).catch((error: unknown) => {
+        // An error status fails the client's startup; after a plain stream error it reconnects forever (proxy.md 5.1).
+        if (isMismatch(error)) channel.send({ status: statusOf(error) });
+        throw error;
+      });
       this.sessions.register(call, { settings, group, topics, channel });
       return consumerSettings(settings, isNodeClient(call) ? exponential(known) : known, this.config);
     }
@@ -72,15 +78,24 @@ export class Telemetry {
   }
 
   /**
-   * A restarted producer must receive checks for transactions that it began earlier. Looks up one topic at a time, because all
-   * users share the connections for that, and stops when the settings are replaced.
+   * A restarted producer must receive checks for transactions that it began earlier. Each user looks up one topic at a time,
+   * because all share the connections for that.
+   * @param topics of the session. Weak, because replaced settings are no longer charged to the memory budget
    */
-  private async lookForTransactions(call: Call, topics: readonly string[]): Promise<void> {
-    for (const topic of topics) {
-      const types = await this.metadataCache.typesOf(topic);
+  private async lookForTransactions(call: Call, topics: WeakRef<readonly string[]>): Promise<void> {
+    const user = userOf(call);
+    const lookUp = async (at: number): Promise<boolean> => {
+      const current = this.sessions.of(clientKeyOf(call))?.topics;
+      const topic = current === topics.deref() ? current?.[at] : undefined;
+      if (topic === undefined) return false;
+      if ((await this.metadataCache.typesOf(topic)).includes(MessageType.TRANSACTION)) this.transactions.add(topic);
+      return true;
+    };
+    for (let at = 0; ; at++) {
+      const lookup = this.lastLookups.get(user)?.then(() => lookUp(at)) ?? lookUp(at);
+      if (user !== undefined) this.lastLookups.set(user, lookup);
+      if (!(await lookup)) return;
       await call.nextTurn?.();
-      if (this.sessions.of(clientKeyOf(call))?.topics !== topics) return;
-      if (types.includes(MessageType.TRANSACTION)) this.transactions.add(topic);
     }
   }
 }

@@ -33,7 +33,7 @@ export class MetadataCache {
     options: RefreshingCacheOptions,
   ) {
     this.topics = new RefreshingCache(host, (topic) => this.fetchTopic(topic), options);
-    this.groups = new RefreshingCache(host, (group) => this.fetchGroup(group), options);
+    this.groups = new RefreshingCache(host, (group, user) => this.fetchGroup(group, user), options);
   }
 
   /** Returns the message types that a topic accepts (`message.type`); all types if the lookup fails. */
@@ -47,13 +47,13 @@ export class MetadataCache {
   }
 
   /** Returns a group's settings; RocketMQ's defaults if it does not exist or the lookup fails. */
-  async group(name: string): Promise<GroupSettings> {
-    return this.groups.get(name).catch(() => DEFAULT_GROUP);
+  async group(name: string, user: string | undefined): Promise<GroupSettings> {
+    return this.groups.get(name, user).catch(() => DEFAULT_GROUP);
   }
 
   /** Like `group`, but asks a broker, and rejects if that fails. */
-  currentGroup(name: string): Promise<GroupSettings> {
-    return this.groups.refresh(name);
+  currentGroup(name: string, user: string | undefined): Promise<GroupSettings> {
+    return this.groups.refresh(name, user);
   }
 
   private async fetchTopic(topic: string): Promise<readonly number[]> {
@@ -65,9 +65,10 @@ export class MetadataCache {
     return TYPES[type] ?? ALL_TYPES;
   }
 
-  private async fetchGroup(group: string): Promise<GroupSettings> {
+  /** On the user's own connection, because a client can invent any number of groups. */
+  private async fetchGroup(group: string, user: string | undefined): Promise<GroupSettings> {
     const names = await this.brokers.names();
-    const response = await this.invokeAny(names, Requests.GetSubscriptionGroupConfig.request({ group }));
+    const response = await this.invokeAny(names, Requests.GetSubscriptionGroupConfig.request({ group }), user);
     if (response.code === ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST) return DEFAULT_GROUP;
     return groupSettings(
       Requests.GetSubscriptionGroupConfig.response.body.of(checked(response, `the settings of ${group}`)),
@@ -75,9 +76,9 @@ export class MetadataCache {
   }
 
   /** Sends to any of the groups, preferring one that has a master. */
-  private invokeAny(names: readonly string[], request: OutgoingRequest): Promise<RemotingCommand> {
+  private invokeAny(names: readonly string[], request: OutgoingRequest, user?: string): Promise<RemotingCommand> {
     const name = names.find((one) => this.brokers.hasMaster(one)) ?? names[0] ?? '';
-    return this.brokers.invoke(name, request, { deadlineMs: this.host.clock.monotonicMs() + TIMEOUT_MS });
+    return this.brokers.invoke(name, request, { deadlineMs: this.host.clock.monotonicMs() + TIMEOUT_MS, user });
   }
 }
 

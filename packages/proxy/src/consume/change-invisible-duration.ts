@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { clientKeyOf, type Call } from '../call';
+import { clientKeyOf, userOf, type Call } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import { backoffAfter } from '../cluster/group-settings';
@@ -49,21 +49,16 @@ export class ChangeInvisibleDuration {
     const suspend = request.suspend === true;
     const pauseMs = suspend
       ? invisibleMs
-      : await this.pauseFor(group, invisibleMs, clientKeyOf(call), renewals.attempt(clientKeyOf(call), given));
+      : await this.pauseFor(group, invisibleMs, call, renewals.attempt(clientKeyOf(call), given));
     const changed = await deliveries.changeInvisibleTime(delivery, pauseMs, call, suspend);
     renewals.forget(clientKeyOf(call), given);
     return writeHandle(changed);
   }
 
   /** For a push consumer this call is a nack, so the group's retry policy determines the delay. */
-  private async pauseFor(
-    group: string,
-    requestedMs: number,
-    clientKey: string,
-    attempt: number | undefined,
-  ): Promise<number> {
-    const isPush = this.deps.sessions.of(clientKey)?.settings.clientType === ClientType.PUSH_CONSUMER;
+  private async pauseFor(group: string, requestedMs: number, call: Call, attempt: number | undefined): Promise<number> {
+    const isPush = this.deps.sessions.of(clientKeyOf(call))?.settings.clientType === ClientType.PUSH_CONSUMER;
     if (!isPush || attempt === undefined || requestedMs >= NO_PAUSE_MS) return requestedMs;
-    return backoffAfter((await this.deps.metadataCache.group(group)).retry, attempt);
+    return backoffAfter((await this.deps.metadataCache.group(group, userOf(call))).retry, attempt);
   }
 }

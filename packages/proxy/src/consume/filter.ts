@@ -22,7 +22,7 @@ export function readFilter(filter: FilterExpression | null | undefined): Filter 
   }
   if (expression === '' || expression === ALL) return { type: 'TAG', expression: ALL };
   if (tagsOf(expression).length === 0) {
-    throw new StatusError('ILLEGAL_FILTER_EXPRESSION', `${JSON.stringify(expression)} names no tag`, {
+    throw new StatusError('ILLEGAL_FILTER_EXPRESSION', `${JSON.stringify(expression.slice(0, 200))} names no tag`, {
       hint: 'a || b, or *',
     });
   }

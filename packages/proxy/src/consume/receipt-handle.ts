@@ -25,7 +25,9 @@ export function readHandle(text: string, commitLogOffset = ninthOf(text)): Recei
   const handle = parsePopHandle(text);
   const { queueOffset } = handle ?? {};
   if (handle === undefined || queueOffset === undefined) {
-    throw new StatusError('INVALID_RECEIPT_HANDLE', `invalid receipt handle: ${JSON.stringify(text.slice(0, 200))}`);
+    throw new StatusError('INVALID_RECEIPT_HANDLE', 'invalid receipt handle', {
+      hint: 'pass it on as it was received',
+    });
   }
   const { startOffset, popTime, invisibleTime, reviveQueueId, retry, brokerName, queueId } = handle;
   return {

@@ -80,7 +80,7 @@ export class ReceiveMessage {
   };
 
   private async receive(request: ReceiveMessageRequest, call: Call, write: (element: object) => void): Promise<void> {
-    const params = await this.read(request);
+    const params = await this.read(request, call);
     const brokerName = await this.brokerFor(params.topic, request.messageQueue?.broker?.name);
     if (this.isStopped) throw noMessageError(params);
     const popper = this.deps.popperFor(call, params.group, params.settings);
@@ -117,7 +117,7 @@ export class ReceiveMessage {
     }
   }
 
-  private async read(request: ReceiveMessageRequest): Promise<ReceiveParams> {
+  private async read(request: ReceiveMessageRequest, call: Call): Promise<ReceiveParams> {
     const { config, metadataCache } = this.deps;
     const topic = topicName(request.messageQueue?.topic);
     const group = groupName(request.group);
@@ -131,7 +131,7 @@ export class ReceiveMessage {
       count: Math.min(Math.max(1, request.batchSize), MAX_BATCH_SIZE),
       invisibleMs: isRenewed ? config.defaultInvisibleTimeMills : requestedMs,
       isRenewed,
-      settings: await metadataCache.group(group),
+      settings: await metadataCache.group(group, userOf(call)),
     };
   }
 

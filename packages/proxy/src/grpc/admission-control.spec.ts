@@ -1,5 +1,7 @@
 import { codeOf, nodeHost, silentLog } from '@batonmq/host';
+import type { Call } from '../call';
 import { AdmissionControl } from './admission-control';
+import { codecOf, readerOf } from './service';
 import type { GrpcCall } from './transport';
 
 it('leaves room for other users, and returns a share when its calls end', async () => {
@@ -40,4 +42,19 @@ it('rejects a long client id', async () => {
   const call = { header: () => 'x'.repeat(513) } as unknown as GrpcCall;
   const admission = new AdmissionControl(nodeHost(silentLog), undefined, 2);
   expect(await admission.admit(call, async () => 'served').catch(codeOf)).toBe('BAD_REQUEST');
+});
+
+it('limits the decoded requests of a user, except small ones, until their handlers return', async () => {
+  const admission = new AdmissionControl(nodeHost(silentLog), undefined, 100);
+  const send = (accessKey: string, count: number) => {
+    const encoded = codecOf('SendMessageRequest').encode({
+      messages: Array(count).fill({ userProperties: { 1023: 'a' } }),
+    });
+    const caller = { credentials: { accessKey } } as Call;
+    return admission.decode(caller, readerOf('SendMessage'), encoded, async () => 'served').catch(codeOf);
+  };
+  const greedy = Array.from({ length: 8 }, () => send('greedy', 1024));
+  const outcomes = await Promise.all([...greedy, send('greedy', 1), send('other', 1024)]);
+  expect(outcomes.slice(6)).toEqual(['served', 'TOO_MANY_REQUESTS', 'served', 'served']);
+  expect(await send('greedy', 1024)).toBe('served');
 });

@@ -4,11 +4,17 @@ import type { ClientAuthenticator } from '../access/client-authenticator';
 import type { Call } from '../call';
 import { StatusError } from '../errors';
 import { Caller } from './caller';
+import type { RequestReader } from './service';
 import type { GrpcCall } from './transport';
+
+const MAX_DECODED_BYTES = 256 * 1024 * 1024;
+/** Smaller requests, such as the acks of one receive, are limited by their number alone. */
+const SMALL_REQUEST_BYTES = 40 * 1024;
 
 /** Authenticates calls, limits their concurrency and runs them in their user's turn. No user may run more calls than remain free. */
 export class AdmissionControl {
   private readonly running = new SharedCount();
+  private readonly decodedBytes = new SharedCount();
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'log' | 'network'>,
@@ -37,6 +43,32 @@ export class AdmissionControl {
       return await serve(caller);
     } finally {
       this.running.add(user, -1);
+    }
+  }
+
+  /**
+   * Decodes a request and charges its memory until `serve` has finished, even if the call is cancelled. The transport counts only
+   * the encoded size, which can be a thousand times less.
+   * @throws StatusError BAD_REQUEST, TOO_MANY_REQUESTS, and what `serve` throws
+   */
+  decode<Q, T>(caller: Call, read: RequestReader<Q>, encoded: Buffer, serve: (request: Q) => Promise<T>): Promise<T> {
+    let bytes = 0;
+    const request = read(encoded, (decodedBytes) => (bytes = decodedBytes));
+    return bytes <= SMALL_REQUEST_BYTES ? serve(request) : this.holding(caller, bytes, () => serve(request));
+  }
+
+  private async holding<T>({ credentials }: Call, bytes: number, serve: () => Promise<T>): Promise<T> {
+    const user = credentials?.accessKey;
+    if (!this.decodedBytes.allows(user, MAX_DECODED_BYTES, bytes)) {
+      throw new StatusError('TOO_MANY_REQUESTS', `there is no room for a request that decodes to ${bytes} B`, {
+        hint: 'send fewer or smaller batches at once',
+      });
+    }
+    this.decodedBytes.add(user, bytes);
+    try {
+      return await serve();
+    } finally {
+      this.decodedBytes.add(user, -bytes);
     }
   }
 

@@ -2,6 +2,12 @@ import { BufferReader } from 'protobufjs/light';
 
 /** For all strings of a request together. Unlike message bodies, they are copied, validated and split. */
 const MAX_CHARACTERS = 4 * 1024 * 1024;
+/** Approximate memory of a field, with what handlers derive from it. */
+const FIELD_BYTES = 256;
+/** Maps are decoded to objects, and V8 allocates up to 1,024 elements for a key that is an array index. */
+const INDEX_KEY_BYTES = 16 * 1024;
+const MAP_KEY_TAG = 0x0a;
+const MAX_INDEX_KEYS = 4096;
 
 /**
  * Limits the fields and text per request. Two bytes can decode to an object, so a large request could exhaust the heap.
@@ -10,6 +16,8 @@ const MAX_CHARACTERS = 4 * 1024 * 1024;
 export class CountingReader extends BufferReader {
   private fields = 0;
   private characters = 0;
+  private indexKeys = 0;
+  private lastTag = 0;
 
   constructor(
     bytes: Buffer,
@@ -18,9 +26,14 @@ export class CountingReader extends BufferReader {
     super(bytes);
   }
 
+  /** Estimated memory of what has been read, without message bodies, which alias the input. */
+  get decodedBytes(): number {
+    return this.fields * FIELD_BYTES + 2 * this.characters + this.indexKeys * INDEX_KEY_BYTES;
+  }
+
   override tag(): number {
     this.countFields(1);
-    return super.tag();
+    return (this.lastTag = super.tag());
   }
 
   /** The elements of a packed list have no tags. */
@@ -34,6 +47,8 @@ export class CountingReader extends BufferReader {
     const text = super.stringVerify();
     this.characters += text.length;
     if (this.characters > MAX_CHARACTERS) throw new RangeError(`it has more than ${MAX_CHARACTERS} characters of text`);
+    if (this.lastTag === MAP_KEY_TAG && /^\d{1,7}$/.test(text) && ++this.indexKeys > MAX_INDEX_KEYS)
+      throw new RangeError(`it has more than ${MAX_INDEX_KEYS} numeric property names`);
     return text;
   }
 

@@ -28,7 +28,9 @@ export function unary<Q>(
       const done = latencies.start(name);
       let response: { readonly status?: { readonly code: number } };
       try {
-        response = await admission.admit(call, (caller) => handle(read(request), caller));
+        response = await admission.admit(call, (caller) =>
+          admission.decode(caller, read, request, (decoded) => handle(decoded, caller)),
+        );
       } catch (error) {
         response = { status: statusOf(error) };
       }
@@ -52,7 +54,9 @@ export function streaming<Q>(
       const elements: Buffer[] = [];
       const write = (element: object): void => void elements.push(encode(element));
       try {
-        await admission.admit(call, (caller) => handle(read(request), caller, write));
+        await admission.admit(call, (caller) =>
+          admission.decode(caller, read, request, (decoded) => handle(decoded, caller, write)),
+        );
       } catch (error) {
         write({ status: statusOf(error) });
       }
@@ -80,7 +84,7 @@ export function telemetry(admission: AdmissionControl, handler: TelemetryHandler
         if (!caller) return;
         try {
           await caller.nextTurn?.();
-          await handler.take(read(command), caller, channel);
+          await admission.decode(caller, read, command, (decoded) => handler.take(decoded, caller, channel));
         } catch (error) {
           fail(stream, admission, error);
         }

@@ -50,14 +50,20 @@ export const messagingService: Readonly<Record<string, MethodDefinition>> = Obje
   Object.entries(methods).map(([name, method]) => [name, definition(name, method)]),
 );
 
-/** @returns the method's request decoder, which throws StatusError BAD_REQUEST */
-export function readerOf<Q>(method: string): (bytes: Buffer) => Q {
+/** Decodes a request. @param onDecoded gets its estimated memory in bytes @throws StatusError BAD_REQUEST */
+export type RequestReader<Q> = (bytes: Buffer, onDecoded?: (decodedBytes: number) => void) => Q;
+
+/** @returns the method's request decoder */
+export function readerOf<Q>(method: string): RequestReader<Q> {
   const type = root.lookupType(`${PACKAGE}.${methods[method]?.requestType}`);
   const maxBytes = method === 'SendMessage' ? Infinity : MAX_WITHOUT_BODIES;
-  return (bytes) => {
+  return (bytes, onDecoded) => {
     try {
       if (bytes.length > maxBytes) throw new RangeError(`it has ${bytes.length} B, at most ${maxBytes}`);
-      return type.decode(new CountingReader(bytes, MAX_FIELDS[method] ?? MAX_FIELDS_WITHOUT_LISTS)) as Q;
+      const reader = new CountingReader(bytes, MAX_FIELDS[method] ?? MAX_FIELDS_WITHOUT_LISTS);
+      const request = type.decode(reader) as Q;
+      onDecoded?.(reader.decodedBytes);
+      return request;
     } catch (cause) {
       const hint = 'use a RocketMQ 5.x client, and batches of at most a thousand';
       throw new StatusError('BAD_REQUEST', `the ${type.name} cannot be read: ${textOf(cause)}`, { hint, cause });

@@ -42,7 +42,10 @@ export class SyncLiteSubscription {
     const { config, routes, metadataCache, liteConsumers, host } = this.deps;
     const [topic, group] = [topicName(request.topic), groupName(request.group)];
     const names = request.liteTopicSet.map((name) => liteTopicName(name, config));
-    const [{ lite }, route] = await Promise.all([requireLiteGroup(metadataCache, group, topic), routes.of(topic)]);
+    const [{ lite }, route] = await Promise.all([
+      requireLiteGroup(metadataCache, userOf(call), group, topic),
+      routes.of(topic),
+    ]);
     const consumer = liteConsumers.touch(call.clientId, group, topic, call);
     const { subscriptions, changedMs } = consumer;
     const invoke = liteConsumers.invoker(call);

@@ -12,6 +12,9 @@ import { ClientType, Code, FilterType, type TelemetryCommand } from '../proto/me
 import { offsetInMessageId } from '../transaction/transaction-id';
 import type { ClientCommands } from './client-commands';
 
+/** Characters of a client's version that are shown. The client chooses its length. */
+const MAX_VERSION = 64;
+
 const CALL_MS = 3000;
 
 /** The codes of the requests that can be about a 5.x client. */
@@ -54,7 +57,7 @@ export class OperatorRequests {
     if (members.length === 0) return undefined;
     const connectionSet = members.map(({ clientId, remote, settings }) => ({
       ...{ clientId, clientAddr: remote, language: 'OTHER', version: 0 },
-      versionDesc: settings.userAgent?.version,
+      versionDesc: settings.userAgent?.version.slice(0, MAX_VERSION),
     }));
     const subscriptionTable = Object.fromEntries(members.flatMap(subscriptionsOf).map((one) => [one.topic, one]));
     const how = { consumeType: typeOf(members[0] as Session), messageModel: 'CLUSTERING' };
@@ -70,7 +73,7 @@ export class OperatorRequests {
     return success({
       properties: {
         ...session.settings.clientProperties,
-        PROP_CLIENT_VERSION: session.settings.userAgent?.version ?? '',
+        PROP_CLIENT_VERSION: session.settings.userAgent?.version.slice(0, MAX_VERSION) ?? '',
         PROP_CONSUME_TYPE: typeOf(session),
         PROP_CONSUMER_START_TIMESTAMP: '0',
       },

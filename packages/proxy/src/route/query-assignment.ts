@@ -1,4 +1,5 @@
 import { canRead } from '@batonmq/cluster-client/internals';
+import { userOf, type Call } from '../call';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import type { Routes } from '../cluster/routes';
 import { OK, StatusError } from '../errors';
@@ -16,11 +17,11 @@ export class QueryAssignment {
     private readonly endpointsFor: (requested: QueryAssignmentRequest['endpoints']) => object,
   ) {}
 
-  readonly respond = async ({ topic, group, endpoints }: QueryAssignmentRequest): Promise<object> => {
+  readonly respond = async ({ topic, group, endpoints }: QueryAssignmentRequest, call: Call): Promise<object> => {
     const name = topicName(topic);
     const [{ queues }, { isOrdered }] = await Promise.all([
       this.routes.of(name),
-      this.metadataCache.group(groupName(group)),
+      this.metadataCache.group(groupName(group), userOf(call)),
     ]);
     const readable = queues.filter(canRead);
     if (readable.length === 0) throw new StatusError('FORBIDDEN', `the topic ${name} has no queue that can be read`);

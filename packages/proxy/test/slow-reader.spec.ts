@@ -1,13 +1,13 @@
-import { silentLog } from '@batonmq/host';
+import { nodeHost, silentLog } from '@batonmq/host';
 import type { TelemetryChannel } from '../src/clients/sessions';
-import type { AdmissionControl } from '../src/grpc/admission-control';
+import { AdmissionControl } from '../src/grpc/admission-control';
 import { telemetry } from '../src/grpc/handlers';
 import { FakeCall } from './fake-transport';
 
 describe('a telemetry stream', () => {
   it('is closed if the client does not read it', async () => {
     const stream: FakeCall = new FakeCall(Infinity, () => (stream.unsent += 1));
-    const gate = { log: silentLog, authenticate: async () => ({}) } as unknown as AdmissionControl;
+    const gate = new AdmissionControl(nodeHost(silentLog), undefined, 1);
     const { send } = await new Promise<TelemetryChannel>((resolve) => {
       const method = telemetry(gate, { take: async (_command, _call, given) => resolve(given) });
       if (method.requestStream) void method.open(stream).then((receive) => receive(Buffer.alloc(0)));

@@ -28,8 +28,8 @@ export class MetadataCache {
 
   constructor(
     private readonly host: Pick<Host, 'clock'>,
-    private readonly brokers: Brokers,
-    private readonly routes: Routes,
+    private readonly brokers: Pick<Brokers, 'names' | 'hasMaster' | 'invoke'>,
+    private readonly routes: Pick<Routes, 'of'>,
     options: RefreshingCacheOptions,
   ) {
     this.topics = new RefreshingCache(host, (topic) => this.fetchTopic(topic), options);
@@ -46,12 +46,15 @@ export class MetadataCache {
     return this.topics.get(topic).catch(() => undefined);
   }
 
-  /** Returns a group's settings; RocketMQ's defaults if it does not exist or the lookup fails. */
-  async group(name: string, user: string | undefined): Promise<GroupSettings> {
-    return this.groups.get(name, user).catch(() => DEFAULT_GROUP);
+  /**
+   * Returns a group's settings; RocketMQ's defaults if it does not exist. Rejects if the lookup fails: with the defaults,
+   * an ordered group would lose its order.
+   */
+  group(name: string, user: string | undefined): Promise<GroupSettings> {
+    return this.groups.get(name, user);
   }
 
-  /** Like `group`, but asks a broker, and rejects if that fails. */
+  /** Like `group`, but always asks a broker. */
   currentGroup(name: string, user: string | undefined): Promise<GroupSettings> {
     return this.groups.refresh(name, user);
   }
@@ -75,10 +78,12 @@ export class MetadataCache {
     );
   }
 
-  /** Sends to any of the groups, preferring one that has a master. */
+  /** Sends to any of the groups, preferring one that has a master, and to a second one if that fails. */
   private invokeAny(names: readonly string[], request: OutgoingRequest, user?: string): Promise<RemotingCommand> {
-    const name = names.find((one) => this.brokers.hasMaster(one)) ?? names[0] ?? '';
-    return this.brokers.invoke(name, request, { deadlineMs: this.host.clock.monotonicMs() + TIMEOUT_MS, user });
+    const invoke = (name: string) =>
+      this.brokers.invoke(name, request, { deadlineMs: this.host.clock.monotonicMs() + TIMEOUT_MS, user });
+    const [first = names[0] ?? '', second] = names.filter((one) => this.brokers.hasMaster(one));
+    return second === undefined ? invoke(first) : invoke(first).catch(() => invoke(second));
   }
 }
 

@@ -14,9 +14,9 @@ export interface PutMessageHook {
   /** @returns a replacement message, the same object to leave it unchanged, or an error response */
   place(message: MessageInput): MessageInput | Response;
   /**
-   * Charges the sender for memory that a client's redirected message will occupy. Called just before it is stored.
+   * Charges the sender for what a client's redirected message will occupy. Called just before it is stored.
    * @returns a function that takes the result of the put; undefined for a message of another hook
-   * @throws RequestRejected SYSTEM_BUSY
+   * @throws RequestRejected if the sender has exceeded a limit
    */
   charge?(placed: MessageInput, payer: Payer): ((result: PutResult) => void) | undefined;
 }

@@ -22,8 +22,8 @@ const message = (properties: string, more: Partial<MessageInput> = {}): MessageI
   ...more,
 });
 
-const place = (properties: string, rules: Partial<typeof RULES> = {}, crowded = false) =>
-  redirectTimed(message(properties), { ...RULES, ...rules }, NOW, () => crowded);
+const place = (properties: string, rules: Partial<typeof RULES> = {}) =>
+  redirectTimed(message(properties), { ...RULES, ...rules }, NOW);
 
 it.each([
   [pair('TIMER_DELAY_SEC', '5'), true],
@@ -60,20 +60,16 @@ describe('redirectTimed', () => {
   );
 
   it.each([
-    ['more than the longest delay', pair('TIMER_DELAY_SEC', '259201'), {}, false, ResponseCode.MESSAGE_ILLEGAL],
-    ['text', pair('TIMER_DELAY_SEC', 'soon'), {}, false, ResponseCode.MESSAGE_ILLEGAL],
+    ['more than the longest delay', pair('TIMER_DELAY_SEC', '259201'), {}, ResponseCode.MESSAGE_ILLEGAL],
+    ['text', pair('TIMER_DELAY_SEC', 'soon'), {}, ResponseCode.MESSAGE_ILLEGAL],
     [
       'a delete marker for the past',
       pair('TIMER_DELIVER_MS', '1') + pair('TIMER_DEL_UNIQKEY', 'T+k'),
       {},
-      false,
       ResponseCode.MESSAGE_ILLEGAL,
     ],
-    ['a crowded slot', pair('TIMER_DELAY_SEC', '5'), {}, true, ResponseCode.SYSTEM_ERROR],
-    ['a broker without wheel', pair('TIMER_DELAY_SEC', '5'), { timerWheelEnable: false }, false, 1],
-  ])('rejects %s', (_what, properties, rules, crowded, code) =>
-    expect(place(properties, rules, crowded)).toMatchObject({ code }),
-  );
+    ['a broker without wheel', pair('TIMER_DELAY_SEC', '5'), { timerWheelEnable: false }, 1],
+  ])('rejects %s', (_what, properties, rules, code) => expect(place(properties, rules)).toMatchObject({ code }));
 });
 
 it.each([
@@ -83,7 +79,7 @@ it.each([
   [12, 'Orders'],
 ])('transaction bits %i go to %s', (sysFlag, topic) => {
   const asked = message(pair('TIMER_DELAY_SEC', '5'), { sysFlag });
-  expect(redirectTimed(asked, RULES, NOW, () => false)).toMatchObject({ topic });
+  expect(redirectTimed(asked, RULES, NOW)).toMatchObject({ topic });
 });
 
 it("reserves the keys of pop receipts for the broker's own records", () => {
@@ -91,7 +87,7 @@ it("reserves the keys of pop receipts for the broker's own records", () => {
   for (const key of [pair('KEYS', 'a longer@T@0@7@g'), pair('UNIQ_KEY', 'T@0@7@g@1700@broker-a@ack')]) {
     expect(place(timed + key)).toMatchObject({ code: ResponseCode.MESSAGE_ILLEGAL });
     const own = message(timed + key, { topic: 'rmq_sys_REVIVE_LOG_main' });
-    expect(redirectTimed(own, RULES, NOW, () => false)).toMatchObject({ topic: TIMER_TOPIC });
+    expect(redirectTimed(own, RULES, NOW)).toMatchObject({ topic: TIMER_TOPIC });
   }
   expect(place(timed + pair('KEYS', 'longer@example.com'))).toMatchObject({ topic: TIMER_TOPIC });
 });

@@ -16,16 +16,10 @@ export interface TimerRules {
 
 /**
  * Redirects a timer message to the timer topic (broker.md 12.1, 12.3).
- * @param isCongested whether flow control rejects messages for a slot
  * @returns the message to store, or an error response
  * @source HookUtils.transformTimerMessage
  */
-export function redirectTimed(
-  message: MessageInput,
-  rules: TimerRules,
-  nowMs: number,
-  isCongested: (slotMs: number) => boolean,
-): MessageInput | Response {
+export function redirectTimed(message: MessageInput, rules: TimerRules, nowMs: number): MessageInput | Response {
   const { properties } = message;
   if (message.topic === TIMER_TOPIC || propertyOf(properties, 'TIMER_OUT_MS') !== undefined) return message;
   if (isUndecided(message) || !wantsTimer(properties)) return message;
@@ -47,12 +41,6 @@ export function redirectTimed(
   if (problem !== undefined) return illegal(problem);
   const { timerPrecisionMs: precision } = rules;
   const slotMs = dueMs % precision === 0 ? dueMs - precision : dueMs - (dueMs % precision);
-  if (isCongested(slotMs)) {
-    return {
-      code: ResponseCode.SYSTEM_ERROR,
-      remark: 'timer message is under flow control, max num limit is reached or the current value is greater',
-    };
-  }
   const timed = withDestination(withProperty(properties, 'TIMER_OUT_MS', slotMs), message);
   return { ...message, topic: TIMER_TOPIC, queueId: 0, properties: timed };
 }

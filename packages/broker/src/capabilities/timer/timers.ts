@@ -11,6 +11,7 @@ import { encodeTimerCheckpoint } from './files/timer-checkpoint';
 import { TimerStore } from './files/timer-store';
 import { MarkerLimits } from './marker-limits';
 import { PendingTimers } from './pending-timers';
+import { SlotCongestion } from './slot-congestion';
 import { TimerDelays, timerInstruments } from './timer-instruments';
 import { TimerJava } from './timer-java';
 import { TimerLeader } from './timer-leader';
@@ -29,6 +30,8 @@ const keys = part(brokerConfig, 'timers', [
   'mappedFileSizeTimerLog',
   'enableMessageStoreMetrics',
 ]);
+
+const CONGESTED = 'timer message is under flow control, max num limit is reached or the current value is greater';
 
 const declaration = { keys, requests: [Requests.GetTimerCheckPoint, Requests.GetTimerMetrics] };
 
@@ -55,7 +58,7 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
   if (!settings.timerWheelEnable) {
     putHooks.add({
       triggerProperties: TIMED_BY,
-      place: (message) => redirectTimed(message, settings, host.clock.wallMs(), () => false),
+      place: (message) => redirectTimed(message, settings, host.clock.wallMs()),
     });
     requests.handle(Requests.GetTimerCheckPoint, rejecting('The checkpoint is null'));
     requests.handle(Requests.GetTimerMetrics, rejecting('The timer message store is null'));
@@ -96,22 +99,22 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
     delays.histograms.delete(topic);
   });
 
-  /**
-   * The probability rises linearly from 0 at the limit to 1 at twice the limit. In RocketMQ it falls over that range.
-   * @source TimerMessageStore.isReject
-   */
-  const isCongested = (slotMs: number): boolean => {
-    const limit = settings.timerCongestNumEachSlot;
-    const count = wheel.slot(slotMs)?.count ?? 0;
-    return count > limit && host.random.next() < (count - limit) / limit;
-  };
+  const congestion = new SlotCongestion(settings, host.random);
   const markers = new MarkerLimits();
   putHooks.add({
     triggerProperties: TIMED_BY,
-    charge: (placed, { user }) => markers.charge(placed, user, host.clock.wallMs()),
+    // Only for sends and recalls: pop checkpoints, acks and commits must not fail because of other messages.
+    charge: (placed, { user }) => {
+      if (placed.topic !== TIMER_TOPIC) return undefined;
+      const now = host.clock.wallMs();
+      const slot = wheel.slot(numberOf(placed.properties, 'TIMER_OUT_MS') ?? 0);
+      if (slot !== undefined && !congestion.admit(slot, user, now))
+        throw new RequestRejected(ResponseCode.SYSTEM_ERROR, CONGESTED);
+      return markers.charge(placed, user, now);
+    },
     place: (message) => {
       const now = host.clock.wallMs();
-      const placed = redirectTimed(message, settings, now, isCongested);
+      const placed = redirectTimed(message, settings, now);
       if (placed === message || 'code' in placed) return placed;
       const slotMs = numberOf(placed.properties, 'TIMER_OUT_MS') ?? now;
       const isMarker = propertyOf(placed.properties, 'TIMER_DEL_UNIQKEY') !== undefined;

@@ -178,6 +178,11 @@ export class MessageStore extends StoreReader implements Lifecycle {
 
   // ---- dispatch ----
 
+  /** Whether more records are confirmed than one event-loop tick can dispatch. Background writers should wait. */
+  isDispatchBehind(): boolean {
+    return this.services.dispatchService.isBehind;
+  }
+
   /** The physical offset below which all messages are visible to consumers. */
   dispatchedOffset(): number {
     return this.services.deps.dispatcher.position;

@@ -399,6 +399,11 @@ export interface TimeShares {
   run(owner: TimeOwner, task: () => boolean | void): void;
   /** Like `run`, for the code that awaits the result. */
   turn(owner: TimeOwner): Promise<void>;
+  /**
+   * Charges the owner of the running task, if there is one, for work that it leaves to the background.
+   * @param turns may be a fraction. An owner gets one turn per event-loop tick
+   */
+  charge(turns: number): void;
 }
 
 /** How the input of a connection is divided into tasks. `next` is the start of what has not been delivered. */

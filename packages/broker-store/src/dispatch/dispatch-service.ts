@@ -4,12 +4,12 @@ import type { PutService } from '../put/put-service';
 import type { StoreComponents } from '../store/store-components';
 import type { StoreState } from '../store/store-state';
 import type { TickScheduler } from '../store/tick-scheduler';
-
-/** Log bytes dispatched per event-loop tick, so that a backlog does not block other work. */
-const DISPATCH_PER_TICK = 4 << 20;
+import { DISPATCH_PER_TICK } from './dispatch-cost';
 
 /** Tracks the confirm offset and dispatches records up to it. */
 export class DispatchService {
+  /** Whether the last run used up its budget. */
+  isBehind = false;
   private confirm = 0;
   private readonly waiters = new OffsetWaiters();
 
@@ -41,13 +41,14 @@ export class DispatchService {
   run(): void {
     const { state } = this;
     const { dispatcher, host, options } = this.deps;
+    this.isBehind = false;
     if (state.truncating) return;
     // A failed truncation can leave the position above the confirm offset, but it must not advance there.
     const limit = Math.max(this.confirmOffset(), dispatcher.position, this.deps.commitLog.min);
     try {
-      const more = dispatcher.run(this.confirmOffset(), DISPATCH_PER_TICK);
+      this.isBehind = dispatcher.run(this.confirmOffset(), DISPATCH_PER_TICK);
       state.queueFailure = undefined;
-      if (more) this.tickScheduler.schedule();
+      if (this.isBehind) this.tickScheduler.schedule();
     } catch (error) {
       // The record stays undispatched and is retried, so no unit is skipped.
       if (state.queueFailure === undefined) host.log.error({ error: textOf(error) }, 'dispatch failed; retrying');

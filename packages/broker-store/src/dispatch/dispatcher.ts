@@ -11,10 +11,9 @@ import type { CommitLog } from '../log/commit-log';
 import { LogCursor } from '../log/log-cursor';
 import type { AppendResult } from '../queue/consume-queue';
 import type { QueueTable, Topic } from '../queue/queue-table';
+import { LIST_BYTE_COST } from './dispatch-cost';
 
 const WINDOW_BYTES = 1 << 20;
-/** A few bytes of KEYS or of LMQ names make an index entry or a unit, so each counts as this many more. */
-const LIST_BYTE_COST = 16;
 
 type LmqVisitor = (name: string, offset: number) => void;
 

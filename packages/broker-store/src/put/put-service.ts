@@ -1,4 +1,5 @@
 import { StoreError } from '../errors';
+import { dispatchTicks } from '../dispatch/dispatch-cost';
 import { Listeners } from '../dispatch/dispatcher';
 import { LogFlusher } from '../log/log-flusher';
 import { OffsetWaiters } from '../log/offset-waiters';
@@ -62,8 +63,12 @@ export class PutService {
 
   private counted(result: PutResult): PutResult {
     if (result.status === 'PUT_OK') {
+      const { host, appender } = this.deps;
+      const bytes = result.endOffset - result.physicalOffset;
       this.putCount++;
-      this.putBytes += result.endOffset - result.physicalOffset;
+      this.putBytes += bytes;
+      // All consumers wait for the dispatcher, so one user may keep it busy in at most half of the ticks.
+      host.network.timeShares?.charge(2 * dispatchTicks(bytes, appender.lastPropertyBytes));
       if (!this.tickScheduler.pending) this.tickScheduler.schedule();
     } else {
       this.putRejected++;

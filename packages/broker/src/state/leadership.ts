@@ -35,6 +35,8 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
   private readonly marks = new Map<string, ReadonlySet<number>>();
   private outputs = 0;
   private bytes = 0;
+  /** What the steps have appended since the dispatcher last caught up with them. */
+  private readonly backlog = { bytes: 0, end: 0 };
 
   constructor(
     private readonly deps: LeadershipDeps,
@@ -78,6 +80,8 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
   step(): number {
     const { leader } = this;
     if (leader === undefined) return Infinity;
+    if (this.isAheadOfDispatch()) return 0;
+    const { backlog, end } = this;
     this.outputs = this.bytes = 0;
     let waitMs: number;
     try {
@@ -85,6 +89,8 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
     } finally {
       const { progress } = leader;
       if (progress !== this.logged && this.append(progress)) this.logged = progress;
+      backlog.bytes += this.end - end;
+      backlog.end = this.end;
     }
     if (typeof waitMs !== 'number' || Number.isNaN(waitMs))
       throw new TypeError(`expected step to return the milliseconds until the next one, found ${waitMs}`);
@@ -111,6 +117,13 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
       this.marks.set(key, (marks = this.readMarks(topic, queueId)));
     }
     return marks.has(mark);
+  }
+
+  /** Copies with many keys are written much faster than they are indexed, and all consumers would wait behind them. */
+  private isAheadOfDispatch(): boolean {
+    const { store } = this.deps;
+    if (!store.isDispatchBehind() || store.dispatchedOffset() >= this.backlog.end) this.backlog.bytes = 0;
+    return this.backlog.bytes >= BYTES_PER_STEP;
   }
 
   private readMarks(topic: string, queueId: number): ReadonlySet<number> {

@@ -49,6 +49,14 @@ it('gives a user with long tasks no more time than one with short ones', async (
   expect(await workByTick()).toEqual(['Aa', 'b', 'c', 'Bd', 'e', 'f']);
 });
 
+it('skips the turns that a task was charged for, and charges nobody outside a task', async () => {
+  const { shares, work, workByTick } = setUp();
+  for (const name of 'AB') shares.run('heavy', () => (work(name, 0), shares.charge(2)));
+  shares.charge(5);
+  for (const name of 'abcd') shares.run('light', () => work(name, 10));
+  expect(await workByTick()).toEqual(['Aa', 'b', 'Bc', 'd']);
+});
+
 it('alternates between the tasks of a user that have more work', async () => {
   const { shares, work, workByTick } = setUp();
   for (const name of 'ab') {

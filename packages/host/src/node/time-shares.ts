@@ -19,6 +19,7 @@ export class NodeTimeShares implements TimeShares {
   private readonly accounts = new Map<TimeOwner, Account>();
   /** The accounts that have tasks and time. The first one is being served. */
   private readonly ready: Account[] = [];
+  private running: Account | undefined;
   private beganMs = 0;
   private hasMoreWork = false;
 
@@ -38,23 +39,29 @@ export class NodeTimeShares implements TimeShares {
     return new Promise((resolve) => this.run(owner, resolve));
   }
 
+  charge(turns: number): void {
+    if (this.running !== undefined) this.running.usedMs += turns * SHARE_MS;
+  }
+
   private offer(account: Account): void {
     if (account.usedMs < SHARE_MS && this.ready.push(account) === 1)
       this.scheduler.afterMicrotasks(() => this.beginTask(this.clock.monotonicMs()));
   }
 
   private beginTask(nowMs: number): void {
+    this.running = this.ready[0];
     this.beganMs = nowMs;
     this.hasMoreWork = false;
     try {
-      this.hasMoreWork = this.ready[0]?.tasks[0]?.() === true;
+      this.hasMoreWork = this.running?.tasks[0]?.() === true;
     } finally {
       this.scheduler.afterMicrotasks(this.endTask);
     }
   }
 
   private readonly endTask = (): void => {
-    const account = this.ready[0] as Account;
+    const account = this.running as Account;
+    this.running = undefined;
     const { tasks } = account;
     const nowMs = this.clock.monotonicMs();
     account.usedMs += Math.min(nowMs - this.beganMs, MAX_CHARGE_MS);

@@ -17,6 +17,17 @@ describe('QueueLocks', () => {
     expect(locks.lock('others', 'two', [queue(0)])).toHaveLength(1);
   });
 
+  it('removes many expired locks in steps, and treats the rest as free', () => {
+    const locks = new QueueLocks(clock);
+    held(locks, 'one', ...Array(30_000).keys());
+    let changes = 0;
+    locks.onChange = () => changes++;
+    now = 60_001;
+    locks.expire();
+    expect([changes, locks.anyHeld('readers')]).toEqual([25_000, false]);
+    expect(held(locks, 'two', 29_999)).toEqual([29_999]);
+  });
+
   it.each([
     [60_000, []],
     [60_001, [0]],

@@ -7,6 +7,9 @@ const LOCK_LIVES_MS = 60_000;
 
 /** Limit across all groups. */
 const MAX_LOCKS = 500_000;
+/** Each removal writes a record, and all locks of a user can expire together. */
+const REMOVALS_PER_REQUEST = 1000;
+const REMOVALS_PER_ROUND = 25_000;
 
 interface Lock {
   readonly group: string;
@@ -50,6 +53,7 @@ export class QueueLocks {
     const renewedMs = this.clock.monotonicMs() - (LOCK_LIVES_MS - livesMs);
     const granted = queues.filter((queue) => {
       const key = keyOf(queue);
+      if (this.isExpired(locks.get(key))) this.drop(locks, key);
       const held = locks.get(key);
       if (held === undefined ? !this.count.allows(payer?.user, MAX_LOCKS) : held.clientId !== clientId) return false;
       if (held !== undefined) {
@@ -79,12 +83,14 @@ export class QueueLocks {
     const locks = this.groups.get(group);
     if (locks === undefined) return false;
     this.forgetOld(locks);
-    return locks.size > 0;
+    for (const lock of locks.values()) if (!this.isExpired(lock)) return true;
+    return false;
   }
 
-  /** Removes all expired locks. */
+  /** Removes a bounded number of expired locks. */
   expire(): void {
-    for (const locks of this.groups.values()) this.forgetOld(locks);
+    let left = REMOVALS_PER_ROUND;
+    for (const locks of this.groups.values()) left = this.forgetOld(locks, left);
   }
 
   removeTopic(topic: string): void {
@@ -107,18 +113,25 @@ export class QueueLocks {
     this.onChange(lock.group, lock.queue, undefined);
   }
 
-  private forgetOld(locks: GroupLocks): void {
-    const now = this.clock.monotonicMs();
-    for (const [key, { renewedMs }] of locks) {
-      if (now - renewedMs <= LOCK_LIVES_MS) return;
+  private isExpired(lock: Lock | undefined): boolean {
+    return lock !== undefined && this.clock.monotonicMs() - lock.renewedMs > LOCK_LIVES_MS;
+  }
+
+  /** @returns how many more locks may be removed */
+  private forgetOld(locks: GroupLocks, left = REMOVALS_PER_REQUEST): number {
+    for (const [key, lock] of locks) {
+      if (left === 0 || !this.isExpired(lock)) break;
       this.drop(locks, key);
+      left--;
     }
+    return left;
   }
 
   /** Evicts groups without locks, stopping at the first group that has one. */
   private forgetGroups(): void {
+    let left = REMOVALS_PER_REQUEST;
     for (const [group, locks] of this.groups) {
-      this.forgetOld(locks);
+      left = this.forgetOld(locks, left);
       if (locks.size > 0) return;
       this.groups.delete(group);
     }

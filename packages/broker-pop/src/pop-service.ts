@@ -154,7 +154,7 @@ export class PopService {
       settings,
     );
     const freed = (topic: string, group: string, queueId: number): void => this.wake(topic, group, queueId);
-    this.acks = new AckRequests({ clock, validator, points, ordered, freed, whenSafe, brokerName });
+    this.acks = new AckRequests({ clock, store, tenants, validator, points, ordered, freed, whenSafe, brokerName });
     const reviveQueues = (): number => settings().reviveQueueNum;
     this.pops = new PopRequests({
       clock,
@@ -168,6 +168,7 @@ export class PopService {
       traffic,
       reviveQueues,
       ordered,
+      orderInfo: this.orderInfo,
       whenConfirmed,
     });
     this.notifications = new NotificationRequests({

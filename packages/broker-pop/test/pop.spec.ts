@@ -24,6 +24,16 @@ describe('pop', () => {
     expect(work.bodies({ consumerGroup: 'other' })).toHaveLength(3);
   });
 
+  it('counts the row of an acked FIFO batch until it is removed', async () => {
+    await work.send('t', 0, 'a');
+    await work.pass(100);
+    expect(await work.ack(work.take({ order: 'true' })[0] as PoppedMessage)).toBe(0);
+    await work.pass(60_000);
+    expect(work.pop.orderInfo.bytes).toBeGreaterThan(256);
+    await work.pass(30_000);
+    expect(work.pop.orderInfo.bytes).toBe(0);
+  });
+
   it('redelivers only messages that were not acked in time', async () => {
     await work.send('t', 0, 'a', 'b', 'c');
     const [a, b, c] = work.take();

@@ -32,6 +32,7 @@ export type { MetadataTable } from './core/metadata/metadata-table';
 export { isSystemRecord, retryOwnerMark } from './core/record-marks';
 export { isForeignRetry, narrowFilter, withoutForeignRetries } from './core/retry-owner';
 export { Tenants } from './core/tenants';
+export { timerWeightOf } from './core/timer-shares';
 export { ensureTopic } from './core/topics/create-topic';
 export { PairCounts } from './core/traffic/pair-counts';
 export { verifyStore } from './core/verify-store';

@@ -218,18 +218,3 @@ describe('a tenant cannot use up', () => {
     expect((await honest.invoke(subscribe('honest', 'PARTIAL_ADD', 'c'))).code).toBe(SUCCESS);
   });
 });
-
-it('accepts the timers and pop checkpoints of others in slots that a tenant has congested', async () => {
-  const { at, honest, hostile } = await startTenants({ timerCongestNumEachSlot: '2' });
-  const dueMs = at.clientHost.clock.wallMs() + 60_000;
-  const timed = (topic: string, atMs: number) => send(topic, pair('TIMER_DELIVER_MS', String(atMs)));
-  for (let atMs = dueMs - 2000; atMs <= dueMs + 2000; atMs += 1000) {
-    for (let count = 0; count < 7; count++) await hostile.invoke(timed('hostile', atMs));
-    expect((await hostile.invoke(timed('hostile', atMs))).remark).toContain('flow control');
-  }
-  expect((await honest.invoke(timed('honest', dueMs))).code).toBe(SUCCESS);
-  await honest.invoke(send('honest', ''));
-  const invisibleTime = Math.round(dueMs - at.clientHost.clock.wallMs());
-  const header = { ...queueOf('honest'), invisibleTime, pollTime: 0, bornTime: 0, initMode: 0 };
-  expect((await honest.invoke({ code: RequestCode.POP_MESSAGE, header })).code).toBe(SUCCESS);
-});

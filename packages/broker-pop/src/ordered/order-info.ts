@@ -12,7 +12,8 @@ const ORDER_INFO_TOPIC = `${SYSTEM_PREFIX}POP_ORDER_INFO`;
 const KEEP_MS = 24 * 3600 * 1000;
 /** Consumer offsets catch up with a batch within this time. One that is still behind was moved back. */
 const OFFSET_LAG_MS = 60_000;
-const MAX_REMOVALS = 1000;
+/** In one round of maintenance. */
+const MAX_CHECKED = 5000;
 
 /** `g` is the queue's generation; see {@link generationOf}. */
 type Row = OrderedBatchJson & { readonly g?: number };
@@ -27,11 +28,19 @@ export interface OrderInfoDeps extends History, Pick<BrokerCore, 'store' | 'stat
   readonly orderFile: Pick<ReturnType<BrokerCore['file']>, 'read' | 'save'>;
 }
 
+/** An upper bound on the JSON of a lock, however its invisible times are changed. */
+export const lockBytes = (key: string, messageCount: number, attemptId = ''): number =>
+  256 + key.length + attemptId.length + 96 * messageCount;
+
 /** The replicated copy of the FIFO locks, on every replica. */
 export class OrderInfo implements BatchLog {
+  /** The {@link lockBytes} of all rows at the master's last maintenance. Rows outlast the acks of their messages. */
+  bytes = 0;
   private readonly journal: LockJournal<Row>;
   /** The log end offsets of this master's recent records, by key. Their rows may be newer than the journal's. */
   private readonly appended = new Map<string, number>();
+  /** The keys that maintenance has yet to check in this pass. */
+  private unchecked: string[] = [];
 
   /** @param restore `OrderedQueues.restore` */
   constructor(
@@ -59,10 +68,16 @@ export class OrderInfo implements BatchLog {
     return end;
   }
 
+  /** The {@link lockBytes} of a row; 0 if there is none. */
+  bytesOf(key: string): number {
+    const row = this.journal.rows.get(key);
+    return row === undefined ? 0 : lockBytes(key, row.o.length, row.a ?? '');
+  }
+
   inherited(): LockedQueue[] | undefined {
     if (!this.journal.isLeading) return undefined;
     const nowMs = this.deps.host.clock.wallMs();
-    return this.current().filter(
+    return [...this.current()].filter(
       (queue) =>
         !this.isExpired(queue, nowMs) &&
         queue.batch.end <= this.deps.store.maxOffsetInQueue(queue.topic, queue.queueId),
@@ -87,12 +102,12 @@ export class OrderInfo implements BatchLog {
   }
 
   /** The rows that no deletion or offset reset has invalidated. */
-  private current(): LockedQueue[] {
-    return [...this.journal.rows].flatMap(([key, row]) => {
-      const queue = queueOf(key);
-      const isValid = (row.g ?? -1) >= generationOf(this.deps, queue);
-      return isValid ? [{ ...queue, batch: OrderedBatch.fromJson(row) as OrderedBatch }] : [];
-    });
+  private *current(keys: Iterable<string> = this.journal.rows.keys()): Iterable<LockedQueue> {
+    for (const key of keys) {
+      const [row, queue] = [this.journal.rows.get(key), queueOf(key)];
+      if (row !== undefined && (row.g ?? -1) >= generationOf(this.deps, queue))
+        yield { ...queue, batch: OrderedBatch.fromJson(row) as OrderedBatch };
+    }
   }
 
   private isExpired({ topic, group, queueId, batch }: LockedQueue, nowMs: number): boolean {
@@ -113,12 +128,14 @@ export class OrderInfo implements BatchLog {
         ? wallMs - queue.batch.expiresMs > KEEP_MS
         : wallMs - queue.batch.expiresMs > OFFSET_LAG_MS ||
           (offsets.query(queue.topic, queue.group, queue.queueId) ?? -1) < queue.batch.next;
-    const kept = this.current().filter((queue) => !isObsolete(queue));
-    const keys = new Set(kept.map(({ topic, group, queueId }) => keyOf(topic, group, queueId)));
-    for (const key of [...journal.rows.keys()]
-      .filter((one) => !keys.has(one) && !appended.has(one))
-      .slice(0, MAX_REMOVALS))
-      this.append(queueOf(key), undefined);
+    if (this.unchecked.length === 0) this.unchecked = [...journal.rows.keys()];
+    for (const key of this.unchecked.splice(0, MAX_CHECKED)) {
+      const [queue] = this.current([key]);
+      if (journal.rows.has(key) && !appended.has(key) && (queue === undefined || isObsolete(queue)))
+        this.append(queueOf(key), undefined);
+    }
+    this.bytes = 0;
+    for (const key of journal.rows.keys()) this.bytes += this.bytesOf(key);
   }
 }
 

@@ -14,8 +14,8 @@ describe('queues of an ordered group', () => {
     queues = new OrderedQueues({ query: () => offset, commit: (_topic, _group, _queueId, to) => (offset = to) }, log);
   });
   const give = (popTime: number, ...offsets: number[]) => queues.give('t', 'g', 0, undefined, popTime, 500, offsets);
-  const ack = (at: number, popTime: number): [string, number | undefined] => [
-    queues.ack('t', 'g', 0, at, popTime),
+  const ack = (at: number, popTime: number): [number[], number | undefined] => [
+    queues.ack('t', 'g', 0, [at], popTime),
     offset,
   ];
   const blocked = (now: number): number | undefined => queues.blockedUntil('t', 'g', 0, now);
@@ -23,15 +23,22 @@ describe('queues of an ordered group', () => {
   it('advance with acks', () => {
     give(1000, 10, 11, 13);
     expect(blocked(1200)).toBe(1500);
-    expect(ack(11, 1000)).toEqual(['moved', 10]);
-    expect(ack(10, 1000)).toEqual(['moved', 13]);
-    expect(ack(10, 1000)).toEqual(['outdated', 13]);
-    expect(ack(20, 1000)).toEqual(['unknown', 13]);
-    expect(ack(13, 999)).toEqual(['outdated', 13]);
+    expect(ack(11, 1000)).toEqual([[], 10]);
+    expect(ack(10, 1000)).toEqual([[], 13]);
+    expect(ack(10, 1000)).toEqual([[], 13]);
+    expect(ack(20, 1000)).toEqual([[20], 13]);
+    expect(ack(13, 999)).toEqual([[], 13]);
     queues.hide('t', 'g', 0, 13, 1000, 3000);
     expect(blocked(1600)).toBe(3000);
-    expect(ack(13, 1000)).toEqual(['moved', 14]);
+    expect(ack(13, 1000)).toEqual([[], 14]);
     expect(blocked(1200)).toBeUndefined();
+  });
+
+  it('log a batch of acks as one change', () => {
+    give(1000, 10, 11, 12);
+    const append = jest.spyOn(log, 'append');
+    expect(queues.ack('t', 'g', 0, [9, 10, 11, 13], 1000)).toEqual([13]);
+    expect([append.mock.calls.length, offset]).toEqual([1, 12]);
   });
 
   it('unblock after an offset reset', () => {
@@ -43,7 +50,7 @@ describe('queues of an ordered group', () => {
   });
 
   it('ignore an ack for an unknown batch, which may predate a reset', () => {
-    expect(ack(10, 1000)).toEqual(['outdated', 10]);
+    expect(ack(10, 1000)).toEqual([[], 10]);
   });
 
   it.each([

@@ -1,7 +1,7 @@
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { Affected, GroupQueue } from '../history';
 import { keyOf, type GroupOffsets } from '../in-flight/in-flight-batches';
-import { OrderedBatch, type OrderedAckResult } from './ordered-batch';
+import { OrderedBatch } from './ordered-batch';
 
 export interface LockedQueue extends GroupQueue {
   readonly batch: OrderedBatch;
@@ -29,16 +29,6 @@ export class OrderedQueues {
     private readonly offsets: GroupOffsets,
     private readonly log: BatchLog,
   ) {}
-
-  /** The number of locked queues. */
-  get size(): number {
-    return this.queues.size;
-  }
-
-  /** @param key see {@link keyOf} */
-  has(key: string): boolean {
-    return this.queues.has(key);
-  }
 
   /** Takes over the locks of earlier masters, once. @returns false if they are not known yet */
   restore(): boolean {
@@ -76,13 +66,18 @@ export class OrderedQueues {
     return batch;
   }
 
-  /** Advances the consumer offset to the first unacked message. */
-  ack(topic: string, group: string, queueId: number, offset: number, popTime: number): OrderedAckResult['kind'] {
+  /**
+   * Advances the consumer offset to the first unacked message. Acks of an earlier batch are ignored.
+   * @returns the offsets that are not in the batch
+   */
+  ack(topic: string, group: string, queueId: number, offsets: readonly number[], popTime: number): number[] {
     const batch = this.get(topic, group, queueId)?.copy();
-    if (batch === undefined || offset < batch.next) return 'outdated';
-    const { kind } = batch.ack(offset, popTime);
-    if (kind === 'moved') this.set({ topic, group, queueId, batch });
-    return kind;
+    if (batch?.popTime !== popTime) return [];
+    const { next } = batch;
+    const current = offsets.filter((offset) => offset >= next);
+    const unknown = current.filter((offset) => batch.ack(offset, popTime).kind === 'unknown');
+    if (unknown.length < current.length) this.set({ topic, group, queueId, batch });
+    return unknown;
   }
 
   /** Changes the invisible time of a message; see {@link OrderedBatch.hide}. */

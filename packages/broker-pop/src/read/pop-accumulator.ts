@@ -19,7 +19,7 @@ export interface PopCall {
   readonly filter: MessageFilter | undefined;
   readonly reviveQueueId: number;
   /** Called before an ordered pop locks a queue. @throws RequestRejected SYSTEM_BUSY */
-  readonly chargeLock: (queueId: number) => void;
+  readonly chargeLock: (queueId: number, messageCount: number) => void;
 }
 
 /** Accumulates the result of one pop across queues. */

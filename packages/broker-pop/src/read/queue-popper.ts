@@ -114,7 +114,7 @@ export class QueuePopper {
     const mark = retryMark(topic);
     this.recordStarts(popped);
     if (call.order) {
-      call.chargeLock(queueId);
+      call.chargeLock(queueId, offsets.length);
       const batch = ordered.give(topic, group, queueId, call.attemptId, popTime, invisibleTime, offsets);
       popped.locked.push(queueId);
       popped.info.addCounts(mark, queueId, batch.counts, batch.leastCount);

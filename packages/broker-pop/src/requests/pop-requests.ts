@@ -1,6 +1,7 @@
 import {
   readThrough,
   resume,
+  timerWeightOf,
   type BrokerCore,
   type Charges,
   type SharedTable,
@@ -26,6 +27,7 @@ import type { PopAccumulator, PopCall } from '../read/pop-accumulator';
 import type { TopicPopper } from '../read/topic-popper';
 import type { RetryTopics } from '../revive/retry-topics';
 import type { RequestValidator } from './request-validator';
+import { lockBytes, type OrderInfo } from '../ordered/order-info';
 import type { OrderedQueues } from '../ordered/ordered-queues';
 
 type Header = HeaderOf<typeof Requests.PopMessage.header>;
@@ -48,6 +50,7 @@ export interface PopRequestDeps {
   readonly topicPopper: TopicPopper;
   readonly suspended: SuspendedPops;
   readonly ordered: OrderedQueues;
+  readonly orderInfo: Pick<OrderInfo, 'bytes' | 'bytesOf'>;
   /** Calls back once the log is as durable as a confirmed send up to `logEnd`, or with the reason why it is not. */
   readonly whenConfirmed: (logEnd: number, done: (problem?: string) => void) => void;
   readonly compile: CompileFilter;
@@ -59,8 +62,8 @@ export interface PopRequestDeps {
 
 /** Maximum number of messages per pop. */
 const MAX_COUNT = 32;
-/** As many as the queue locks of pull consumers. Applies with access control. */
-const MAX_FIFO_LOCKS = 500_000;
+/** All locks are saved in one event-loop tick. Applies with access control. */
+const MAX_FIFO_LOCK_BYTES = 64 << 20;
 /** An attempt id is stored as JSON with each change of a FIFO lock. */
 const MAX_ATTEMPT_ID = 256;
 /** A request this far past its deadline is rejected, because the client has timed out. */
@@ -77,12 +80,12 @@ export class PopRequests {
   private readonly locks: SharedTable;
 
   constructor(private readonly deps: PopRequestDeps) {
-    const { tenants, ordered } = deps;
+    const { tenants, orderInfo } = deps;
     this.locks = tenants.share({
-      limit: 'FIFO locks',
-      maxEntries: () => MAX_FIFO_LOCKS,
-      size: () => ordered.size,
-      entriesOf: (key) => Number(ordered.has(key)),
+      limit: 'the bytes of FIFO locks',
+      maxEntries: () => MAX_FIFO_LOCK_BYTES,
+      size: () => orderInfo.bytes,
+      entriesOf: (key) => orderInfo.bytesOf(key),
     });
   }
 
@@ -118,13 +121,11 @@ export class PopRequests {
     deadlineMs: number,
   ): Response | undefined {
     const { topic, consumerGroup: group, queueId } = header;
-    const { topicPopper, suspended, ordered } = this.deps;
+    const { suspended, ordered } = this.deps;
     const charges = this.deps.limits.of(request);
     const call = this.callOf(header, filter, charges);
     charges.offset(topic, group, queueId);
-    const popped = topicPopper.pop(call);
-    if (!call.order)
-      charges.expectTopic(this.deps.retryTopics.of(topic, group)[0], call.invisibleTime, popped.count > 0);
+    const popped = call.order ? this.deps.topicPopper.pop(call) : this.popWithRetries(call, charges);
     const { logEnd } = ordered;
     if (popped.count === 0 && popped.error !== undefined) throw popped.error;
     if (popped.count === 0 && popped.rejection !== undefined)
@@ -153,6 +154,17 @@ export class PopRequests {
       suspended.wakeOne(topic, group, queueId);
     });
     return undefined;
+  }
+
+  /** Charges the user for what follows after the invisible time: the checkpoint, and an ack or a retry of each message. */
+  private popWithRetries(call: PopCall, charges: Charges): PopAccumulator {
+    const { topicPopper, retryTopics, tenants } = this.deps;
+    const dueMs = call.popTime + call.invisibleTime;
+    tenants.timers.requireRoom(charges.user, dueMs);
+    const popped = topicPopper.pop(call);
+    if (popped.count > 0) tenants.timers.add(charges.user, dueMs, popped.count + timerWeightOf(popped.bytes));
+    charges.expectTopic(retryTopics.of(call.topic, call.group)[0], call.invisibleTime, popped.count > 0);
+    return popped;
   }
 
   /** @returns undefined if the request was suspended, otherwise the response code */
@@ -196,7 +208,10 @@ export class PopRequests {
       order,
       attemptId,
       filter,
-      chargeLock: (id) => this.locks.charge(charges.user, [[keyOf(topic, group, id), 1]]),
+      chargeLock: (id, count) => {
+        const key = keyOf(topic, group, id);
+        this.locks.charge(charges.user, [[key, lockBytes(key, count, attemptId)]]);
+      },
       maxCount: maxMsgNums,
       popTime: this.deps.clock.wallMs(),
       begin: initMode === 0 ? 'first' : 'last',

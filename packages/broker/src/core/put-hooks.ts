@@ -15,10 +15,11 @@ export interface PutMessageHook {
   place(message: MessageInput): MessageInput | Response;
   /**
    * Charges the sender for what a client's redirected message will occupy. Called just before it is stored.
-   * @returns a function that takes the result of the put; undefined for a message of another hook
+   * @returns a function that takes the result of the put, or undefined if a later hook rejects the message;
+   *   undefined for a message of another hook
    * @throws RequestRejected if the sender has exceeded a limit
    */
-  charge?(placed: MessageInput, payer: Payer): ((result: PutResult) => void) | undefined;
+  charge?(placed: MessageInput, payer: Payer): ((result: PutResult | undefined) => void) | undefined;
 }
 
 /** @param isBatch the body is a client batch, whose messages will be stored separately */
@@ -93,10 +94,14 @@ export class PutHooks {
 
   /** Stores a client's redirected message with `put`. @throws RequestRejected as `PutMessageHook.charge` */
   storeCharged(placed: MessageInput, payer: Payer, put: (placed: MessageInput) => PutResult): PutResult {
-    const settlers = this.hooks.map((hook) => hook.charge?.(placed, payer));
-    const result = put(placed);
-    for (const settle of settlers) settle?.(result);
-    return result;
+    const settlers = [];
+    let result: PutResult | undefined;
+    try {
+      for (const hook of this.hooks) settlers.push(hook.charge?.(placed, payer));
+      return (result = put(placed));
+    } finally {
+      for (const settle of settlers) settle?.(result);
+    }
   }
 
   /** Returns the extra send response fields for a redirected message. */

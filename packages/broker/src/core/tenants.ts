@@ -4,6 +4,7 @@ import type { Clock } from '@batonmq/host';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import { MemoryBudget, type Payer } from '@batonmq/remoting/internals';
 import { SharedTable, type SharedTableDefinition } from './shared-table';
+import { TimerShares } from './timer-shares';
 
 /** Bounds how long a revoked user receives messages. RocketMQ's clients and proxy wait no longer by default. */
 const MAX_AUTHORIZED_WAIT_MS = 20_000;
@@ -15,6 +16,7 @@ const ANYONE: Principal = { username: undefined, isStillAllowed: () => true };
 /** Ties what the broker keeps after a request, such as a long poll or a registration, to the sender of that request. */
 export class Tenants {
   readonly memory: MemoryBudget;
+  readonly timers: TimerShares;
   /** Set by access control, if it is enabled. */
   access: Pick<NodeAccess['authorizer'], 'principalOf' | 'originOf'> | undefined;
   private readonly unconfirmed: MemoryBudget;
@@ -22,17 +24,18 @@ export class Tenants {
 
   constructor(
     maxClientStateBytes: number,
-    private readonly clock: Pick<Clock, 'monotonicMs'>,
+    private readonly clock: Pick<Clock, 'monotonicMs' | 'wallMs'>,
   ) {
     this.memory = new MemoryBudget(maxClientStateBytes);
+    this.timers = new TimerShares(clock);
     this.unconfirmed = new MemoryBudget(Math.max(maxClientStateBytes, MIN_UNCONFIRMED_BYTES));
   }
 
-  /** Rejections by the memory budget and by all shared tables. */
+  /** Rejections by the memory budgets, the timer shares and all shared tables. */
   get rejections(): number {
     return this.tables.reduce(
       (sum, table) => sum + table.rejections,
-      this.memory.rejections + this.unconfirmed.rejections,
+      this.memory.rejections + this.unconfirmed.rejections + this.timers.rejections,
     );
   }
 
@@ -48,9 +51,14 @@ export class Tenants {
     return this.access?.principalOf(request, peer.remote) ?? ANYONE;
   }
 
+  /** The user for whom an admitted request was sent; undefined without access control. */
+  userOf(request: RemotingCommand): string | undefined {
+    return this.access?.originOf(request);
+  }
+
   /** Who is charged for what an admitted request leaves in memory. */
   payerOf(request: RemotingCommand, peer: Peer): Payer {
-    return this.memory.payer(this.access?.originOf(request), peer.id);
+    return this.memory.payer(this.userOf(request), peer.id);
   }
 
   /**
@@ -58,7 +66,7 @@ export class Tenants {
    * no response yet, so its connection applies no backpressure. The budget is separate, so that a full `memory` stops no consumer.
    */
   holderOf(request: RemotingCommand, peer: Peer): Payer {
-    return this.unconfirmed.payer(this.access?.originOf(request), peer.id);
+    return this.unconfirmed.payer(this.userOf(request), peer.id);
   }
 
   /** How long a poll that asks for `wantedMs` may be suspended. It is authorized only on arrival. */

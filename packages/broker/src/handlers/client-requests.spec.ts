@@ -25,7 +25,7 @@ describe('a heartbeat of a consumer', () => {
     routeClientRequests(
       router,
       {
-        tenants: new Tenants(1 << 20, { monotonicMs: () => 0 }),
+        tenants: new Tenants(1 << 20, { monotonicMs: () => 0, wallMs: () => 0 }),
         limits: { of: () => ({ topics: () => {} }) } as never,
         clients,
         role,

@@ -45,7 +45,8 @@ export function redirectTimed(message: MessageInput, rules: TimerRules, nowMs: n
   return { ...message, topic: TIMER_TOPIC, queueId: 0, properties: timed };
 }
 
-function dueTime(properties: string, nowMs: number): number | undefined {
+/** In epoch ms; undefined if the timer property is not an integer. */
+export function dueTime(properties: string, nowMs: number): number | undefined {
   const name = TIMED_BY.find((one) => propertyOf(properties, one) !== undefined) as (typeof TIMED_BY)[number];
   const value = numberOf(properties, name);
   if (value === undefined) return undefined;

@@ -11,7 +11,7 @@ import { encodeTimerCheckpoint } from './files/timer-checkpoint';
 import { TimerStore } from './files/timer-store';
 import { MarkerLimits } from './marker-limits';
 import { PendingTimers } from './pending-timers';
-import { SlotCongestion } from './slot-congestion';
+import { TimerAdmission } from './timer-admission';
 import { TimerDelays, timerInstruments } from './timer-instruments';
 import { TimerJava } from './timer-java';
 import { TimerLeader } from './timer-leader';
@@ -31,8 +31,6 @@ const keys = part(brokerConfig, 'timers', [
   'enableMessageStoreMetrics',
 ]);
 
-const CONGESTED = 'timer message is under flow control, max num limit is reached or the current value is greater';
-
 const declaration = { keys, requests: [Requests.GetTimerCheckPoint, Requests.GetTimerMetrics] };
 
 type Core = Pick<
@@ -42,6 +40,7 @@ type Core = Pick<
   | 'store'
   | 'role'
   | 'topics'
+  | 'tenants'
   | 'requests'
   | 'oldestPendingTimer'
   | 'timersPendingFrom'
@@ -99,18 +98,14 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
     delays.histograms.delete(topic);
   });
 
-  const congestion = new SlotCongestion(settings, host.random);
+  core.tenants.timers.settings = settings;
+  const admission = new TimerAdmission(host, core.tenants.timers, (slotMs) => wheel.slot(slotMs)?.count ?? 0);
   const markers = new MarkerLimits();
   putHooks.add({
     triggerProperties: TIMED_BY,
-    // Only for sends and recalls: pop checkpoints, acks and commits must not fail because of other messages.
     charge: (placed, { user }) => {
-      if (placed.topic !== TIMER_TOPIC) return undefined;
-      const now = host.clock.wallMs();
-      const slot = wheel.slot(numberOf(placed.properties, 'TIMER_OUT_MS') ?? 0);
-      if (slot !== undefined && !congestion.admit(slot, user, now))
-        throw new RequestRejected(ResponseCode.SYSTEM_ERROR, CONGESTED);
-      return markers.charge(placed, user, now);
+      admission.admit(placed, user);
+      return markers.charge(placed, user, host.clock.wallMs());
     },
     place: (message) => {
       const now = host.clock.wallMs();

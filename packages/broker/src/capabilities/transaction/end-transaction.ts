@@ -9,12 +9,14 @@ import {
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
-import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
+import { decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
+import { TIMER_TOPIC } from '@batonmq/message/internals';
 import type { BrokerCore } from '../../core/core';
 import { messagesWithKey } from '../../core/messages-with-key';
 import { originOf } from '../../core/record-marks';
 import { sendersMayPublish } from '../../core/sent-by';
 import { rejectionOf } from '../../core/put-rejection';
+import { timerWeightOf } from '../../core/timer-shares';
 import { halfOf, toReal, type Half } from './half-message';
 import type { TransactionCounts } from './transaction-metrics';
 import type { TransactionLeader } from './transaction-leader';
@@ -35,7 +37,7 @@ export class EndTransaction {
   constructor(
     private readonly deps: Pick<
       BrokerCore,
-      'host' | 'publishers' | 'store' | 'queues' | 'role' | 'acks' | 'putHooks' | 'topics'
+      'host' | 'publishers' | 'store' | 'queues' | 'role' | 'acks' | 'putHooks' | 'topics' | 'tenants'
     >,
     private readonly transactions: TransactionService,
     private readonly counts: TransactionCounts,
@@ -77,7 +79,7 @@ export class EndTransaction {
       );
     // The first attempt may not be replicated yet.
     if (leader.hasEnded(half)) return this.whenSafe(this.deps.store.log.maxOffset(), message);
-    return this.end(leader, half, message, end.commitOrRollback === COMMIT);
+    return this.end(leader, half, message, end.commitOrRollback === COMMIT, request);
   };
 
   private messageOf({ commitLogOffset }: End): StoredMessage {
@@ -125,6 +127,7 @@ export class EndTransaction {
     half: Half,
     message: StoredMessage,
     commit: boolean,
+    request: RemotingCommand,
   ): Response | Promise<Response> {
     const { store, acks, putHooks } = this.deps;
     const unready = acks.rejection();
@@ -134,6 +137,8 @@ export class EndTransaction {
       const placed = putHooks.place(toReal(message));
       if ('code' in placed) return this.deferEnd(leader, half, placed);
       if (!this.isCommitted(leader, half, placed)) {
+        const congested = this.congestionOf(placed, message, request);
+        if (congested !== undefined) return this.deferEnd(leader, half, congested);
         const result = store.put(placed);
         if (result.status !== 'PUT_OK') return this.deferEnd(leader, half, rejectionOf(result.status, result.reason));
         end = result.endOffset;
@@ -143,6 +148,16 @@ export class EndTransaction {
     if (commit) this.counts.commit(half.realTopic, this.deps.host.clock.wallMs() - message.bornTimestamp);
     else this.counts.rollBack(half.realTopic);
     return this.whenSafe(end, message);
+  }
+
+  /** A delay starts at the commit, so a producer could direct many commits at one slot. The next check finds another. */
+  private congestionOf(placed: MessageInput, half: StoredMessage, request: RemotingCommand): Response | undefined {
+    if (placed.topic !== TIMER_TOPIC) return undefined;
+    const { tenants } = this.deps;
+    const dueMs = (numberOf(placed.properties, 'TIMER_OUT_MS') ?? 0) + 1;
+    const weight = timerWeightOf(half.body.length, half.properties.length);
+    const error = tenants.timers.complete(tenants.userOf(request), dueMs, weight);
+    return error && { code: error.responseCode, remark: error.message };
   }
 
   /** Whether an earlier master stored the real message, but not the op message. */

@@ -36,13 +36,13 @@ export class HalfMessages implements PutMessageHook {
     return half;
   }
 
-  charge({ topic, properties }: MessageInput, payer: Payer): ((result: PutResult) => void) | undefined {
+  charge({ topic, properties }: MessageInput, payer: Payer): ((result: PutResult | undefined) => void) | undefined {
     if (topic !== HALF_TOPIC) return undefined;
     if (!this.service.hasRoomFor(payer.user)) throw new RequestRejected(ResponseCode.SYSTEM_BUSY, TOO_MANY);
     // An open transaction keeps substrings of the properties, and with them the whole text.
     const reservation = payer.reserve(entryBytes(properties));
-    return ({ status, queueOffset }) =>
-      status === 'PUT_OK' ? this.service.opened(queueOffset, reservation) : reservation.release();
+    return (result) =>
+      result?.status === 'PUT_OK' ? this.service.opened(result.queueOffset, reservation) : reservation.release();
   }
 
   /** Commits are one-way requests, so a producer learns only from its send that the commit would be rejected. */

@@ -1,0 +1,59 @@
+import { pair } from '@batonmq/message';
+import { RequestCode, ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
+import { queueOf, send, startTenants } from './tenants';
+
+const { SUCCESS, SYSTEM_BUSY } = ResponseCode;
+const SHARE = 10;
+const LARGE_BYTES = 40 << 10;
+
+type Request = (user: string, dueMs: number, nowMs: number) => OutgoingRequest;
+
+const at = (dueMs: number): string => pair('TIMER_DELIVER_MS', String(dueMs));
+const handle = (user: string, dueMs: number, offset: number) => ({
+  ...queueOf(user),
+  offset,
+  extraInfo: `${offset} ${dueMs - 1000} 1000 0 0 broker-a 0 ${offset}`,
+});
+const timer: Request = (user, dueMs) => send(user, at(dueMs));
+const half: Request = (user, dueMs) => send(user, at(dueMs) + pair('TRAN_MSG', 'true') + pair('PGROUP', user));
+const pop: Request = (user, dueMs, nowMs) => ({
+  code: RequestCode.POP_MESSAGE,
+  header: { ...queueOf(user), invisibleTime: dueMs - nowMs, pollTime: 0, bornTime: 0, initMode: 0 },
+});
+const ack: Request = (user, dueMs) => ({ code: RequestCode.ACK_MESSAGE, header: handle(user, dueMs, 0) });
+const renewalOf =
+  (offset: number): Request =>
+  (user, dueMs, nowMs) => ({
+    code: RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
+    header: { ...handle(user, nowMs, offset), invisibleTime: dueMs - nowMs },
+  });
+
+it.each<[string, number, Request]>([
+  ['timer messages', SHARE, timer],
+  ['large timer messages', 1, (user, dueMs) => send(user, at(dueMs), LARGE_BYTES)],
+  ['half messages', SHARE, half],
+  ['pops', SHARE / 2, pop],
+  ['renewals', SHARE, renewalOf(0)],
+  ['renewals of a large message', 2, renewalOf(SHARE)],
+  ['forged acks', 2 * SHARE + 64, ack],
+])("limits a user's %s to %i per slot, and leaves the slot open to others", async (_name, allowed, request) => {
+  const tenants = await startTenants({
+    timerCongestNumEachSlot: String(SHARE),
+    maxMessageSize: '65536',
+    mappedFileSizeCommitLog: '1048576',
+  });
+  const nowMs = (): number => Math.round(tenants.at.clientHost.clock.wallMs());
+  const dueMs = nowMs() - (nowMs() % 1000) + 60_500;
+  const codeOf = async (user: 'honest' | 'hostile', one: Request, atMs = dueMs): Promise<number> =>
+    (await tenants[user].invoke(one(user, atMs, nowMs()))).code;
+  await tenants.honest.invoke(send('honest', ''));
+  for (const bytes of [...Array<number>(SHARE).fill(1), LARGE_BYTES])
+    await tenants.hostile.invoke(send('hostile', '', bytes));
+  await tenants.world.run(100);
+
+  for (let count = 0; count < allowed; count++) expect(await codeOf('hostile', request)).toBe(SUCCESS);
+  expect(await codeOf('hostile', request)).toBe(SYSTEM_BUSY);
+  expect(await codeOf('hostile', request, dueMs + 1000)).toBe(SUCCESS);
+  if (request !== ack) expect(await codeOf('hostile', ack)).toBe(SUCCESS);
+  for (const one of [timer, pop, ack]) expect(await codeOf('honest', one)).toBe(SUCCESS);
+});

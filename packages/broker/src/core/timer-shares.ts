@@ -1,0 +1,97 @@
+import type { Clock } from '@batonmq/host';
+import { RequestRejected, ResponseCode } from '@batonmq/remoting';
+
+/** The default of `timerCongestNumEachSlot`. */
+const UNLIMITED = 0x7fff_ffff;
+const SWEEP_MS = 60_000;
+/** The last pop may exceed a share by one batch. */
+const EXTRA_COMPLETIONS = 64;
+/** These take about as long to copy and index as a small message. */
+const BODY_BYTES_PER_MESSAGE = 4096;
+const PROPERTY_BYTES_PER_MESSAGE = 512;
+
+interface TimerShareSettings {
+  readonly timerCongestNumEachSlot: number;
+  readonly timerPrecisionMs: number;
+  readonly timerMaxDelaySec: number;
+}
+
+interface Usage {
+  scheduled: number;
+  completed: number;
+}
+
+/** As how many small messages these bytes count in {@link TimerShares}; at least one. */
+export const timerWeightOf = (bodyBytes: number, propertyBytes = 0): number =>
+  Math.max(1, bodyBytes / BODY_BYTES_PER_MESSAGE + propertyBytes / PROPERTY_BYTES_PER_MESSAGE);
+
+/**
+ * Applies `timerCongestNumEachSlot` to each user. Slots are delivered in order, so a user who could direct days of requests at
+ * one slot would delay everyone's timers and pop retries. Callers without a user are not limited. Times are epoch ms.
+ */
+export class TimerShares {
+  rejections = 0;
+  /** Set by the `timers` capability. */
+  settings: TimerShareSettings = { timerCongestNumEachSlot: UNLIMITED, timerPrecisionMs: 1000, timerMaxDelaySec: 0 };
+  /** By user and slot number. */
+  private readonly usage = new Map<string, Map<number, Usage>>();
+  private sweptMs = 0;
+
+  constructor(private readonly clock: Pick<Clock, 'wallMs'>) {}
+
+  /**
+   * Call before a timer message or a pop checkpoint is written.
+   * @param isRenewal renewals may use a second share, so that the user's new messages do not displace them
+   * @throws RequestRejected SYSTEM_BUSY
+   */
+  requireRoom(user: string | undefined, dueMs: number, isRenewal = false): void {
+    const limit = this.settings.timerCongestNumEachSlot;
+    if ((this.usageOf(user, dueMs)?.scheduled ?? 0) >= (isRenewal ? 2 * limit : limit)) throw this.rejection();
+  }
+
+  /** Counts what was scheduled, in messages. */
+  add(user: string | undefined, dueMs: number, weight: number): void {
+    const usage = this.usageOf(user, dueMs);
+    if (usage !== undefined) usage.scheduled += weight;
+  }
+
+  /**
+   * Counts an ack or a commit. There is room for those of everything that was scheduled, but not for any number of forged ones.
+   * @returns the error for the caller if there is no room
+   */
+  complete(user: string | undefined, dueMs: number, weight: number): RequestRejected | undefined {
+    const usage = dueMs > this.clock.wallMs() ? this.usageOf(user, dueMs) : undefined;
+    if (usage === undefined) return undefined;
+    if (usage.completed >= 2 * this.settings.timerCongestNumEachSlot + EXTRA_COMPLETIONS) return this.rejection();
+    usage.completed += weight;
+    return undefined;
+  }
+
+  private rejection(): RequestRejected {
+    this.rejections++;
+    const limit = `timerCongestNumEachSlot (${this.settings.timerCongestNumEachSlot})`;
+    const remark = `[TIMER]system busy, flow control: this user's messages that are due at that time exceed ${limit}; spread them over more time`;
+    return new RequestRejected(ResponseCode.SYSTEM_BUSY, remark);
+  }
+
+  private usageOf(user: string | undefined, dueMs: number): Usage | undefined {
+    const { timerCongestNumEachSlot, timerPrecisionMs, timerMaxDelaySec } = this.settings;
+    if (user === undefined || timerCongestNumEachSlot === UNLIMITED) return undefined;
+    const nowMs = this.clock.wallMs();
+    this.sweep(nowMs);
+    const slot = Math.ceil(Math.min(Math.max(dueMs, nowMs), nowMs + timerMaxDelaySec * 1000) / timerPrecisionMs);
+    const slots = this.usage.get(user) ?? new Map<number, Usage>();
+    const usage = slots.get(slot) ?? { scheduled: 0, completed: 0 };
+    this.usage.set(user, slots.set(slot, usage));
+    return usage;
+  }
+
+  private sweep(nowMs: number): void {
+    if (Math.abs(nowMs - this.sweptMs) <= SWEEP_MS) return;
+    this.sweptMs = nowMs;
+    for (const [user, slots] of this.usage) {
+      for (const slot of slots.keys()) if (slot * this.settings.timerPrecisionMs < nowMs) slots.delete(slot);
+      if (slots.size === 0) this.usage.delete(user);
+    }
+  }
+}

@@ -249,6 +249,14 @@ describe('on the wire', () => {
     expect(await pop('x')).toHaveLength(2);
   });
 
+  it('a request with more names than a broker can hold is rejected', async () => {
+    const { invoke, who } = await wire();
+    const liteTopicSet = Array<string>(70_000).fill('a');
+    const change = { action: 'PARTIAL_ADD', ...who, group: 'gateway', liteTopicSet } as const;
+    const request = Requests.LiteSubscriptionCtl.request({}, { subscriptionSet: [change, change, change] });
+    expect((await invoke(request)).remark).toContain('at most 200000');
+  });
+
   it('invalid requests get the codes of RocketMQ', async () => {
     const { subscribe, invoke, who } = await wire();
     const ordinaryPop = { ...who, queueId: -1, maxMsgNums: 1, invisibleTime: 5000, initMode: 0, order: false };

@@ -16,6 +16,10 @@ interface Subscriber {
   readonly client: LiteClient;
 }
 
+/** In one request, unless a broker may hold more subscriptions. They can all be applied in one event-loop tick. */
+const MAX_NAMES = 200_000;
+const NAME_BYTES = 100;
+
 const overQuota = (remark: string): RequestRejected =>
   new RequestRejected(ResponseCode.LITE_SUBSCRIPTION_QUOTA_EXCEEDED, remark);
 const illegal = (remark: string): RequestRejected => new RequestRejected(ResponseCode.ILLEGAL_OPERATION, remark);
@@ -32,8 +36,18 @@ export class SubscriptionRequests {
     reply,
   }: Incoming<typeof Requests.LiteSubscriptionCtl>): Promise<Response> => {
     if (body.subscriptionSet.length === 0) throw illegal('the request has no subscriptions');
-    const payer = this.service.core.tenants.payerOf(request, peer);
-    for (const change of body.subscriptionSet) await this.apply(change, peer, payer);
+    const { core, settings } = this.service;
+    const count = body.subscriptionSet.reduce((sum, one) => sum + one.liteTopicSet.length, 0);
+    const max = Math.max(MAX_NAMES, 2 * settings.maxLiteSubscriptionCount);
+    if (count > max) throw overQuota(`the request names ${count} lite topics, at most ${max} are allowed`);
+    const payer = core.tenants.payerOf(request, peer);
+    // Each entry can wait for the replicas.
+    const held = core.tenants.holderOf(request, peer).reserve((request.body?.length ?? 0) + NAME_BYTES * count);
+    try {
+      for (const change of body.subscriptionSet) await this.apply(change, peer, payer);
+    } finally {
+      held.release();
+    }
     return reply({});
   };
 

@@ -4,7 +4,7 @@ import type { NodeId } from '../core/types';
 import { RaftError } from '../errors';
 import { decodeHello, encodeBatch, encodeHello, type Hello } from '../proto/codec';
 import { checkTransportOptions } from '../validation';
-import { FrameSlicer, MAX_FRAME_BYTES, frameHeader } from './frames';
+import { FrameSlicer, UntrustedInput, MAX_FRAME_BYTES, frameHeader } from './frames';
 import { Admission } from './admission';
 import { helloTo, validateHello } from './handshake';
 import type { Channel, PeerLink } from './peer-link';
@@ -136,6 +136,7 @@ export class FramedTransport implements RaftTransport {
     const cancel = this.host.timers.after(timeoutMs, () => connection.destroy(new Error('no hello')));
     let peer: NodeId | undefined;
     let greeted = false;
+    const input = new UntrustedInput();
     const slicer = new FrameSlicer(4, MAX_FRAME_BYTES, (frame) => {
       if (peer !== undefined) return this.peers.take(peer, frame);
       if (greeted) throw new RaftError('PROTOCOL', 'frame received before the handshake completed');
@@ -147,7 +148,7 @@ export class FramedTransport implements RaftTransport {
       );
     });
     connection.receive({
-      data: (bytes) => slicer.push(bytes),
+      data: (bytes) => slicer.push(peer === undefined ? input.admit(bytes) : bytes),
       close: () => {
         cancel();
         this.incoming.delete(connection);

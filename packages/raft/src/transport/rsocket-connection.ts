@@ -12,15 +12,13 @@ import {
   type Outbound,
 } from '@rsocket/core';
 import { RaftError } from '../errors';
-import { FrameSlicer } from './frames';
+import { FrameSlicer, type UntrustedInput } from './frames';
 
 export type Mux = Multiplexer & Demultiplexer & FrameHandler;
 /** Largest value of RSocket's three-byte length. */
 const MAX_RSOCKET_FRAME_BYTES = 0xff_ffff;
 /** Smaller frames are copied behind their length prefix; for larger ones a second write is cheaper. */
 const COPY_BELOW_BYTES = 2048;
-/** Limit on frames buffered until the setup completes. */
-const MAX_EARLY_FRAMES = 256;
 
 /** RSocket framing (| length u24 | frame |) over a host connection. @rsocket/core includes no transport. */
 export class RSocketConnection extends Deferred implements DuplexConnection, Outbound, Closeable {
@@ -28,7 +26,11 @@ export class RSocketConnection extends Deferred implements DuplexConnection, Out
   private mux: Mux | undefined;
   private early: Buffer[] | undefined;
 
-  constructor(private readonly connection: Connection) {
+  /** @param untrusted of an incoming connection */
+  constructor(
+    private readonly connection: Connection,
+    private readonly untrusted?: UntrustedInput,
+  ) {
     super();
   }
 
@@ -50,7 +52,7 @@ export class RSocketConnection extends Deferred implements DuplexConnection, Out
   /** Server side: the first frame creates the multiplexer; later frames are buffered until `setUp` resolves. */
   accept(makeMux: (first: Frame) => Mux | undefined, setUp: (first: Frame) => Promise<void>): void {
     this.listen((bytes) => {
-      if (this.early !== undefined) return this.keepEarly(bytes);
+      if (this.early !== undefined) return void this.early.push(Buffer.from(bytes));
       if (this.mux !== undefined) return this.handle(bytes);
       const first = deserializeFrame(Buffer.from(bytes)) as Frame | undefined;
       if (first === undefined) throw new RaftError('PROTOCOL', 'an RSocket connection began with an unknown frame');
@@ -65,12 +67,6 @@ export class RSocketConnection extends Deferred implements DuplexConnection, Out
     });
   }
 
-  private keepEarly(bytes: Buffer): void {
-    if ((this.early?.length ?? 0) >= MAX_EARLY_FRAMES)
-      throw new RaftError('PROTOCOL', 'too many frames before the setup');
-    this.early?.push(Buffer.from(bytes));
-  }
-
   private release(): void {
     const frames = this.early ?? [];
     this.early = undefined;
@@ -82,7 +78,7 @@ export class RSocketConnection extends Deferred implements DuplexConnection, Out
       if (!this.done) onFrame(frame);
     });
     this.connection.receive({
-      data: (bytes) => slicer.push(bytes),
+      data: (bytes) => slicer.push(this.untrusted?.admit(bytes) ?? bytes),
       close: (reason) => {
         if (!this.done) super.close(reason ?? new Error('closed by the peer'));
       },

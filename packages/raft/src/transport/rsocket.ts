@@ -7,6 +7,7 @@ import { RaftError } from '../errors';
 import { decodeHello, encodeHello, type Hello } from '../proto/codec';
 import { checkTransportOptions } from '../validation';
 import { Admission } from './admission';
+import { UntrustedInput } from './frames';
 import { helloTo, validateHello } from './handshake';
 import type { Channel, PeerLink } from './peer-link';
 import { Peers } from './peers';
@@ -45,6 +46,8 @@ type Acceptor = {
  */
 export class RSocketTransport implements RaftTransport {
   private readonly peers: Peers;
+  /** By the data of the SETUP frame, which is all that RSocketServer tells its acceptor about the connection. */
+  private readonly inputs = new WeakMap<Buffer, UntrustedInput>();
   private readonly incoming = new Set<RSocketConnection>();
   private readonly options: typeof DEFAULTS & RSocketTransportOptions;
   private acceptor: Acceptor | undefined;
@@ -92,7 +95,8 @@ export class RSocketTransport implements RaftTransport {
   accept(connection: Connection): void {
     const { acceptor } = this;
     if (acceptor === undefined) return connection.destroy();
-    const duplex = new RSocketConnection(connection);
+    const input = new UntrustedInput();
+    const duplex = new RSocketConnection(connection, input);
     this.incoming.add(duplex);
     const cancel = this.host.timers.after(this.options.connectTimeoutMs, () => duplex.destroy());
     duplex.onClose(() => {
@@ -103,6 +107,7 @@ export class RSocketTransport implements RaftTransport {
       (first) => acceptor.makeMux(first, duplex),
       (first) => {
         cancel();
+        if ('data' in first && first.data) this.inputs.set(first.data, input);
         return acceptor.setUp(first, duplex);
       },
     );
@@ -144,6 +149,7 @@ export class RSocketTransport implements RaftTransport {
     }
     const { peer, unknownPeerIndex } = verdict;
     if (!this.peers.running) throw new RaftError('STOPPED', 'not running');
+    this.inputs.get(data ?? NOTHING)?.trust();
     this.peers.greeted(peer, unknownPeerIndex);
     const take = closeOnError((bytes) => this.peers.take(peer.id, bytes), remote);
     return {

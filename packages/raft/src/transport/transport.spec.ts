@@ -98,6 +98,18 @@ describe.each([
     expect(b.got.map(brief)).toEqual(messages.map((message) => brief(['a', message])));
   });
 
+  it('does not buffer a large frame of an unauthenticated peer', async () => {
+    const peers = await peersOf('a');
+    const port = Number(peers[0]?.address.split(':')[1]);
+    const withoutTimeouts = { ...host, timers: { ...host.timers, after: () => () => {} } };
+    const transport = make(withoutTimeouts, port);
+    ends.push({ transport, got: [], dropped: [], warnings: [] });
+    await transport.start({ group: 'g', id: 'a', peers }, { message() {}, unreachable() {} });
+    const socket = connect(port, local).on('error', () => {});
+    socket.resume().write(Buffer.concat([Buffer.of(0, 255, 0, 0), Buffer.alloc(5000)]));
+    await eventually('the connection is closed', () => socket.destroyed);
+  });
+
   it('connects again when the peer comes back', async () => {
     const peers = await peersOf('a', 'b');
     const a = await end('a', 'g', peers);

@@ -59,6 +59,14 @@ interface OpenContainer {
   names?: string[];
 }
 
+/** V8 allocates a slot for every smaller index, 12 KB for `{1023:0}`, unless the object has ever had a very large one. */
+function makeSparse(object: Record<string, unknown>): void {
+  const index = 2 ** 30;
+  if (index in object) return;
+  object[index] = undefined;
+  delete object[index];
+}
+
 type Next = 'value' | 'item' | 'colon' | 'separator';
 
 /**
@@ -69,7 +77,8 @@ export class JsonReader {
   private readonly open: OpenContainer[] = [];
   private at = 0;
   private next: Next = 'value';
-  private values = 0;
+  /** How many values have been read. */
+  values = 0;
   private keyText = 0;
   /** Cached position of the next backslash. */
   private nextEscape = -1;
@@ -242,6 +251,7 @@ export class JsonReader {
     if (name.length > MAX_KEY_LENGTH) throw this.error(`a key of more than ${MAX_KEY_LENGTH} characters`);
     if (inner.members === LARGE_OBJECT) inner.names = Object.keys(into);
     inner.names?.push(name);
+    if (Number(name) > inner.members) makeSparse(into);
     // An assignment would change the object's prototype.
     if (name === '__proto__')
       Object.defineProperty(into, name, { value, enumerable: true, configurable: true, writable: true });

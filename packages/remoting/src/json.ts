@@ -3,7 +3,19 @@ import { JsonReader } from './json-reader';
 import { findReferences, resolveReferences } from './json-references';
 
 /** Results of parsing bodies before their handlers run (see LargeBodyParser). */
-const preparsed = new WeakMap<Buffer, { readonly value: unknown } | { readonly error: RemotingError }>();
+const preparsed = new WeakMap<
+  Buffer,
+  { readonly value: unknown; readonly heapBytes: number } | { readonly problem: string }
+>();
+
+/** An array with one member takes about this much. */
+const HEAP_BYTES_PER_VALUE = 200;
+
+/** Estimates the memory of the parsed form that a large body keeps alive; 0 if it has none. */
+export function preparsedBytes(body: Buffer): number {
+  const known = preparsed.get(body);
+  return known !== undefined && 'value' in known ? known.heapBytes : 0;
+}
 
 /** JSON up to this size is parsed synchronously; that takes a few milliseconds in the worst case. */
 export const MAX_SYNC_JSON_BYTES = 64 * 1024;
@@ -24,7 +36,7 @@ const DECODED_PER_STEP = 1024 * 1024;
 export function readJson(bytes: Buffer): unknown {
   const known = bytes.length > MAX_SYNC_JSON_BYTES ? preparsed.get(bytes) : undefined;
   if (known !== undefined) {
-    if ('error' in known) throw known.error;
+    if ('problem' in known) throw malformed(bytes, new Error(known.problem));
     return known.value;
   }
   // A large scalar was not parsed incrementally, and no request has one.
@@ -69,9 +81,10 @@ export function* preparseJson(bytes: Buffer, maxMembers: number): Generator<unde
   const reader = new JsonReader(text, maxMembers);
   try {
     while (!reader.step(TOKENS_PER_STEP)) yield;
-    preparsed.set(bytes, { value: reader.value() });
+    preparsed.set(bytes, { value: reader.value(), heapBytes: 2 * text.length + HEAP_BYTES_PER_VALUE * reader.values });
   } catch (cause) {
-    preparsed.set(bytes, { error: malformed(bytes, cause as Error) });
+    // The error's stack trace would keep the reader alive, and all that it has parsed.
+    preparsed.set(bytes, { problem: (cause as Error).message });
   }
 }
 

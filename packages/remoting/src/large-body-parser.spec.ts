@@ -1,8 +1,11 @@
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { RemotingClient, RemotingServer, RequestCode, readJson, type RemotingCommand, type Response } from './index';
 import { MAX_SYNC_JSON_BYTES, preparseJson } from './json';
 import { memberNames } from './json-reader';
 import { LargeBodyParser } from './large-body-parser';
+import { retainedBytes } from './memory-budget';
 import type { RequestType } from './request-type';
 
 const host = nodeHost(silentLog);
@@ -38,6 +41,23 @@ describe('large JSON bodies', () => {
     expect(readAhead(Buffer.from(JSON.stringify(value))).value).toEqual({ a, b });
     const shared = `{"x":{"y":1},"fill":"${'z'.repeat(MAX_SYNC_JSON_BYTES)}","again":{"$ref":"$.x"}}`;
     expect(readAhead(Buffer.from(shared)).value).toMatchObject({ again: { y: 1 } });
+  });
+
+  it('are charged with their parsed form while a request keeps them', () => {
+    const body = Buffer.from(JSON.stringify(Array(10_000).fill([[[[]]]])));
+    readAhead(body);
+    expect(retainedBytes({ body })).toBeGreaterThan(50 * body.length);
+  });
+
+  it.each([
+    ['integer keys', `[${Array(10_000).fill('{1023:0}')}]`],
+    ['an error at the end', `[${Array(1900).fill('['.repeat(100) + ']'.repeat(100))}`],
+  ])('with %s keep no more memory than they are charged', (_name, text) => {
+    setFlagsFromString('--expose-gc');
+    const heapBytes = (): number => (runInNewContext('gc()'), process.memoryUsage().heapUsed);
+    const [body, before] = [Buffer.from(text), heapBytes()];
+    readAhead(body);
+    expect(heapBytes() - before).toBeLessThan(retainedBytes(body) + (8 << 20));
   });
 
   it('must be objects or arrays: a long string is rejected without parsing', () => {

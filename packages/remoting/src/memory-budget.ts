@@ -1,4 +1,5 @@
 import { RequestRejected } from './errors';
+import { preparsedBytes } from './json';
 import { ResponseCode } from './response-code';
 
 /** Bytes that are charged to a {@link MemoryBudget}. */
@@ -108,7 +109,7 @@ class Charge implements Reservation {
 export function retainedBytes(value: unknown): number {
   if (typeof value === 'string') return 16 + 2 * value.length;
   if (typeof value !== 'object' || value === null) return 8;
-  if (ArrayBuffer.isView(value)) return 64 + value.buffer.byteLength;
+  if (ArrayBuffer.isView(value)) return 64 + value.buffer.byteLength + preparsedBytes(value as Buffer);
   let bytes = 64;
   if (Array.isArray(value)) for (const item of value) bytes += 8 + retainedBytes(item);
   else for (const [key, item] of Object.entries(value)) bytes += 8 + key.length + retainedBytes(item);

@@ -54,6 +54,10 @@ export class Admission {
     return (remote, user) => this.open.identify(remote, user);
   }
 
+  userOf(socket: Socket): string | undefined {
+    return this.open.userOf(socket);
+  }
+
   /** Checks the descriptors after an outbound connection: a proxy opens some for each remoting client. */
   connected(socket: Socket): void {
     if (this.isShared && this.lacksDescriptors(socket)) this.makeRoom(TOO_FEW_DESCRIPTORS);

@@ -40,6 +40,8 @@ export class NodeConnection implements Connection {
     socket.on('error', (cause) => {
       const text = `the connection to ${this.remote} failed: ${textOf(cause)}`;
       this.reason ??= new HostError('CONNECTION_CLOSED', text, { cause });
+      // After a TLS error, Node.js leaves the socket open and buffers all further input.
+      socket.destroy();
     });
     socket.on('data', (bytes: Buffer) => this.arrived(bytes));
     socket.on('end', () => {

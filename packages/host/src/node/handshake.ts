@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { HostTls, ListenAddress, Logger } from '../host';
 import { readProxyHeader } from '../proxy-header';
 import type { Admission } from './admission';
+import type { TlsTurns } from './paced-tls-input';
 import type { TlsAcceptor } from './tls-acceptor';
 
 /** First byte of a TLS connection. No BatonMQ or RocketMQ frame starts with it. */
@@ -18,6 +19,8 @@ export interface HandshakeDeps {
   readonly trusts: (address: string) => boolean;
   /** Applies the per-address limit to clients behind a trusted proxy. */
   readonly admission: Pick<Admission, 'admitFrom'>;
+  /** Undefined without access control. */
+  readonly turnsOf: (socket: Socket) => TlsTurns | undefined;
   readonly plainFrom?: ListenAddress['plainFrom'];
 }
 
@@ -39,7 +42,7 @@ export function openSocket(
     const plaintextAllowed = deps.plainFrom?.(remote ?? `${socket.remoteAddress}:${socket.remotePort}`) === true;
     if (!isTls && mode === 'enforcing' && !plaintextAllowed) return reject('TLS is required');
     if (isTls && certificate !== undefined)
-      deps.acceptor.take(socket, certificate, (secure) => deliver(secure, remote));
+      deps.acceptor.take(socket, certificate, (secure) => deliver(secure, remote), deps.turnsOf(socket));
     else deliver(socket, remote);
   });
 }

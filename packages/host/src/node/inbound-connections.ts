@@ -44,6 +44,10 @@ export class InboundConnections<T> {
     }
   }
 
+  userOf(connection: T): string | undefined {
+    return this.entries.get(connection)?.user;
+  }
+
   delete(connection: T): void {
     const entry = this.entries.get(connection);
     if (entry === undefined) return;

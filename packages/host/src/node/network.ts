@@ -233,7 +233,8 @@ export class NodeNetwork implements Network {
       });
     }
     if (typeof certificate === 'object') acceptor.prepare(certificate);
-    return { log, admission, tls, acceptor, plainFrom, trusts: (address) => isIn(this.trusted, address) };
+    const turnsOf = (socket: Socket) => this.timeShares && { shares: timeShares, user: () => admission.userOf(socket) };
+    return { log, admission, tls, acceptor, turnsOf, plainFrom, trusts: (address) => isIn(this.trusted, address) };
   }
 }
 

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type * as tls from 'node:tls';
 import { HostError, codeOf, textOf } from '../errors';
 import type { HostTlsServer, Logger, TlsPolicy, TlsServerOptions } from '../host';
+import { PacedTlsInput, type TlsTurns } from './paced-tls-input';
 import { selfSigned } from './self-signed';
 
 /** Loaded lazily, so that programs without TLS start faster. */
@@ -59,7 +60,7 @@ export class TlsAcceptor {
     private readonly policy?: TlsPolicy,
   ) {}
 
-  take(socket: Socket, certificate: Certificate, deliver: (secure: Socket) => void): void {
+  take(socket: Socket, certificate: Certificate, deliver: (secure: Socket) => void, turns?: TlsTurns): void {
     const key = endsOf(socket);
     this.waiting.set(key, deliver);
     socket.once('close', () => this.waiting.delete(key));
@@ -70,7 +71,7 @@ export class TlsAcceptor {
       this.log.error({ error: textOf(error) }, 'the new certificate cannot be used; keeping the previous one');
     }
     if (this.server === undefined) socket.destroy();
-    else this.server.emit('connection', socket);
+    else this.server.emit('connection', turns === undefined ? socket : new PacedTlsInput(socket, turns));
   }
 
   /** @throws HostError NETWORK if the certificate or key is invalid, or they do not match */
@@ -114,11 +115,14 @@ export function makeTlsServer(
     rejectUnauthorized: requireClientCertificate && checkClientCertificate,
     // gRPC clients require ALPN to select HTTP/2. Other clients do not use ALPN.
     ALPNProtocols: ['h2'],
+    // Each one would cost as much as a handshake.
+    secureOptions: process.getBuiltinModule('node:crypto').constants.SSL_OP_NO_RENEGOTIATION,
     pauseOnConnect: true,
     allowHalfOpen: true,
     handshakeTimeout: HANDSHAKE_MS,
   };
   const check = (socket: tls.TLSSocket): void => {
+    PacedTlsInput.current?.secured(socket);
     const isKnown = Object.keys(socket.getPeerCertificate()).length > 0;
     if (isKnown ? !checkClientCertificate || socket.authorized : !requireClientCertificate) return accept(socket);
     log.info({ remote: socket.remoteAddress, error: socket.authorizationError }, 'client certificate rejected');
@@ -132,7 +136,10 @@ export function makeTlsServer(
     throw tlsError('certificate and key', cause);
   }
   server.on('tlsClientError', (error, socket) => {
-    log.info({ remote: socket.remoteAddress, error: textOf(error) }, 'TLS handshake failed');
+    log.info(
+      { remote: (PacedTlsInput.current?.socket ?? socket).remoteAddress, error: textOf(error) },
+      'TLS handshake failed',
+    );
     socket.destroy();
   });
   return server;

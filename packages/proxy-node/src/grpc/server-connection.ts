@@ -70,10 +70,12 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     this.maxMessageBytes = deps.maxMessageBytes;
     this.idleSinceMs = deps.host.clock.monotonicMs();
     const stopPings = deps.host.timers.every(KEEPALIVE_MS, () => this.keepAlive());
-    this.closed = new Promise((resolve) => socket.on('error', ignore).once('close', resolve)).then(() => {
-      stopPings();
-      this.cancelIdleTimer();
-    });
+    this.closed = new Promise((resolve) => socket.on('error', () => socket.destroy()).once('close', resolve)).then(
+      () => {
+        stopPings();
+        this.cancelIdleTimer();
+      },
+    );
     this.session = guard(performServerHandshake(socket, SESSION_OPTIONS), () => this.drain())
       .on('error', (error) => this.log.debug({ remote: this.remote, error: textOf(error) }, 'HTTP/2 session failed'))
       .on('stream', (stream, headers, _flags, raw: string[] = []) => this.accept(stream, headers, bytesOf(raw)))

@@ -1,0 +1,63 @@
+import { once } from 'node:events';
+import { connect as connectTcp } from 'node:net';
+import { Duplex } from 'node:stream';
+import { connect as connectTls } from 'node:tls';
+import { nodeNetwork, silentLog } from '../src';
+import { NodeTimeShares } from '../src/node/time-shares';
+
+const host = '127.0.0.1';
+const tls = { server: () => ({ mode: 'enforcing', certificate: 'self-signed' }) as const, client: () => undefined };
+
+afterEach(() => jest.restoreAllMocks());
+
+/** Connects to an echo server. Corking `socket` collects TLS records for a single write. */
+async function connect(hasUsers: boolean) {
+  const network = nodeNetwork(silentLog, { tls });
+  const identify = hasUsers ? network.shareConnections?.() : undefined;
+  const listener = await network.listen({ host, port: 0, tls: 'host' }, (connection) => {
+    identify?.(connection.remote, 'shop');
+    connection.receive({ data: (bytes) => connection.write(Buffer.from(bytes)), close() {} });
+  });
+  const socket = connectTcp({ host, port: listener.port, allowHalfOpen: true }).on('error', () => {});
+  const stream = new Duplex({ read() {}, write: (bytes, _encoding, done) => (socket.write(bytes), done()) });
+  socket.on('data', (bytes) => stream.push(bytes));
+  const client = connectTls({ socket: stream, rejectUnauthorized: false }).on('error', () => {});
+  client.write('hello');
+  await once(client, 'data');
+  await listener.close();
+  const echoed: Buffer[] = [];
+  client.on('data', (bytes: Buffer) => echoed.push(bytes));
+  const finish = async (): Promise<string> => {
+    socket.end();
+    await once(client, 'end');
+    return String(Buffer.concat(echoed));
+  };
+  return { socket, client, finish };
+}
+
+describe.each([true, false])('with users: %s', (hasUsers) => {
+  it('closes a connection after an invalid record', async () => {
+    const { socket } = await connect(hasUsers);
+    socket.write(Buffer.concat([Buffer.of(23, 3, 3, 0, 32), Buffer.alloc(32)]));
+    await once(socket, 'end');
+    socket.destroy();
+  });
+
+  it('responds to all that arrived before the end of the input', async () => {
+    const { client, finish } = await connect(hasUsers);
+    await new Promise((resolve) => client.write('x'.repeat(4 << 20), resolve));
+    expect((await finish()).length).toBe(4 << 20);
+  });
+});
+
+it("decrypts a run of small records in its user's turns, and the handshake in another", async () => {
+  const run = jest.spyOn(NodeTimeShares.prototype, 'run');
+  const { socket, client, finish } = await connect(true);
+  const text = '0123456789'.repeat(50);
+  socket.cork();
+  for (const digit of text) await new Promise((resolve) => client.write(digit, resolve));
+  expect(await finish()).toBe(text);
+  const owners = run.mock.calls.map(([owner]) => owner);
+  expect(typeof owners[0]).toBe('symbol');
+  expect(owners.filter((owner) => owner === 'shop').length).toBeGreaterThan(5);
+});

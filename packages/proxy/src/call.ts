@@ -1,3 +1,5 @@
+import type { Host } from '@batonmq/host';
+import type { TimeOwner } from '@batonmq/host/internals';
 import type { CallContext } from './access/call-context';
 
 /** The caller and deadline of one RPC. */
@@ -25,3 +27,7 @@ export function clientKeyOf(client: Pick<Call, 'clientId' | 'user' | 'credential
   const user = userOf(client);
   return user === undefined ? client.clientId : `${user.length}:${user}${client.clientId}`;
 }
+
+/** Like `Call.nextTurn`, for work that a timer or a shared lookup starts, and that would otherwise be charged to nobody. */
+export const turnOf = ({ network }: Pick<Host, 'network'>, owner: TimeOwner | undefined): Promise<void> | undefined =>
+  owner === undefined ? undefined : network.timeShares?.turn(owner);

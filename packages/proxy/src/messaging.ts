@@ -103,7 +103,7 @@ export class Messaging implements Lifecycle {
     const deliveries = new Deliveries(brokers);
     const receiptLookup = new ReceiptLookup(brokers);
     const renewals = (this.renewals = new Renewals(host, deliveries, receiptLookup, config));
-    sessions.onLeave(({ key }) => void renewals.release(key));
+    sessions.onLeave(({ key }) => renewals.release(key));
     const here = (requested: Endpoints | null | undefined): object =>
       endpointsFor(requested, config, { host: host.machine.address, port: port() });
     const clientBodies = new ClientBodies(host);

@@ -5,6 +5,7 @@ import { readHandle, writeHandle } from '../src/consume/receipt-handle';
 import { Renewals } from '../src/consume/renewals';
 import { StatusError } from '../src/errors';
 import { proxyConfig, type ProxySettings } from '../src/settings';
+import { holdTurns } from './held-turns';
 
 const MINUTE = 60_000;
 
@@ -79,8 +80,9 @@ describe('auto-renewal of a message', () => {
   });
 
   it('releases the message when its client leaves', async () => {
-    const { calls, renewals, given } = setUp();
-    await renewals.release('client');
+    const { world, calls, renewals, given } = setUp();
+    renewals.release('client');
+    await world.run(1);
     expect(calls).toEqual([{ invisibleMs: 1000, handle: given }]);
     expect(renewals.size).toBe(0);
   });
@@ -115,6 +117,21 @@ it('renews 100,000 messages in time at 40 ms per call, although another broker h
   }
   machine.shiftWallClock(60 * MINUTE);
   await world.run(70_000);
-  void renewals.release('hung');
+  renewals.release('hung');
   expect(renewals.size).toBe(100_000);
+});
+
+it("releases the messages of many clients 512 at a time in their user's turns, and stops after that", async () => {
+  const { world, host, calls, renewals, given } = setUp();
+  const turns = holdTurns(host);
+  renewals.forget('client', given);
+  for (let id = 0; id < 1000; id++)
+    renewals.add(`c${id}`, given, { group: 'g', topic: 't', handle: readHandle(given) }, 1, 'u');
+  const stopped = renewals.stop().then(() => calls.length);
+  for (const released of [0, 512]) {
+    await world.run(1);
+    expect(calls).toHaveLength(released);
+    turns.grant();
+  }
+  expect([await stopped, ...new Set(turns.owners)]).toEqual([1000, 'u']);
 });

@@ -5,6 +5,7 @@ import type { Call } from '../src/call';
 import { Sessions } from '../src/clients/sessions';
 import { Telemetry } from '../src/clients/telemetry';
 import { DEFAULT_GROUP, type GroupSettings } from '../src/cluster/group-settings';
+import { holdTurns } from './held-turns';
 import { codecOf } from '../src/grpc/service';
 import { ClientCommands } from '../src/operators/client-commands';
 import { MessageType, type Settings, type TelemetryCommand } from '../src/proto/messaging.gen';
@@ -37,7 +38,7 @@ function setUp(language = 'JAVA', group: GroupSettings = DEFAULT_GROUP) {
   };
   const take = (command: object): Promise<void> =>
     telemetry.take(decode(encode(command)) as TelemetryCommand, call, line);
-  return { world, metadataCache, sessions, transactions, told, take };
+  return { world, host, call, metadataCache, sessions, transactions, told, take };
 }
 
 const subscriber = { settings: { subscription: { group: { name: 'g' }, subscriptions: [{ topic: { name: 't' } }] } } };
@@ -98,4 +99,16 @@ describe('telemetry', () => {
     expect(sessions.producersOf('t')).toEqual([]);
     expect(sessions.touch('c')).toBe(false);
   });
+});
+
+it('sweeps one session per turn', async () => {
+  const { world, host, call, sessions, take } = setUp();
+  for (const clientId of ['a', 'b']) await (Object.assign(call, { clientId }), take(subscriber));
+  await world.run(2 * MINUTE + 5000);
+  const turns = holdTurns(host);
+  for (const left of [2, 1, 0]) {
+    await world.run(MINUTE);
+    expect(sessions.consumersOf('g')).toHaveLength(left);
+    turns.grant();
+  }
 });

@@ -1,7 +1,7 @@
 import type { Cancel, Host } from '@batonmq/host';
 import type { Credentials } from '@batonmq/remoting';
 import { SharedCount, entryBytes, type MemoryBudget, type Reservation } from '@batonmq/remoting/internals';
-import { clientKeyOf, type Call } from '../call';
+import { clientKeyOf, turnOf, type Call } from '../call';
 import { StatusError } from '../errors';
 import type { Settings } from '../proto/messaging.gen';
 
@@ -39,6 +39,8 @@ type LeaveListener = (session: Session, isSilent: boolean) => void;
 
 const MAX_SESSIONS = 100_000;
 const SWEEP_MS = 10_000;
+/** Not the users' own turns, which they could fill to put off a revocation. */
+const SWEEPER = Symbol('session sweep');
 
 /** A group's name has no space. */
 const memberKeyOf = (group: string, clientId: string): string => `${group} ${clientId}`;
@@ -53,10 +55,11 @@ export class Sessions {
   /** By `memberKeyOf`, because brokers and operators name no user. */
   private readonly consumers = new Map<string, Session>();
   private readonly leaveListeners: LeaveListener[] = [];
+  private isSweeping = false;
   private cancel: Cancel = () => {};
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers'>,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'network'>,
     private readonly idleTimeoutMs: number,
     private readonly memory: MemoryBudget,
     /** Whether a session would still be authorized. One that is not is ended within ten seconds. */
@@ -64,7 +67,7 @@ export class Sessions {
   ) {}
 
   start(): void {
-    this.cancel = this.host.timers.every(SWEEP_MS, () => this.sweep());
+    this.cancel = this.host.timers.every(SWEEP_MS, () => void this.sweep());
   }
 
   stop(): void {
@@ -172,14 +175,20 @@ export class Sessions {
     }
   }
 
-  private sweep(): void {
+  private async sweep(): Promise<void> {
+    if (this.isSweeping) return;
+    this.isSweeping = true;
     const oldestMs = this.host.clock.monotonicMs() - this.idleTimeoutMs;
-    for (const session of [...this.known.values()]) {
+    for (const key of [...this.known.keys()]) {
+      await turnOf(this.host, SWEEPER);
+      const session = this.known.get(key);
+      if (session === undefined) continue;
       if (session.seenMs < oldestMs) this.unregister(session.key, true);
       else if (!this.isAllowed(session)) {
         this.unregister(session.key);
         session.channel?.end();
       }
     }
+    this.isSweeping = false;
   }
 }

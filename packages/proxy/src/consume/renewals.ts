@@ -1,6 +1,7 @@
 import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
 import { ORDERED } from '@batonmq/protocol/internals';
 import { SharedCount } from '@batonmq/remoting/internals';
+import { turnOf } from '../call';
 import type { ProxySettings } from '../settings';
 import type { Deliveries, Delivery } from './deliveries';
 import type { ReceiptLookup } from './receipt-lookup';
@@ -43,6 +44,9 @@ interface Renewal {
 interface Backlog {
   /** The most urgent renewal is last. */
   due: Renewal[];
+  /** Messages of clients that have left. They wait for `due`, because a late release only delays a redelivery. */
+  readonly released: Renewal[];
+  readonly user: string | undefined;
   workers: number;
 }
 
@@ -55,14 +59,19 @@ export class Renewals {
   private readonly held = new Map<string, Map<string, Renewal>>();
   /** By broker name and user. */
   private readonly backlogs = new Map<string, Backlog>();
+  /** Includes the messages that wait for their release. */
   private readonly count = new SharedCount();
+  private releasing = 0;
+  private stopping: Promise<void> | undefined;
+  private onReleased = (): void => {};
+  private stopDeadlineMs = Infinity;
   /** Messages whose renewal stopped since the last warning. */
   private dropped = 0;
   private dropReason = '';
   private cancel: Cancel = () => {};
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers' | 'log'>,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network'>,
     private readonly deliveries: Pick<Deliveries, 'changeInvisibleTime'>,
     private readonly receiptLookup: Pick<ReceiptLookup, 'isHandledElsewhere'>,
     private readonly config: ProxySettings,
@@ -72,14 +81,16 @@ export class Renewals {
     this.cancel = this.host.timers.every(this.config.renewSchedulePeriodMillis, () => this.renewDue());
   }
 
-  /** Releases all held messages. */
+  /** Releases all held messages, for at most 3 s. */
   async stop(): Promise<void> {
     this.cancel();
-    await Promise.all([...this.held.keys()].map((clientKey) => this.release(clientKey)));
+    this.stopDeadlineMs = this.host.clock.monotonicMs() + CALL_MS;
+    for (const clientKey of this.held.keys()) this.release(clientKey);
+    if (this.releasing > 0) await (this.stopping ??= new Promise((resolve) => (this.onReleased = resolve)));
   }
 
   get size(): number {
-    return this.count.total;
+    return this.count.total - this.releasing;
   }
 
   /** Call right after the pop. @param given the handle that the client receives */
@@ -138,21 +149,16 @@ export class Renewals {
   }
 
   /** Makes the unacked messages of a disconnected client visible soon. */
-  async release(clientKey: string): Promise<void> {
+  release(clientKey: string): void {
     const ofClient = this.held.get(clientKey);
     if (ofClient === undefined) return;
     this.held.delete(clientKey);
-    for (const { user } of ofClient.values()) this.count.add(user, -1);
-    const deadlineMs = this.host.clock.monotonicMs() + CALL_MS;
-    const remaining = ofClient.values();
-    const work = async (): Promise<void> => {
-      for (const held of remaining) {
-        await held.renewing;
-        // On failure the message returns when its invisible time ends.
-        await this.changeInvisibleTime(held, this.config.invisibleTimeMillisWhenClear, deadlineMs).catch(() => {});
-      }
-    };
-    await Promise.all(Array.from({ length: Math.min(ofClient.size, MAX_CONCURRENT) }, work));
+    this.releasing += ofClient.size;
+    for (const held of ofClient.values()) {
+      const backlog = this.backlogOf(held);
+      backlog.released.push(held);
+      this.addWorkers(backlog, 1);
+    }
   }
 
   private renewDue(): void {
@@ -169,7 +175,7 @@ export class Renewals {
       }
     for (const [key, backlog] of backlogs) {
       backlog.due.sort((a, b) => b.expiresMs - a.expiresMs);
-      while (backlog.due.length > 0 && backlog.workers < MAX_CONCURRENT) void this.drain(backlog);
+      this.addWorkers(backlog, backlog.due.length);
       if (backlog.workers === 0) backlogs.delete(key);
     }
     if (this.dropped === 0) return;
@@ -180,16 +186,26 @@ export class Renewals {
     this.dropped = 0;
   }
 
-  private backlogOf({ delivery, user = '' }: Renewal): Backlog {
-    const key = `${delivery.handle.brokerName} ${user}`;
+  private backlogOf({ delivery, user }: Renewal): Backlog {
+    const key = `${delivery.handle.brokerName} ${user ?? ''}`;
     let backlog = this.backlogs.get(key);
-    if (backlog === undefined) this.backlogs.set(key, (backlog = { due: [], workers: 0 }));
+    if (backlog === undefined) this.backlogs.set(key, (backlog = { due: [], released: [], user, workers: 0 }));
     return backlog;
+  }
+
+  private addWorkers(backlog: Backlog, count: number): void {
+    for (let left = Math.min(count, MAX_CONCURRENT - backlog.workers); left > 0; left--) void this.drain(backlog);
   }
 
   private async drain(backlog: Backlog): Promise<void> {
     backlog.workers += 1;
-    for (let held = backlog.due.pop(); held !== undefined; held = backlog.due.pop()) {
+    while (backlog.due.length + backlog.released.length > 0) {
+      await turnOf(this.host, backlog.user);
+      const held = backlog.due.pop();
+      if (held === undefined) {
+        await this.releaseNext(backlog);
+        continue;
+      }
       const isHeld = this.held.get(held.clientKey)?.get(held.given) === held;
       const nowMs = this.host.clock.monotonicMs();
       if (!isHeld || nowMs < held.claimedUntilMs || nowMs > held.expiresMs) continue;
@@ -197,6 +213,19 @@ export class Renewals {
       held.renewing = undefined;
     }
     backlog.workers -= 1;
+  }
+
+  /** On failure the message returns when its invisible time ends. */
+  private async releaseNext({ released }: Backlog): Promise<void> {
+    const held = released.pop();
+    if (held === undefined) return;
+    await held.renewing;
+    const nowMs = this.host.clock.monotonicMs();
+    const deadlineMs = Math.min(nowMs + CALL_MS, held.expiresMs, this.stopDeadlineMs);
+    if (nowMs < deadlineMs)
+      await this.changeInvisibleTime(held, this.config.invisibleTimeMillisWhenClear, deadlineMs).catch(() => {});
+    this.count.add(held.user, -1);
+    if (--this.releasing === 0) this.onReleased();
   }
 
   private async renew(held: Renewal, nowMs: number): Promise<void> {

@@ -109,6 +109,7 @@ it('sweeps one session per turn', async () => {
   for (const left of [2, 1, 0]) {
     await world.run(MINUTE);
     expect(sessions.consumersOf('g')).toHaveLength(left);
+    expect(sessions.hasConsumers('g')).toBe(left > 0);
     turns.grant();
   }
 });

@@ -54,6 +54,7 @@ export class Sessions {
   private readonly producers = new Map<string, Map<string, Session>>();
   /** By `memberKeyOf`, because brokers and operators name no user. */
   private readonly consumers = new Map<string, Session>();
+  private readonly groups = new Map<string, Set<Session>>();
   private readonly leaveListeners: LeaveListener[] = [];
   private isSweeping = false;
   private cancel: Cancel = () => {};
@@ -96,7 +97,10 @@ export class Sessions {
     const entered = { ...described, reservation, seenMs: this.host.clock.monotonicMs() };
     this.known.set(key, entered);
     if (session.group === undefined) for (const topic of session.topics) this.produces(entered, topic);
-    else this.consumers.set(memberKeyOf(session.group, clientId), entered);
+    else {
+      this.consumers.set(memberKeyOf(session.group, clientId), entered);
+      this.groups.set(session.group, (this.groups.get(session.group) ?? new Set<Session>()).add(entered));
+    }
   }
 
   /** Clients that may know the outcome of a transaction on this topic. */
@@ -117,9 +121,12 @@ export class Sessions {
     return this.known.size;
   }
 
-  /** Scans all sessions; meant for admin requests. */
   consumersOf(group: string): readonly Session[] {
-    return [...this.known.values()].filter((session) => session.group === group);
+    return [...(this.groups.get(group) ?? [])];
+  }
+
+  hasConsumers(group: string): boolean {
+    return this.groups.has(group);
   }
 
   consumer(group: string, clientId: string): Session | undefined {
@@ -169,6 +176,8 @@ export class Sessions {
   private removeFromIndexes(session: Session): void {
     const { key, clientId, group = '', topics } = session;
     if (this.consumer(group, clientId) === session) this.consumers.delete(memberKeyOf(group, clientId));
+    const members = this.groups.get(group);
+    if (members?.delete(session) === true && members.size === 0) this.groups.delete(group);
     for (const topic of topics) {
       const ofTopic = this.producers.get(topic);
       if (ofTopic?.delete(key) === true && ofTopic.size === 0) this.producers.delete(topic);

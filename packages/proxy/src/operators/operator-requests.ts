@@ -16,6 +16,8 @@ import type { ClientCommands } from './client-commands';
 const MAX_VERSION = 64;
 
 const CALL_MS = 3000;
+/** The members of a group should all have the same topics, and one can have a third of this. */
+const MAX_GROUP_TOPICS = 10_000;
 
 /** The codes of the requests that can be about a 5.x client. */
 export const ABOUT_CLIENTS: ReadonlySet<number> = new Set([
@@ -59,7 +61,15 @@ export class OperatorRequests {
       ...{ clientId, clientAddr: remote, language: 'OTHER', version: 0 },
       versionDesc: settings.userAgent?.version.slice(0, MAX_VERSION),
     }));
-    const subscriptionTable = Object.fromEntries(members.flatMap(subscriptionsOf).map((one) => [one.topic, one]));
+    const byTopic = new Map<string, object>();
+    for (const member of members) {
+      for (const one of subscriptionsOf(member)) byTopic.set(one.topic, one);
+      if (byTopic.size > MAX_GROUP_TOPICS)
+        throw new StatusError('BAD_REQUEST', `the members of ${group} have more than ${MAX_GROUP_TOPICS} topics`, {
+          hint: 'give them the same subscriptions',
+        });
+    }
+    const subscriptionTable = Object.fromEntries(byTopic);
     const how = { consumeType: typeOf(members[0] as Session), messageModel: 'CLUSTERING' };
     const body = { connectionSet, subscriptionTable, ...how, consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET' };
     return Promise.resolve(success(body));

@@ -1,41 +1,71 @@
-import { Requests } from '@batonmq/protocol';
+import type { Host } from '@batonmq/host';
 import { RequestCode, ResponseCode, readJson, writeJson } from '@batonmq/remoting';
-import { commandOf } from '@batonmq/remoting/internals';
 import type { RemotingCommand, Response } from '@batonmq/remoting';
+import { turnOf } from '../call';
+import type { Sessions } from '../clients/sessions';
 import { ABOUT_CLIENTS, type OperatorRequests } from './operator-requests';
+
+/** What one proxy asks the others for a user. */
+interface SiblingQuery {
+  /** Undefined without access control. */
+  readonly user: string | undefined;
+  /** An admin request, or the name of a group to learn whether it has consumers. */
+  readonly about: RemotingCommand | string;
+}
 
 /** The other proxies behind the same ports. Each responds with undefined if a request is not about its clients. */
 export interface SiblingProxies {
   /** Sets the handler for their requests, which they have already authorized. */
-  serve(handler: (request: RemotingCommand) => Promise<Response | undefined>): void;
+  serve(handler: (query: SiblingQuery) => Promise<Response | undefined>): void;
   /** Sends a request to all of them. Rejects if one fails. */
-  invoke(request: RemotingCommand): Promise<(Response | undefined)[]>;
+  invoke(query: SiblingQuery): Promise<(Response | undefined)[]>;
 }
 
 /** Serves admin requests about the 5.x clients of all workers, because a tool cannot choose the worker that it reaches. */
 export class SiblingRequests {
+  /** By request code and user. */
+  private readonly lastQueries = new Map<string, Promise<unknown>>();
+
   constructor(
+    private readonly host: Pick<Host, 'network'>,
+    sessions: Pick<Sessions, 'hasConsumers'>,
     private readonly own: Pick<OperatorRequests, 'handle'>,
     private readonly siblings: SiblingProxies,
   ) {
-    siblings.serve(async (request) => own.handle(request));
+    siblings.serve(async ({ user, about }) => {
+      await turnOf(host, user);
+      if (typeof about !== 'string') return own.handle(about);
+      return sessions.hasConsumers(about) ? { code: ResponseCode.SUCCESS } : undefined;
+    });
   }
 
   /** Returns undefined for other kinds of request, and resolves to undefined if no worker has such a client. */
-  handle(request: RemotingCommand): Promise<Response | undefined> | undefined {
+  handle(request: RemotingCommand, user: string | undefined): Promise<Response | undefined> | undefined {
     if (!ABOUT_CLIENTS.has(request.code)) return undefined;
-    if (request.code === RequestCode.GET_CONSUMER_CONNECTION_LIST) return this.connections(request);
-    return this.own.handle(request) ?? this.siblings.invoke(request).then((all) => all.find(Boolean));
+    if (request.code === RequestCode.GET_CONSUMER_CONNECTION_LIST) return this.connections(request, user);
+    return this.own.handle(request) ?? this.ask(request, user).then((all) => all.find(Boolean));
   }
 
   /** Whether another worker has a consumer of the group. */
-  async haveConsumers(consumerGroup: string): Promise<boolean> {
-    const request = commandOf(Requests.GetConsumerConnectionList.request({ consumerGroup }));
-    return (await this.siblings.invoke(request)).some(Boolean);
+  async haveConsumers(group: string, user: string | undefined): Promise<boolean> {
+    return (await this.ask(group, user)).some(Boolean);
   }
 
-  private async connections(request: RemotingCommand): Promise<Response | undefined> {
-    const [own, others] = await Promise.all([this.own.handle(request), this.siblings.invoke(request)]);
+  /** All users share the channel to the workers, so each has one query of a kind on it. Resolves in the user's turn. */
+  private ask(about: SiblingQuery['about'], user: string | undefined): Promise<(Response | undefined)[]> {
+    if (user === undefined) return this.siblings.invoke({ user, about });
+    const key = `${typeof about === 'string' ? '' : about.code} ${user}`;
+    const responses = Promise.resolve(this.lastQueries.get(key))
+      .then(() => this.siblings.invoke({ user, about }))
+      .finally(() => turnOf(this.host, user));
+    const ignore = (): void => {};
+    this.lastQueries.set(key, responses.then(ignore, ignore));
+    return responses;
+  }
+
+  private async connections(request: RemotingCommand, user: string | undefined): Promise<Response | undefined> {
+    const others = await this.ask(request, user);
+    const own = await this.own.handle(request);
     const lists = [own, ...others].flatMap((one) => (one ? [readJson(one.body as Buffer) as ConnectionList] : []));
     if (lists.length === 0) return undefined;
     // After a reconnect, a client's session remains in its previous worker until it expires.

@@ -13,7 +13,9 @@ interface AdvertisedRoutesDeps {
   address(): string;
   brokerNames(): Promise<readonly string[]>;
   /** Whether 5.x consumers of this group are connected. */
-  hasConsumers(group: string): Promise<boolean>;
+  hasConsumers(group: string, user: string | undefined): Promise<boolean>;
+  /** All users share the connections to name servers, so responses arrive in nobody's turn. */
+  turnOf(user: string | undefined): Promise<void> | undefined;
 }
 
 /**
@@ -24,16 +26,17 @@ export class AdvertisedRoutes {
   constructor(private readonly deps: AdvertisedRoutesDeps) {}
 
   /** @throws ClientError NO_NAME_SERVER */
-  async route(request: RemotingCommand): Promise<Response> {
+  async route(request: RemotingCommand, user: string | undefined): Promise<Response> {
     const type = Requests.GetRouteInfoByTopic;
     const header = type.header.of(request);
     const response = await this.deps.nameServers.invoke(type.request({ ...header, acceptStandardJsonOnly: true }));
+    await this.deps.turnOf(user);
     if (response.code === ResponseCode.SUCCESS && response.body !== undefined) {
       const route = type.response.body.of(response);
       return success({ ...route, brokerDatas: route.brokerDatas.map((one) => this.here(one)) });
     }
     const group = header.topic.startsWith(RETRY_PREFIX) ? header.topic.slice(RETRY_PREFIX.length) : '';
-    if (group === '' || !(await this.deps.hasConsumers(group))) return relayedResponse(response);
+    if (group === '' || !(await this.deps.hasConsumers(group, user))) return relayedResponse(response);
     // Tools find a group's consumers through its retry topic, which groups of 5.x clients do not have.
     const { clusterName: cluster } = this.deps;
     const brokerAddrs = { 0: this.deps.address() };
@@ -42,9 +45,10 @@ export class AdvertisedRoutes {
   }
 
   /** @throws ClientError NO_NAME_SERVER */
-  async clusterInfo(): Promise<Response> {
+  async clusterInfo(user: string | undefined): Promise<Response> {
     const type = Requests.GetBrokerClusterInfo;
     const response = await this.deps.nameServers.invoke(type.request({}));
+    await this.deps.turnOf(user);
     if (response.code !== ResponseCode.SUCCESS) return relayedResponse(response);
     const { brokerAddrTable, clusterAddrTable } = type.response.body.of(response);
     const groups = Object.entries(brokerAddrTable).map(([name, one]) => [name, this.here(one)] as const);

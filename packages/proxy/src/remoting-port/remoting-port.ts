@@ -4,6 +4,7 @@ import type { RequestCatalog } from '@batonmq/protocol';
 import { RemotingServer, RequestCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { AddressFallback } from '@batonmq/remoting/internals';
 import type { ProxyAccess } from '../access/proxy-access';
+import { turnOf } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import type { OperatorRequests } from '../operators/operator-requests';
@@ -24,7 +25,7 @@ export interface RemotingPortDeps {
   readonly requestBudget?: RelayDeps['requestBudget'];
   readonly brokers: Brokers;
   readonly nameServers: NameServers;
-  readonly sessions: Pick<Sessions, 'consumersOf'>;
+  readonly sessions: Pick<Sessions, 'hasConsumers'>;
   readonly operators: OperatorRequests;
   readonly payerOf: RelayDeps['payerOf'];
   readonly siblings?: SiblingProxies | undefined;
@@ -57,7 +58,7 @@ export class RemotingPort implements Lifecycle {
     private readonly deps: RemotingPortDeps,
     serveGrpc: (connection: Connection) => void,
   ) {
-    this.siblings = deps.siblings && new SiblingRequests(deps.operators, deps.siblings);
+    this.siblings = deps.siblings && new SiblingRequests(host, deps.sessions, deps.operators, deps.siblings);
     this.groups = new ReplicaGroups(host, deps.brokers, () => this.restoreRegistrations());
     const { remotingAccessAddr = host.machine.address, remotingAccessPort } = config;
     this.routes = new AdvertisedRoutes({
@@ -65,8 +66,9 @@ export class RemotingPort implements Lifecycle {
       clusterName: config.rocketMQClusterName,
       address: () => `${remotingAccessAddr}:${remotingAccessPort || this.port}`,
       brokerNames: () => deps.brokers.names(),
-      hasConsumers: async (group) =>
-        deps.sessions.consumersOf(group).length > 0 || (await this.siblings?.haveConsumers(group)) === true,
+      turnOf: (user) => turnOf(host, user),
+      hasConsumers: async (group, user) =>
+        deps.sessions.hasConsumers(group) || (await this.siblings?.haveConsumers(group, user)) === true,
     });
     const options = { host: config.bindAddress, port: config.remotingListenPort, isRelay: true };
     const { enableRemotingLocalProxyGrpc: isShared } = config;
@@ -129,15 +131,15 @@ export class RemotingPort implements Lifecycle {
     return connection.serve(
       request,
       isLongPoll,
-      () => this.answerLocally(request)?.then((own) => own ?? forward()) ?? forward(),
+      () => this.answerLocally(request, peer)?.then((own) => own ?? forward()) ?? forward(),
     );
   }
 
   /** Returns or resolves to undefined if the request is for the brokers. */
-  private answerLocally(request: RemotingCommand): Promise<Response | undefined> | undefined {
-    if (request.code === RequestCode.GET_ROUTEINFO_BY_TOPIC) return this.routes.route(request);
-    if (request.code === RequestCode.GET_BROKER_CLUSTER_INFO) return this.routes.clusterInfo();
-    return (this.siblings ?? this.deps.operators).handle(request);
+  private answerLocally(request: RemotingCommand, { user }: Peer): Promise<Response | undefined> | undefined {
+    if (request.code === RequestCode.GET_ROUTEINFO_BY_TOPIC) return this.routes.route(request, user);
+    if (request.code === RequestCode.GET_BROKER_CLUSTER_INFO) return this.routes.clusterInfo(user);
+    return (this.siblings ?? this.deps.operators).handle(request, user);
   }
 
   private addClient(peer: Peer): Client {

@@ -1,0 +1,50 @@
+import { Requests } from '@batonmq/protocol';
+import { ResponseCode } from '@batonmq/remoting';
+import { commandOf } from '@batonmq/remoting/internals';
+import { World } from '@batonmq/simulator';
+import { OperatorRequests } from '../src/operators/operator-requests';
+import { SiblingRequests, type SiblingProxies } from '../src/operators/siblings';
+import { AdvertisedRoutes } from '../src/remoting-port/advertised-routes';
+import { holdTurns } from './held-turns';
+
+it('asks other workers once at a time per user, in its turns, and without listing consumers', async () => {
+  const world = new World({ seed: 1 });
+  const host = world.machine('proxy').boot();
+  const turns = holdTurns(host);
+  const handle = jest.fn();
+  let serve: Parameters<SiblingProxies['serve']>[0];
+  const channel: SiblingProxies = {
+    serve: (handler) => (serve = handler),
+    invoke: async (query) => [await serve(query)],
+  };
+  const siblings = new SiblingRequests(host, { hasConsumers: (group) => group === 'a' }, { handle }, channel);
+  const answers = Promise.all(['a', 'a', 'b'].map((user) => siblings.haveConsumers(user, user)));
+  for (const owners of ['ab', 'ab', 'a', 'a']) {
+    await world.run(1);
+    expect(turns.owners.splice(0).join('')).toBe(owners);
+    turns.grant();
+  }
+  expect(await answers).toEqual([true, true, false]);
+  expect(handle).not.toHaveBeenCalled();
+});
+
+it('does not list the product of members and their topics', () => {
+  const members = Array.from({ length: 10_001 }, (_, id) => ({
+    settings: { subscription: { subscriptions: [{ topic: { name: `t${id}` } }] } },
+  }));
+  const operators = new OperatorRequests({ sessions: { consumersOf: () => members } } as never);
+  const request = commandOf(Requests.GetConsumerConnectionList.request({ consumerGroup: 'g' }));
+  expect(() => operators.handle(request)).toThrow('more than 10000 topics');
+});
+
+it("continues in the user's turn after a name server's response", async () => {
+  const steps: string[] = [];
+  const routes = new AdvertisedRoutes({
+    nameServers: { invoke: async () => (steps.push('lookup'), commandOf({ code: ResponseCode.TOPIC_NOT_EXIST })) },
+    turnOf: async (user: string) => void steps.push(user),
+    hasConsumers: async () => void steps.push('consumers'),
+  } as never);
+  await routes.route(commandOf(Requests.GetRouteInfoByTopic.request({ topic: '%RETRY%g' })), 'user');
+  await routes.clusterInfo('user');
+  expect(steps).toEqual(['lookup', 'user', 'consumers', 'lookup', 'user']);
+});

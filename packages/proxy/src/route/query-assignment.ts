@@ -5,6 +5,7 @@ import type { Routes } from '../cluster/routes';
 import { OK, StatusError } from '../errors';
 import { groupName, topicName } from '../names';
 import { Permission, type QueryAssignmentRequest } from '../proto/messaging.gen';
+import { checkRouteSize } from './endpoints';
 
 /**
  * Handles QueryAssignment. Every push consumer is assigned every broker, because pop distributes the messages. FIFO
@@ -23,8 +24,11 @@ export class QueryAssignment {
       this.routes.of(name),
       this.metadataCache.group(groupName(group), userOf(call)),
     ]);
+    await call.nextTurn?.();
     const readable = queues.filter(canRead);
     if (readable.length === 0) throw new StatusError('FORBIDDEN', `the topic ${name} has no queue that can be read`);
+    const count = readable.reduce((sum, one) => sum + (isOrdered ? one.readQueueNums : 1), 0);
+    checkRouteSize(count, topic, endpoints);
     const here = this.endpointsFor(endpoints);
     const assignments = readable.flatMap(({ brokerName, readQueueNums }) => {
       const broker = { name: brokerName, id: 0, endpoints: here };

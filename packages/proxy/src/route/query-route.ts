@@ -1,9 +1,11 @@
 import { type QueueRoute } from '@batonmq/cluster-client';
+import type { Call } from '../call';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import type { Routes } from '../cluster/routes';
 import { OK } from '../errors';
 import { topicName } from '../names';
 import { Permission, type QueryRouteRequest } from '../proto/messaging.gen';
+import { checkRouteSize } from './endpoints';
 
 /** Handles QueryRoute, with this proxy as the endpoint of every queue. */
 export class QueryRoute {
@@ -13,12 +15,15 @@ export class QueryRoute {
     private readonly endpointsFor: (requested: QueryRouteRequest['endpoints']) => object,
   ) {}
 
-  readonly respond = async ({ topic, endpoints }: QueryRouteRequest): Promise<object> => {
+  readonly respond = async ({ topic, endpoints }: QueryRouteRequest, call: Call): Promise<object> => {
     const name = topicName(topic);
     const [{ queues }, acceptMessageTypes] = await Promise.all([
       this.routes.of(name),
       this.metadataCache.typesOf(name),
     ]);
+    await call.nextTurn?.();
+    const count = queues.reduce((sum, one) => sum + Math.max(1, one.readQueueNums, one.writeQueueNums), 0);
+    checkRouteSize(count, topic, endpoints);
     const here = this.endpointsFor(endpoints);
     const messageQueues = queues.flatMap((route) => {
       const broker = { name: route.brokerName, id: 0, endpoints: here };

@@ -82,8 +82,9 @@ export class Proxy implements Lifecycle {
    * The use of `maxClientStateBytes`.
    * @internal
    */
-  get memory(): Messaging['memory'] {
-    return this.messaging.memory;
+  get memory(): Pick<Messaging['memory'], 'usedBytes' | 'rejections'> {
+    const { usedBytes, rejections } = this.messaging.memory;
+    return { usedBytes, rejections: rejections + (this.forRemoting?.inFlight.rejections ?? 0) };
   }
 
   /** Number of registered 5.x clients. */

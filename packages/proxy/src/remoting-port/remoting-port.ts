@@ -15,6 +15,7 @@ import { ClientConnection } from './client-connection';
 import { grpcDetector } from './grpc-detector';
 import { Relay, type RelayDeps } from './relay';
 import { ReplicaGroups } from './replica-groups';
+import { RequestsInFlight } from './requests-in-flight';
 
 /** How long a stopping proxy waits for a connection to become idle, and then again for its last requests. */
 const DRAIN_MS = 3000;
@@ -43,6 +44,7 @@ interface Client {
  * 17).
  */
 export class RemotingPort implements Lifecycle {
+  readonly inFlight: RequestsInFlight;
   private readonly server: RemotingServer;
   /** By peer id. */
   private readonly clients = new Map<number, Client>();
@@ -58,6 +60,7 @@ export class RemotingPort implements Lifecycle {
     private readonly deps: RemotingPortDeps,
     serveGrpc: (connection: Connection) => void,
   ) {
+    this.inFlight = new RequestsInFlight(config.maxClientStateBytes);
     this.siblings = deps.siblings && new SiblingRequests(host, deps.sessions, deps.operators, deps.siblings);
     this.groups = new ReplicaGroups(host, deps.brokers, () => this.restoreRegistrations());
     const { remotingAccessAddr = host.machine.address, remotingAccessPort } = config;
@@ -127,12 +130,15 @@ export class RemotingPort implements Lifecycle {
     const isLongPoll = type !== undefined && type.pollTimeOf(request) > 0;
     const isAbandoned = (): boolean =>
       isLongPoll ? connection.isEnding : type?.leasesMessages === true && peer.closed;
-    const forward = (): Promise<Response> => relay.forward(request, isAbandoned);
-    return connection.serve(
-      request,
-      isLongPoll,
-      () => this.answerLocally(request, peer)?.then((own) => own ?? forward()) ?? forward(),
-    );
+    return connection.serve(request, isLongPoll, async () => {
+      const reservation = this.inFlight.reserve(request, peer);
+      try {
+        const own = this.answerLocally(request, peer);
+        return (own && (await own)) ?? (await relay.forward(request, isAbandoned));
+      } finally {
+        reservation.release();
+      }
+    });
   }
 
   /** Returns or resolves to undefined if the request is for the brokers. */

@@ -83,6 +83,14 @@ describe('Forwarder', () => {
     expect(group.forwarder.openCount).toBe(0);
   });
 
+  it('charges a poll for the buffer that its body keeps alive', async () => {
+    group.now = b;
+    const body = Buffer.alloc(40 << 20).subarray(0, 1);
+    const poll = { ...request(RequestCode.POP_MESSAGE), extFields: { AccessKey: 'u', pollTime: 1000 }, body };
+    const responses = await Promise.all([poll, poll].map((one) => group.forwarder.forward(one)));
+    expect(responses).toMatchObject([{ code: 0 }, { code: 14 }]);
+  });
+
   it('closes an idle connection before the first request to a new master', async () => {
     for (const master of [b, b, { ...b, epoch: 3 }]) {
       group.now = master;

@@ -26,6 +26,7 @@ import {
   onlyDeclared,
   relayedRequest,
   relayedResponse,
+  retainedBytes,
   setFields,
   signatureOf,
   withFields,
@@ -118,7 +119,9 @@ export class Forwarder {
    * the poll time of `request` has been reduced by the time it was held, and a retried send is marked as such
    */
   async forward(request: RemotingCommand, client = NO_ORIGIN): Promise<Response | undefined> {
-    const bytes = contentBytesOf(request);
+    // A poll can keep a whole network buffer alive for long. Other requests are brief, and many share one.
+    const isPoll = pollTimeOf(this.typeOf(request.code), relayedRequest(request).header) > 0;
+    const bytes = isPoll ? retainedBytes(request) : contentBytesOf(request);
     const user = accessKeyOf(request);
     if (!this.open.allows(user, MAX_OPEN) || !this.bytes.allows(user, MAX_BYTES, bytes))
       return unavailable('too many requests are waiting for a master');

@@ -3,6 +3,7 @@ import { RemotingClient, ResponseCode, type RequestHandler } from '@batonmq/remo
 import { Brokers } from '../src/cluster/brokers';
 import { FakeCluster } from './fake-cluster';
 
+const OWN = { accessKey: 'cluster', secretKey: 'secret' };
 const SOME_REQUEST = { code: 310 };
 /** The request timeout of a 5.x client. */
 const TIMEOUT_MS = 3000;
@@ -16,7 +17,7 @@ const silent: RequestHandler = () => undefined;
 function clusterOf(brokers: Record<string, RequestHandler>) {
   const cluster = new FakeCluster(7, brokers);
   const client = new RemotingClient(cluster.proxyHost);
-  const all = new Brokers(cluster.proxyHost, client, new NameServers(client, 'namesrv:9876'));
+  const all = new Brokers(cluster.proxyHost, client, new NameServers(client, 'namesrv:9876'), OWN);
   let outcome = '';
   const invoke = (): void => {
     outcome = '';
@@ -78,4 +79,19 @@ describe('a call to a group of brokers', () => {
     expect(await end()).toMatch(/^failed: /);
     expect(world.now()).toBeLessThan(2 * TIMEOUT_MS + 500);
   });
+});
+
+it.each([
+  [{ user: 'u' }, 'u'],
+  [{ user: 'u', credentials: OWN }, 'u'],
+  [{ credentials: { accessKey: 'u', secretKey: 's' } }, undefined],
+  [{}, undefined],
+])('names the user for whom the proxy signs: %j', async (identity, sentBy) => {
+  const seen: unknown[] = [];
+  const { world, all, proxyHost } = clusterOf({
+    one: ({ extFields }) => (seen.push(extFields['batonSentBy']), { code: 0 }),
+  });
+  void all.invoke('broker-a', SOME_REQUEST, { ...identity, deadlineMs: proxyHost.clock.monotonicMs() + TIMEOUT_MS });
+  await world.run(1000);
+  expect(seen).toStrictEqual([sentBy]);
 });

@@ -1,7 +1,7 @@
 import { MasterCaller, MasterTable, type NameServers } from '@batonmq/cluster-client';
 import { codeOf, type Host } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
-import { releasePopped } from '@batonmq/protocol/internals';
+import { ForwardingHeader, releasePopped } from '@batonmq/protocol/internals';
 import type { Credentials, OutgoingRequest, RemotingClient, RemotingCommand } from '@batonmq/remoting';
 import { RequestSigner, SharedCount } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
@@ -87,8 +87,14 @@ export class Brokers extends MasterTable {
     // A broker charges a connection to its first signer, so what the proxy signs for a user needs another one.
     const client = via ?? this.client.forUser(user && context.credentials === undefined ? `proxy for ${user}` : user);
     if (credentials === undefined) return client;
+    // Only tells the broker whom to charge. It authorizes by this field only together with `bornAt`.
+    const isOnBehalf = !via && user !== undefined && user !== credentials.accessKey;
+    const origin = isOnBehalf ? ForwardingHeader.encodeSome({ sentBy: user }) : undefined;
     return {
-      invoke: (address, request, ms) => client.invoke(address, this.signer.signFor(address, credentials, request), ms),
+      invoke: (address, request, ms) => {
+        const outgoing = origin ? { ...request, header: { ...request.header, ...origin } } : request;
+        return client.invoke(address, this.signer.signFor(address, credentials, outgoing), ms);
+      },
     };
   }
 

@@ -3,6 +3,7 @@ import { Requests } from '@batonmq/protocol';
 import { ORDERED } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import type { CallContext } from '../access/call-context';
+import { userOf } from '../call';
 import type { Brokers } from '../cluster/brokers';
 import { settled, type Deliveries, type Delivery } from './deliveries';
 
@@ -83,6 +84,6 @@ export class AckBatcher {
 }
 
 /** Names cannot contain spaces, except for the user's, which therefore comes last. */
-const keyOf = ({ group, topic, handle: one }: Delivery, { credentials }: CallContext): string =>
+const keyOf = ({ group, topic, handle: one }: Delivery, context: CallContext): string =>
   `${one.popTime} ${one.startOffset} ${one.queueId} ${one.retry} ${one.reviveQueueId} ${one.invisibleTime} ` +
-  `${one.brokerName} ${topic} ${group} ${credentials?.accessKey ?? ''}`;
+  `${one.brokerName} ${topic} ${group} ${userOf(context) ?? ''}`;

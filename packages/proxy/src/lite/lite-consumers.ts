@@ -28,7 +28,8 @@ export interface LiteConsumer {
   /** The monotonic times of its latest single changes, oldest first. */
   readonly changedMs: Map<string, number>;
   seenMs: number;
-  credentials: CallContext['credentials'];
+  /** The identity of its latest call. */
+  caller: CallContext;
   reservation?: Reservation;
 }
 
@@ -69,11 +70,11 @@ export class LiteConsumers {
   }
 
   /** Returns the consumer, adding it if it is new. @throws StatusError TOO_MANY_REQUESTS */
-  touch(clientId: string, group: string, topic: string, { credentials }: CallContext): LiteConsumer {
-    const current = { seenMs: this.deps.host.clock.monotonicMs(), credentials };
+  touch(clientId: string, group: string, topic: string, context: CallContext): LiteConsumer {
+    const current = { seenMs: this.deps.host.clock.monotonicMs(), caller: withDeadline(context, 0) };
     const known = this.of(clientId, group);
     if (known?.topic === topic) return Object.assign(known, current);
-    const user = credentials?.accessKey;
+    const user = userOf(context);
     if (!this.count.allows(user, MAX_CONSUMERS))
       throw new StatusError(
         'TOO_MANY_REQUESTS',
@@ -118,10 +119,7 @@ export class LiteConsumers {
     const consumer = this.of(clientId, group);
     if (consumer === undefined) return;
     this.forget(keyOf(clientId, group));
-    const context = {
-      credentials: consumer.credentials,
-      deadlineMs: this.deps.host.clock.monotonicMs() + UNREGISTER_MS,
-    };
+    const context = withDeadline(consumer.caller, this.deps.host.clock.monotonicMs() + UNREGISTER_MS);
     const route = await this.deps.routes.of(consumer.topic).catch(() => undefined);
     if (route !== undefined) await consumer.subscriptions.unregister(route, this.invoker(context));
   }

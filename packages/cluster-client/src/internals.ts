@@ -5,4 +5,12 @@ export { LiteTopicSelector } from './lite-topic-selector';
 export { queueOfHash } from './queue-of-hash';
 export { RefreshingCache, type RefreshingCacheOptions } from './refreshing-cache';
 export { isNotMaster } from './retry-rules';
-export { canRead, canWrite, mastersOf, readableQueues, type WritableQueue } from './topic-route';
+export {
+  canRead,
+  canWrite,
+  mastersOf,
+  readableQueues,
+  writableCount,
+  writableQueueAt,
+  type WritableQueue,
+} from './topic-route';

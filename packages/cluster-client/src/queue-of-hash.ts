@@ -1,5 +1,5 @@
 import { javaHash } from '@batonmq/message/internals';
-import { writableQueues, type TopicRoute, type WritableQueue } from './topic-route';
+import { writableCount, writableQueueAt, type TopicRoute, type WritableQueue } from './topic-route';
 
 /**
  * Selects the queue for a message group of a 5.x client, or for a lite topic. All proxies and clients, including Java's, must
@@ -7,8 +7,7 @@ import { writableQueues, type TopicRoute, type WritableQueue } from './topic-rou
  * @source Guava's Hashing.consistentHash of String.hashCode
  */
 export function queueOfHash(route: TopicRoute, name: string): WritableQueue | undefined {
-  const queues = writableQueues(route);
-  return queues[jumpHash(javaHash(name), queues.length)];
+  return writableQueueAt(route, jumpHash(javaHash(name), writableCount(route)));
 }
 
 /** Lamping and Veach: A Fast, Minimal Memory, Consistent Hash Algorithm. */

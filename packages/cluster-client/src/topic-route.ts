@@ -78,6 +78,32 @@ export function writableQueues(route: TopicRoute): readonly WritableQueue[] {
   return queues;
 }
 
+/** The length of `writableQueues`. */
+export const writableCount = ({ queues }: TopicRoute): number =>
+  queues.reduce((sum, one) => sum + (canWrite(one) ? one.writeQueueNums : 0), 0);
+
+/**
+ * An element of `writableQueues`, without that list: a proxy cannot keep megabytes for each topic that a user creates.
+ * @param isPreferred if false for that queue's group, the first queue of the next preferred group is taken, if there is one
+ */
+export function writableQueueAt(
+  route: TopicRoute,
+  index: number,
+  isPreferred = (_brokerName: string) => true,
+): WritableQueue | undefined {
+  const groups = route.queues.filter(canWrite).sort(byBrokerName);
+  let queueId = index;
+  for (const [at, { brokerName, writeQueueNums }] of groups.entries()) {
+    if (queueId < writeQueueNums) {
+      if (isPreferred(brokerName)) return { brokerName, queueId };
+      const next = [...groups.slice(at), ...groups].find((one) => isPreferred(one.brokerName));
+      return next ? { brokerName: next.brokerName, queueId: 0 } : { brokerName, queueId };
+    }
+    queueId -= writeQueueNums;
+  }
+  return undefined;
+}
+
 export function toTopicRoute({ brokerDatas, queueDatas, orderTopicConf }: TopicRouteData): TopicRoute {
   const brokers = brokerDatas.map(({ brokerName, brokerAddrs }): [string, BrokerRoute] => [
     brokerName,

@@ -22,6 +22,12 @@ describe('queues', () => {
     expect(chosen).toEqual(expected);
   });
 
+  it('are selected without listing them', () => {
+    const route = routeOf(['a', 2 ** 32], ['b', 1]);
+    expect(new RoundRobinSelector().next(route, (name) => name === 'b')).toEqual({ brokerName: 'b', queueId: 0 });
+    expect(queueOfHash(route, 'a')?.brokerName).toBe('a');
+  });
+
   it('are selected round-robin, preferring groups with a master', () => {
     const selector = new RoundRobinSelector();
     const route = routeOf(['a', 2], ['b', 1]);

@@ -1,5 +1,5 @@
-import { writableQueues, type TopicRoute } from '@batonmq/cluster-client';
-import { LiteTopicSelector, queueOfHash, type WritableQueue } from '@batonmq/cluster-client/internals';
+import type { TopicRoute } from '@batonmq/cluster-client';
+import { LiteTopicSelector, canWrite, queueOfHash, type WritableQueue } from '@batonmq/cluster-client/internals';
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { RequestCode, ResponseCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
@@ -78,7 +78,7 @@ export class SendMessage {
       this.deps.transactions.add(topic);
     }
     const route = await routes.of(topic);
-    if (writableQueues(route).length === 0)
+    if (!route.queues.some(canWrite))
       throw new StatusError('FORBIDDEN', `the topic ${topic} has no queue that can be written`);
     const deadlineMs = Math.min(call.deadlineMs - RESERVE_MS, host.clock.monotonicMs() + LONGEST_MS);
     const entries = await this.sendAll(outgoing, route, call, deadlineMs);

@@ -113,3 +113,11 @@ it('sweeps one session per turn', async () => {
     turns.grant();
   }
 });
+
+it('offers a transaction check to 64 producers, and the next check to the following ones', async () => {
+  const { call, sessions, take } = setUp();
+  for (let id = 0; id < 100; id++) await (Object.assign(call, { clientId: `c${id}` }), take(publisher));
+  const asked: string[] = [];
+  for (const takes of [false, true]) sessions.offerToProducers('t', ({ clientId }) => (asked.push(clientId), takes));
+  expect(asked).toEqual(Array.from({ length: 65 }, (_, id) => `c${id}`));
+});

@@ -1,5 +1,6 @@
 import { defaultsOf } from '@batonmq/config';
 import { World } from '@batonmq/simulator';
+import { StatusError } from '../src/errors';
 import { proxyConfig } from '../src/settings';
 import { TransactionProducers } from '../src/transaction/transaction-producers';
 
@@ -28,4 +29,26 @@ it('registers the producers of other topics although one topic is deleted and on
   for (const topic of ['Deleted', 'Orders']) producers.add(topic);
   await world.run(1000);
   expect(heartbeats).toEqual([expect.stringContaining('[{"groupName":"Orders"}]')]);
+});
+
+it('looks up only a new topic, and one that does not exist only once', async () => {
+  const world = new World({ seed: 1 });
+  const of = jest.fn(async (topic: string) => {
+    if (topic === 'invented') throw new StatusError('TOPIC_NOT_FOUND', topic);
+    return { queues: [] };
+  });
+  const producers = new TransactionProducers({
+    host: world.machine('proxy').boot(),
+    config: { transactionHeartbeatPeriodSecond: 5 },
+    client: { onConnectionLost() {} },
+    sessions: { producersOf: () => [{}] },
+    routes: { of },
+    brokers: { onNewMaster() {} },
+  } as never);
+  producers.start();
+  for (const topic of ['a', 'invented', 'b']) {
+    producers.add(topic);
+    await world.run(2000);
+  }
+  expect(of.mock.calls.flat()).toEqual(['a', 'invented', 'b', 'a', 'b']);
 });

@@ -38,6 +38,8 @@ export interface Session {
 type LeaveListener = (session: Session, isSilent: boolean) => void;
 
 const MAX_SESSIONS = 100_000;
+/** A user can have 50,000 sessions without a stream, and as many transactions to check. */
+const MAX_OFFERS = 64;
 const SWEEP_MS = 10_000;
 /** Not the users' own turns, which they could fill to put off a revocation. */
 const SWEEPER = Symbol('session sweep');
@@ -106,6 +108,18 @@ export class Sessions {
   /** Clients that may know the outcome of a transaction on this topic. */
   producersOf(topic: string): readonly Session[] {
     return [...(this.producers.get(topic)?.values() ?? [])];
+  }
+
+  /** Offers something to the producers of a topic, round-robin, until one takes it or `MAX_OFFERS` have not. */
+  offerToProducers(topic: string, takes: (session: Session) => boolean): void {
+    const ofTopic = this.producers.get(topic);
+    if (ofTopic === undefined) return;
+    let left = Math.min(ofTopic.size, MAX_OFFERS);
+    for (const [key, session] of ofTopic) {
+      ofTopic.delete(key);
+      ofTopic.set(key, session);
+      if (takes(session) || --left === 0) return;
+    }
   }
 
   /** Records a topic that the producer did not declare in its settings. @throws StatusError TOO_MANY_REQUESTS */

@@ -3,7 +3,7 @@ import type { Requests } from '@batonmq/protocol';
 import type { Incoming, RemotingClient } from '@batonmq/remoting';
 import { decodeMessages } from '@batonmq/message';
 import type { ProxyAccess } from '../access/proxy-access';
-import type { Session, Sessions } from '../clients/sessions';
+import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import type { ClientBodies } from '../consume/client-bodies';
 import { receivedMessage } from '../consume/received-message';
@@ -14,14 +14,12 @@ interface OrphanDeps {
   readonly clientBodies: ClientBodies;
   readonly client: Pick<RemotingClient, 'addressOf'>;
   readonly brokers: Pick<Brokers, 'nameOf'>;
-  readonly sessions: Pick<Sessions, 'producersOf'>;
+  readonly sessions: Pick<Sessions, 'offerToProducers'>;
   readonly access: Pick<ProxyAccess, 'mayPublish'> | undefined;
 }
 
 /** Forwards a broker's transaction check to a producer, which then calls EndTransaction. */
 export class OrphanedTransactions {
-  private roundRobin = 0;
-
   constructor(private readonly deps: OrphanDeps) {}
 
   /** Does nothing if no producer is available or decompression is overloaded; the broker checks again later. */
@@ -44,12 +42,9 @@ export class OrphanedTransactions {
         transactionId: writeTransactionId(half),
       },
     };
-    const producers = sessions.producersOf(message.properties.get('PGROUP') ?? message.topic);
-    const first = this.roundRobin++;
-    for (let tried = 0; tried < producers.length; tried += 1) {
-      const session = producers[(first + tried) % producers.length] as Session;
-      if (access?.mayPublish(session, message.topic) === false) continue;
-      if (session.channel?.send(command) === true) return;
-    }
+    sessions.offerToProducers(
+      message.properties.get('PGROUP') ?? message.topic,
+      (session) => access?.mayPublish(session, message.topic) !== false && session.channel?.send(command) === true,
+    );
   }
 }

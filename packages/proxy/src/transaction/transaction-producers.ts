@@ -1,15 +1,18 @@
-import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { RemotingClient } from '@batonmq/remoting';
+import { mapInTurns } from '../batches';
+import { turnOf } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import type { Routes } from '../cluster/routes';
 import type { ProxySettings } from '../settings';
 
 const CALL_MS = 3000;
+const HEARTBEATS = Symbol('transaction heartbeats');
 
 interface ProducersDeps {
-  readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'machine'>;
+  readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'machine' | 'network'>;
   readonly config: ProxySettings;
   readonly client: RemotingClient;
   readonly brokers: Brokers;
@@ -24,7 +27,8 @@ interface ProducersDeps {
 export class TransactionProducers {
   private readonly topics = new Set<string>();
   private readonly clientID: string;
-  private isScheduled = false;
+  /** The topics to register at the end of this tick. */
+  private readonly scheduled = new Set<string>();
   private cancel: Cancel = () => {};
 
   constructor(private readonly deps: ProducersDeps) {
@@ -48,16 +52,14 @@ export class TransactionProducers {
   add(topic: string): void {
     if (this.topics.has(topic)) return;
     this.topics.add(topic);
-    this.scheduleHeartbeats();
+    this.scheduleHeartbeats([topic]);
   }
 
-  private scheduleHeartbeats(): void {
-    if (this.isScheduled || this.topics.size === 0) return;
-    this.isScheduled = true;
-    this.deps.host.timers.endOfTick(() => {
-      this.isScheduled = false;
-      void this.sendHeartbeats();
-    });
+  private scheduleHeartbeats(topics: Iterable<string> = this.topics): void {
+    for (const topic of topics) {
+      if (this.scheduled.size === 0) this.deps.host.timers.endOfTick(() => void this.sendHeartbeats());
+      this.scheduled.add(topic);
+    }
   }
 
   /** A deleted topic or an unreachable broker does not affect the others. */
@@ -67,11 +69,19 @@ export class TransactionProducers {
       host.log.warn({ ...about, error: textOf(error) }, 'failed to register as a transaction producer');
     const byBroker = new Map<string, Set<string>>();
     const locate = async (topic: string): Promise<void> => {
+      if (sessions.producersOf(topic).length === 0) return void this.topics.delete(topic);
       for (const { brokerName } of (await routes.of(topic)).queues)
         byBroker.set(brokerName, (byBroker.get(brokerName) ?? new Set<string>()).add(topic));
     };
-    for (const topic of this.topics) if (sessions.producersOf(topic).length === 0) this.topics.delete(topic);
-    await Promise.all([...this.topics].map((topic) => locate(topic).catch(warn({ topic }))));
+    const due = [...this.scheduled];
+    this.scheduled.clear();
+    await mapInTurns({ nextTurn: async () => turnOf(host, HEARTBEATS) }, due, (topic) =>
+      locate(topic).catch((error: unknown) => {
+        // A client can invent any number of topics. Its next settings or half message add this one again.
+        if (codeOf(error) === 'TOPIC_NOT_FOUND') this.topics.delete(topic);
+        else warn({ topic })(error);
+      }),
+    );
     await Promise.all(
       [...byBroker].map(([brokerName, topics]) =>
         this.sendHeartbeat(brokerName, [...topics]).catch(warn({ brokerName })),

@@ -51,6 +51,8 @@ export interface MasterCall<T extends MasterTarget = MasterTarget> {
   isRetryable?(response: RemotingCommand): boolean;
   /** Called after each failed attempt or lookup. False ends the call before its deadline. */
   mayRetry?(): boolean;
+  /** Awaited after each delay or lookup, which any number of calls can finish together. */
+  nextTurn?(): Promise<void> | undefined;
   /** Whether the caller has disconnected. Checked before and after each attempt. */
   isAbandoned?(): boolean;
   /** Receives a response that arrived after its attempt was abandoned, for example to release popped messages. */
@@ -241,6 +243,8 @@ export class MasterCaller {
       active.interrupt = () => resolve(undefined);
       cancel = timers.after(call.deadlineMs - clock.monotonicMs(), () => resolve(undefined));
     }).finally(() => cancel());
+    const turn = call.nextTurn?.();
+    if (turn !== undefined) await turn;
     this.checkActive(call);
     return value;
   }

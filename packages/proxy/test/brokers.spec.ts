@@ -2,6 +2,7 @@ import { NameServers } from '@batonmq/cluster-client';
 import { RemotingClient, ResponseCode, type RequestHandler } from '@batonmq/remoting';
 import { Brokers } from '../src/cluster/brokers';
 import { FakeCluster } from './fake-cluster';
+import { holdTurns } from './held-turns';
 
 const OWN = { accessKey: 'cluster', secretKey: 'secret' };
 const SOME_REQUEST = { code: 310 };
@@ -94,4 +95,16 @@ it.each([
   void all.invoke('broker-a', SOME_REQUEST, { ...identity, deadlineMs: proxyHost.clock.monotonicMs() + TIMEOUT_MS });
   await world.run(1000);
   expect(seen).toStrictEqual([sentBy]);
+});
+
+it("waits for its user's turn after a shared lookup", async () => {
+  const { world, all, proxyHost } = clusterOf({ one: silent });
+  const turns = holdTurns(proxyHost);
+  const invoke = jest.fn().mockResolvedValue({ code: 0 });
+  const context = { user: 'u', via: { invoke }, deadlineMs: proxyHost.clock.monotonicMs() + TIMEOUT_MS };
+  const response = all.invoke('broker-a', SOME_REQUEST, context);
+  await world.run(1000);
+  expect([turns.owners, invoke.mock.calls]).toEqual([['u'], []]);
+  turns.grant();
+  expect(await response).toEqual({ code: 0 });
 });

@@ -5,7 +5,7 @@ import type { RequestCatalog } from '@batonmq/protocol';
 import { ForwardingHeader } from '@batonmq/protocol/internals';
 import type { Credentials, RemotingCommand, RequestInterceptor } from '@batonmq/remoting';
 import { RequestSigner, accessKeyOf, relayedRequest, setFields } from '@batonmq/remoting/internals';
-import type { Call } from '../call';
+import { turnOf, type Call } from '../call';
 import type { Session } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import { StatusError } from '../errors';
@@ -27,7 +27,12 @@ export class ProxyAccess implements Lifecycle {
   private readonly signer: RequestSigner;
 
   /** @throws AuthError BAD_SETTING */
-  constructor(host: Host, config: ProxySettings, brokers: Pick<Brokers, 'invoke' | 'names'>, catalog?: RequestCatalog) {
+  constructor(
+    private readonly host: Host,
+    config: ProxySettings,
+    brokers: Pick<Brokers, 'invoke' | 'names'>,
+    catalog?: RequestCatalog,
+  ) {
     const keys = authKeysOf(config);
     // Keyed by broker name instead of master address, so that cached users survive a failover.
     const users = (this.users = new BrokerUsers(
@@ -59,7 +64,10 @@ export class ProxyAccess implements Lifecycle {
     const { interceptor, authorizer } = this.node;
     const account = this.accountOf(accessKeyOf(request));
     if (account === undefined || authorizer.allows(account, request, peer)) return interceptor(request, peer);
-    return this.users.refresh().then(() => interceptor(request, peer));
+    return this.users
+      .refresh()
+      .then(() => turnOf(this.host, peer.user))
+      .then(() => interceptor(request, peer));
   };
 
   /**

@@ -71,6 +71,7 @@ export class Telemetry {
         if (isMismatch(error)) channel.send({ status: statusOf(error) });
         throw error;
       });
+      await call.nextTurn?.();
       this.sessions.register(call, { settings, group, topics, channel });
       return consumerSettings(settings, isNodeClient(call) ? exponential(known) : known, this.config);
     }

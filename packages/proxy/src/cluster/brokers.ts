@@ -5,7 +5,7 @@ import { ForwardingHeader, releasePopped } from '@batonmq/protocol/internals';
 import type { Credentials, OutgoingRequest, RemotingClient, RemotingCommand } from '@batonmq/remoting';
 import { RequestSigner, SharedCount } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
-import { userOf } from '../call';
+import { turnOf, userOf } from '../call';
 import { StatusError } from '../errors';
 
 const RELEASE_MS = 3000;
@@ -23,7 +23,7 @@ export class Brokers extends MasterTable {
   private readonly masterlessSinceMs = new Map<string, number>();
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'checksums' | 'random'>,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'checksums' | 'random' | 'network'>,
     private readonly client: RemotingClient,
     nameServers: NameServers,
     private readonly own?: Credentials,
@@ -70,6 +70,7 @@ export class Brokers extends MasterTable {
         target: () => targetAt(this.cachedMaster(brokerName)) ?? this.masterOf(brokerName).then(targetAt),
         request: () => request,
         mayRetry: () => context.mayRetry?.() !== false,
+        nextTurn: () => turnOf(this.host, userOf(context)),
         isAbandoned: () => context.isAbandoned?.() === true,
         onLateResponse: (sent, late) => this.release(brokerName, sent, late, context),
       });

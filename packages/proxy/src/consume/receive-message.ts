@@ -82,6 +82,7 @@ export class ReceiveMessage {
   private async receive(request: ReceiveMessageRequest, call: Call, write: (element: object) => void): Promise<void> {
     const params = await this.read(request, call);
     const brokerName = await this.brokerFor(params.topic, request.messageQueue?.broker?.name);
+    await call.nextTurn?.();
     if (this.isStopped) throw noMessageError(params);
     const popper = this.deps.popperFor(call, params.group, params.settings);
     const popping = this.pop(popper, params, brokerName, request, call);

@@ -46,6 +46,7 @@ export class SyncLiteSubscription {
       requireLiteGroup(metadataCache, userOf(call), group, topic),
       routes.of(topic),
     ]);
+    await call.nextTurn?.();
     const consumer = liteConsumers.touch(call.clientId, group, topic, call);
     const { subscriptions, changedMs } = consumer;
     const invoke = liteConsumers.invoker(call);

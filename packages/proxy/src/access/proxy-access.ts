@@ -4,7 +4,14 @@ import type { Host, Lifecycle } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
 import { ForwardingHeader } from '@batonmq/protocol/internals';
 import type { Credentials, RemotingCommand, RequestInterceptor } from '@batonmq/remoting';
-import { RequestSigner, accessKeyOf, relayedRequest, setFields } from '@batonmq/remoting/internals';
+import {
+  RequestSigner,
+  SharedCount,
+  accessKeyOf,
+  entryBytes,
+  relayedRequest,
+  setFields,
+} from '@batonmq/remoting/internals';
 import { turnOf, type Call } from '../call';
 import type { Session } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
@@ -13,6 +20,9 @@ import type { ProxySettings } from '../settings';
 import { ofSettings, sendTo } from './call-permissions';
 import { ClientAuthenticator } from './client-authenticator';
 import { authKeysOf } from './own-credentials';
+
+/** For requests that wait for a refresh of the policies. Further ones are denied at once. */
+const MAX_WAITING_BYTES = 32 << 20;
 
 /**
  * Access control for the proxy, using the users stored on the brokers. It must run here because only the proxy sees the
@@ -23,6 +33,7 @@ export class ProxyAccess implements Lifecycle {
   /** For the remoting port. */
   readonly interceptor: RequestInterceptor;
   private readonly users: BrokerUsers;
+  private readonly waitingBytes = new SharedCount();
   private readonly node: NodeAccess;
   private readonly signer: RequestSigner;
 
@@ -64,9 +75,13 @@ export class ProxyAccess implements Lifecycle {
     const { interceptor, authorizer } = this.node;
     const account = this.accountOf(accessKeyOf(request));
     if (account === undefined || authorizer.allows(account, request, peer)) return interceptor(request, peer);
+    const [user, bytes] = [peer.user ?? '', entryBytes(request)];
+    if (!this.waitingBytes.allows(user, MAX_WAITING_BYTES, bytes)) return interceptor(request, peer);
+    this.waitingBytes.add(user, bytes);
     return this.users
       .refresh()
       .then(() => turnOf(this.host, peer.user))
+      .finally(() => this.waitingBytes.add(user, -bytes))
       .then(() => interceptor(request, peer));
   };
 

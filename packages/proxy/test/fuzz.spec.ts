@@ -51,6 +51,7 @@ function serveCluster(world: World): string {
   server.handle(RequestCode.GET_ROUTEINFO_BY_TOPIC, tell({ brokerDatas: [group], queueDatas: [queues] }));
   const clusters = { brokerAddrTable: { 'broker-a': group }, clusterAddrTable: { c: ['broker-a'] } };
   server.handle(RequestCode.GET_BROKER_CLUSTER_INFO, tell(clusters));
+  server.handle(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG, () => ({ code: ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST }));
   const header = {
     msgId: '0'.repeat(32),
     queueId: '0',

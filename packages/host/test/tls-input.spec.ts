@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect as connectTcp } from 'node:net';
 import { Duplex } from 'node:stream';
-import { connect as connectTls } from 'node:tls';
+import { connect as connectTls, type SecureVersion } from 'node:tls';
 import { nodeNetwork, silentLog } from '../src';
 import { NodeTimeShares } from '../src/node/time-shares';
 
@@ -11,7 +11,7 @@ const tls = { server: () => ({ mode: 'enforcing', certificate: 'self-signed' }) 
 afterEach(() => jest.restoreAllMocks());
 
 /** Connects to an echo server. Corking `socket` collects TLS records for a single write. */
-async function connect(hasUsers: boolean) {
+async function connect(hasUsers: boolean, maxVersion: SecureVersion = 'TLSv1.3') {
   const network = nodeNetwork(silentLog, { tls });
   const identify = hasUsers ? network.shareConnections?.() : undefined;
   const listener = await network.listen({ host, port: 0, tls: 'host' }, (connection) => {
@@ -21,7 +21,7 @@ async function connect(hasUsers: boolean) {
   const socket = connectTcp({ host, port: listener.port, allowHalfOpen: true }).on('error', () => {});
   const stream = new Duplex({ read() {}, write: (bytes, _encoding, done) => (socket.write(bytes), done()) });
   socket.on('data', (bytes) => stream.push(bytes));
-  const client = connectTls({ socket: stream, rejectUnauthorized: false }).on('error', () => {});
+  const client = connectTls({ socket: stream, maxVersion, rejectUnauthorized: false }).on('error', () => {});
   client.write('hello');
   await once(client, 'data');
   await listener.close();
@@ -48,6 +48,16 @@ describe.each([true, false])('with users: %s', (hasUsers) => {
     await new Promise((resolve) => client.write('x'.repeat(4 << 20), resolve));
     expect((await finish()).length).toBe(4 << 20);
   });
+});
+
+it('closes a connection that renegotiates', async () => {
+  const { socket, client } = await connect(true, 'TLSv1.2');
+  const outcome = await new Promise((resolve) => {
+    socket.once('end', () => resolve('closed')).once('data', () => resolve('answered'));
+    client.renegotiate({}, () => {});
+  });
+  socket.destroy();
+  expect(outcome).toBe('closed');
 });
 
 it("decrypts a run of small records in its user's turns, and the handshake in another", async () => {

@@ -3,6 +3,7 @@ import { Duplex } from 'node:stream';
 import type { TimeShares } from '../host';
 
 const HEADER_BYTES = 5;
+const HANDSHAKE_RECORD = 22;
 /** Of one read from the socket. Enough for 64 KiB in full records, so that ordinary traffic needs no turn. */
 const FREE_RECORDS = 8;
 const RECORDS_PER_TASK = 64;
@@ -90,6 +91,7 @@ export class PacedTlsInput extends Duplex {
     if (waiting === undefined || this.isPaused()) return;
     const length = this.advance(waiting, records);
     this.waiting = length < waiting.length ? waiting.subarray(length) : undefined;
+    if (this.destroyed) return;
     // Input can make TLS write an alert, and Node.js fails an assertion on a write during the shutdown.
     if (this.secure?.writableEnded === true) return;
     PacedTlsInput.current = this;
@@ -110,6 +112,8 @@ export class PacedTlsInput extends Duplex {
       if (skipped > 0) continue;
       this.header[this.headerBytes++] = bytes[at++] as number;
       if (this.headerBytes < HEADER_BYTES) continue;
+      // A renegotiation is a single record that costs as much as a handshake.
+      if (this.secure !== undefined && this.header[0] === HANDSHAKE_RECORD) this.destroy();
       this.bodyBytesLeft = this.header.readUInt16BE(3);
       this.headerBytes = 0;
       records--;

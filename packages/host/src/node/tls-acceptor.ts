@@ -115,8 +115,6 @@ export function makeTlsServer(
     rejectUnauthorized: requireClientCertificate && checkClientCertificate,
     // gRPC clients require ALPN to select HTTP/2. Other clients do not use ALPN.
     ALPNProtocols: ['h2'],
-    // Each one would cost as much as a handshake.
-    secureOptions: process.getBuiltinModule('node:crypto').constants.SSL_OP_NO_RENEGOTIATION,
     pauseOnConnect: true,
     allowHalfOpen: true,
     handshakeTimeout: HANDSHAKE_MS,

@@ -68,11 +68,6 @@ export class StoreReader {
     return this.services.readService.logOffsetOf(topic, queueId, offset);
   }
 
-  /** The size in bytes of the record at a queue offset; 0 if there is none. */
-  recordSizeOf(topic: string, queueId: number, offset: number): number {
-    return this.services.readService.recordSizeOf(topic, queueId, offset);
-  }
-
   /** Queue offset of the first visible message at or after a commit log offset; `maxOffsetInQueue` if there is none. */
   queueOffsetAt(topic: string, queueId: number, logOffset: number): number {
     return this.services.readService.queueOffsetAt(topic, queueId, logOffset);

@@ -35,6 +35,7 @@ it.each<[string, number, Request]>([
   ['pops', SHARE / 2, pop],
   ['renewals', SHARE, renewalOf(0)],
   ['renewals of a large message', 2, renewalOf(SHARE)],
+  ['renewals of a message with many keys', 2, renewalOf(SHARE + 1)],
   ['forged acks', 2 * SHARE + 64, ack],
 ])("limits a user's %s to %i per slot, and leaves the slot open to others", async (_name, allowed, request) => {
   const tenants = await startTenants({
@@ -49,6 +50,7 @@ it.each<[string, number, Request]>([
   await tenants.honest.invoke(send('honest', ''));
   for (const bytes of [...Array<number>(SHARE).fill(1), LARGE_BYTES])
     await tenants.hostile.invoke(send('hostile', '', bytes));
+  await tenants.hostile.invoke(send('hostile', pair('KEYS', 'k '.repeat(1500))));
   await tenants.world.run(100);
 
   for (let count = 0; count < allowed; count++) expect(await codeOf('hostile', request)).toBe(SUCCESS);

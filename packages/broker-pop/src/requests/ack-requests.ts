@@ -1,16 +1,17 @@
-import { timerWeightOf, type Tenants } from '@batonmq/broker/internals';
+import type { Tenants } from '@batonmq/broker/internals';
 import type { MessageStore } from '@batonmq/broker-store';
 import { Requests, parsePopHandle, type PopHandle } from '@batonmq/protocol';
 import { ORDERED, markedTopic, type BatchAck } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type Incoming, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
 import type { OrderedQueues } from '../ordered/ordered-queues';
+import { checkpointWeight } from '../revive/checkpoint-weight';
 import type { RequestValidator } from './request-validator';
 
 export interface AckDeps {
   readonly clock: { wallMs(): number };
   readonly tenants: Pick<Tenants, 'timers' | 'userOf'>;
-  readonly store: Pick<MessageStore, 'recordSizeOf'>;
+  readonly store: Pick<MessageStore, 'scan'>;
   readonly validator: RequestValidator;
   /** Used instead of the name in a handle, which is client text and, for static topics, not a real broker. */
   readonly brokerName: string;
@@ -113,9 +114,9 @@ export class AckRequests {
     const user = tenants.userOf(request);
     tenants.timers.requireRoom(user, popTime + invisibleTime, true);
     this.chargeAck(request, handle, 1);
-    // The checkpoint, and its ack or retry.
-    if (user !== undefined)
-      tenants.timers.add(user, popTime + invisibleTime, 1 + timerWeightOf(store.recordSizeOf(topic, queueId, offset)));
+    tenants.timers.add(user, popTime + invisibleTime, () =>
+      checkpointWeight(store.scan(topic, queueId, offset, 1, 1).messages),
+    );
     const id = { topic, group, queueId, startOffset: offset, popTime, brokerName };
     const longer = { ...handle, startOffset: offset, popTime, invisibleTime, queueId, queueOffset: offset };
     const end = points.putRenewal({ ...id, invisibleTime, offsets: [offset], rePutTimes: 0, suspend }, longer);

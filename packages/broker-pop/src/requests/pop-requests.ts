@@ -1,7 +1,6 @@
 import {
   readThrough,
   resume,
-  timerWeightOf,
   type BrokerCore,
   type Charges,
   type SharedTable,
@@ -25,6 +24,7 @@ import { keyOf } from '../in-flight/in-flight-batches';
 import type { SuspendedPops } from '../long-polling/suspended-pops';
 import type { PopAccumulator, PopCall } from '../read/pop-accumulator';
 import type { TopicPopper } from '../read/topic-popper';
+import { checkpointWeight } from '../revive/checkpoint-weight';
 import type { RetryTopics } from '../revive/retry-topics';
 import type { RequestValidator } from './request-validator';
 import { lockBytes, type OrderInfo } from '../ordered/order-info';
@@ -162,7 +162,7 @@ export class PopRequests {
     const dueMs = call.popTime + call.invisibleTime;
     tenants.timers.requireRoom(charges.user, dueMs);
     const popped = topicPopper.pop(call);
-    if (popped.count > 0) tenants.timers.add(charges.user, dueMs, popped.count + timerWeightOf(popped.bytes));
+    if (popped.count > 0) tenants.timers.add(charges.user, dueMs, () => checkpointWeight(popped.messages));
     charges.expectTopic(retryTopics.of(call.topic, call.group)[0], call.invisibleTime, popped.count > 0);
     return popped;
   }

@@ -14,7 +14,7 @@ import { claimedPosition } from './record-position';
 import { RecordReader } from './record-reader';
 import { TimeSearch } from './time-search';
 import { UnindexedKeys } from './unindexed-keys';
-import { isBlankUnit, unitPhy, unitSize } from '../format/queue-unit';
+import { isBlankUnit, unitPhy } from '../format/queue-unit';
 import { LmqQueue } from '../lmq/lmq-queue';
 import { BatchQueue } from '../queue/batch-queue';
 import { ConsumeQueue } from '../queue/consume-queue';
@@ -112,15 +112,6 @@ export class ReadService {
     const queue = table.readable(topic, queueId);
     if (queue !== undefined) return this.timeSearch.timeAt(queue, offset);
     return table.batch.find(topic, queueId)?.timeAt(offset) ?? -1;
-  }
-
-  recordSizeOf(topic: string, queueId: number, offset: number): number {
-    const { table } = this.deps;
-    const queue = table.bounds(topic, queueId);
-    if (queue === undefined || offset < queue.minOffset || offset >= queue.maxOffset) return 0;
-    if (queue instanceof BatchQueue) return this.recordAtTrustedOffset(queue.logOffsetOf(offset))?.length ?? 0;
-    const view = table.unitView;
-    return queue.view(offset, 1, view) === 1 && !isBlankUnit(view.units, view.at) ? unitSize(view.units, view.at) : 0;
   }
 
   logOffsetOf(topic: string, queueId: number, offset: number): number {

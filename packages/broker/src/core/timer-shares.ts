@@ -8,7 +8,7 @@ const SWEEP_MS = 60_000;
 const EXTRA_COMPLETIONS = 64;
 /** These take about as long to copy and index as a small message. */
 const BODY_BYTES_PER_MESSAGE = 4096;
-const PROPERTY_BYTES_PER_MESSAGE = 512;
+const PROPERTY_BYTES_PER_MESSAGE = 256;
 
 interface TimerShareSettings {
   readonly timerCongestNumEachSlot: number;
@@ -22,8 +22,8 @@ interface Usage {
 }
 
 /** As how many small messages these bytes count in {@link TimerShares}; at least one. */
-export const timerWeightOf = (bodyBytes: number, propertyBytes = 0): number =>
-  Math.max(1, bodyBytes / BODY_BYTES_PER_MESSAGE + propertyBytes / PROPERTY_BYTES_PER_MESSAGE);
+export const timerWeightOf = (bodyBytes: number, propertyBytes: number): number =>
+  Math.max(1, Math.floor(bodyBytes / BODY_BYTES_PER_MESSAGE + propertyBytes / PROPERTY_BYTES_PER_MESSAGE));
 
 /**
  * Applies `timerCongestNumEachSlot` to each user. Slots are delivered in order, so a user who could direct days of requests at
@@ -49,10 +49,10 @@ export class TimerShares {
     if ((this.usageOf(user, dueMs)?.scheduled ?? 0) >= (isRenewal ? 2 * limit : limit)) throw this.rejection();
   }
 
-  /** Counts what was scheduled, in messages. */
-  add(user: string | undefined, dueMs: number, weight: number): void {
+  /** Counts what was scheduled. @param weight in messages; called only if there is a limit */
+  add(user: string | undefined, dueMs: number, weight: () => number): void {
     const usage = this.usageOf(user, dueMs);
-    if (usage !== undefined) usage.scheduled += weight;
+    if (usage !== undefined) usage.scheduled += weight();
   }
 
   /**

@@ -24,7 +24,7 @@ export class TimerAdmission {
     if (dueMs === undefined) return;
     if (user === undefined && this.isCongested(dueMs)) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, CONGESTED);
     this.shares.requireRoom(user, dueMs);
-    this.shares.add(user, dueMs, timerWeightOf(placed.body.length, placed.properties.length));
+    this.shares.add(user, dueMs, () => timerWeightOf(placed.body.length, placed.properties.length));
   }
 
   /** A half message is counted in advance, because its producer would not learn that the commit was rejected. */

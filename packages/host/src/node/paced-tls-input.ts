@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
-import { Duplex } from 'node:stream';
 import type { TimeShares } from '../host';
+
+const { Duplex } = process.getBuiltinModule('node:stream');
 
 const HEADER_BYTES = 5;
 const HANDSHAKE_RECORD = 22;

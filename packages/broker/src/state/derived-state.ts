@@ -3,6 +3,7 @@ import { Leadership, type LeadershipDeps } from './leadership';
 import { LogApplier } from './log-applier';
 import { Snapshots, type SnapshotsDeps } from './snapshots';
 import type { Leader, StateMachine } from './state-machine';
+import { WorkPace } from './work-pace';
 
 /** Records that arrive within this time are applied together. */
 const BATCH_MS = 5;
@@ -34,6 +35,7 @@ export interface StateHandle<Progress, L> {
 export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implements StateHandle<Progress, L> {
   private readonly applier: LogApplier<Progress, Snapshot>;
   private readonly snapshots: Snapshots<Progress, Snapshot>;
+  private readonly pace: WorkPace;
   private role: { readonly scope: Scope; leadership?: Leadership<Progress, Snapshot, L> | undefined } | undefined;
   /** False while the state in memory is not true of the log. */
   private isLoaded = false;
@@ -53,6 +55,7 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
   ) {
     this.applier = new LogApplier(deps, machine, (offset) => this.snapshots.beforeChange(offset));
     this.snapshots = new Snapshots(deps, machine, this.applier);
+    this.pace = new WorkPace(deps.host.clock);
   }
 
   get topics(): readonly string[] {
@@ -195,13 +198,14 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
     return this.isRunning && this.isLoaded && !this.deps.store.isTruncating;
   }
 
-  private work(): void {
+  /** @returns the milliseconds until there may be more to do */
+  private work(): number {
     this.lastError = undefined;
     const applyInMs = this.catchUp() ? Infinity : this.deps.store.isTruncating ? BATCH_MS : 0;
     const stepInMs = this.guarded(() => this.step()) ?? RETRY_MS;
     const cleanUpInMs = this.guarded(() => this.isCurrent && this.machine.files?.cleanUp?.()) ? 0 : Infinity;
     this.isFailing = this.lastError !== undefined;
-    this.schedule(this.isFailing ? RETRY_MS : Math.min(applyInMs, stepInMs, cleanUpInMs));
+    return this.isFailing ? RETRY_MS : Math.min(applyInMs, stepInMs, cleanUpInMs);
   }
 
   /** @returns the milliseconds until the next step */
@@ -224,7 +228,7 @@ export class DerivedState<Progress, Snapshot, L extends Leader<Progress>> implem
     this.cancelWork = timers.after(delayMs, () => {
       this.workAtMs = Infinity;
       this.hasArrival = false;
-      this.work();
+      this.schedule(this.pace.run(() => this.work()));
     });
   }
 

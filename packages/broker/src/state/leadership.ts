@@ -80,7 +80,7 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
   step(): number {
     const { leader } = this;
     if (leader === undefined) return Infinity;
-    if (this.isAheadOfDispatch()) return 0;
+    if (this.isAheadOfDispatch()) return 1;
     const { backlog, end } = this;
     this.outputs = this.bytes = 0;
     let waitMs: number;

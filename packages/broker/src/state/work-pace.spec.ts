@@ -1,0 +1,27 @@
+import { WorkPace } from './work-pace';
+
+/** Each tick, requests take `requestMs` and add that many rounds of work. @returns the largest backlog and tick */
+function flood(requestMs: number, roundMs: number) {
+  let [nowMs, backlog] = [0, 0];
+  const most = { backlog: 0, tickMs: 0 };
+  const pace = new WorkPace({ monotonicMs: () => nowMs });
+  for (let tick = 0; tick < 1000; tick++) {
+    const beganMs = (nowMs += requestMs);
+    most.backlog = Math.max(most.backlog, (backlog += requestMs));
+    pace.run(() => ((nowMs += roundMs), --backlog > 0 ? 0 : 10));
+    most.tickMs = Math.max(most.tickMs, nowMs - beganMs);
+  }
+  return most;
+}
+
+it('keeps up with requests that cause many rounds per tick', () => {
+  expect(flood(10, 1.5).backlog).toBeLessThan(300);
+});
+
+it('limits its part of a tick', () => {
+  expect(flood(1000, 1).tickMs).toBe(50);
+});
+
+it('runs one round per tick if the clock stands still', () => {
+  expect(flood(10, 0).backlog).toBe(9001);
+});

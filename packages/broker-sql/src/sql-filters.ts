@@ -31,11 +31,14 @@ const WORK_PER_CHAR = 16;
 const BAD: Readonly<Record<SqlErrorCode, true>> = { SYNTAX: true, MEANING: true, TOO_LARGE: true };
 
 /** @throws RequestRejected with the position of the error */
-function filterOf(expression: string): MessageFilter {
+export function filterOf(expression: string): MessageFilter {
   try {
-    const filter = new SqlFilter(expression);
+    // It takes up to 50 times the memory of its text, and a suspended poll is charged only for the text.
+    let compiled = new WeakRef(new SqlFilter(expression));
     let work = 0;
     const matchesMessage = (bytes: Buffer, at: number): boolean => {
+      let filter = compiled.deref();
+      if (filter === undefined) compiled = new WeakRef((filter = new SqlFilter(expression)));
       const text = propertiesOf(bytes, at);
       work += (1 + filter.scans) * text.length + WORK_PER_CHAR * expression.length;
       return filter.matchesText(text);

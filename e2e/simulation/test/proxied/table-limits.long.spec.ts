@@ -110,6 +110,19 @@ it.each<[string, Record<string, string>, Create]>([
   expect(await invoke('hostile', commit('hostile', 'hostile'))).not.toBe(SYSTEM_BUSY);
 });
 
+it('limits the compacted queues of a tenant, including those that it has removed from a topic', async () => {
+  const { at, invoke } = await startTenants({});
+  const compacted = (user: string, name: string, readQueueNums: number) =>
+    invoke(user, createTopic(user + name, { readQueueNums, attributes: '+cleanup.policy=COMPACTION' }));
+  expect(await compacted('hostile', 'A', 65_536)).toBe(SYSTEM_BUSY);
+  expect(await compacted('hostile', 'A', 200)).toBe(SUCCESS);
+  await at.cluster.world.run(2000);
+  expect(await invoke('hostile', createTopic('hostileA'))).toBe(SUCCESS);
+  await at.cluster.world.run(31_000);
+  expect(await compacted('hostile', 'B', 4000)).toBe(SYSTEM_BUSY);
+  expect(await compacted('honest', 'A', 8)).toBe(SUCCESS);
+});
+
 it('keeps heartbeats and pop retries within the limits, and frees the share of deleted topics', async () => {
   const { at, invoke, core } = await startTenants({ maxTopicEntries: '64' });
   const groups = Array.from({ length: 32 }, (_, index) => `hostile${index}`);

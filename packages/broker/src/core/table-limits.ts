@@ -27,6 +27,8 @@ export class TableLimits {
   readonly offsets: SharedTable;
   /** A key is the name of one LMQ, or the prefix of the lite topics or cursors that are charged together. */
   readonly lmqs: SharedTable;
+  /** Capabilities add what certain topics cost them. Each throws RequestRejected SYSTEM_BUSY. */
+  readonly topicCharges: ((user: string | undefined, topics: readonly TopicConfig[]) => void)[] = [];
 
   constructor(private readonly deps: Deps) {
     const { config, store, tenants, topics, groups, offsets } = deps;
@@ -87,6 +89,7 @@ export class Charges {
   }
 
   topics(topics: readonly TopicConfig[]): void {
+    for (const charge of this.limits.topicCharges) charge(this.user, topics);
     this.limits.topics.charge(
       this.user,
       topics.map((topic) => [topic.topicName, topicEntries(topic)]),

@@ -6,6 +6,10 @@ import type { TopicTable } from '../../core/topics/topic-table';
 export const isCompactedTopic = (config: TopicConfig | undefined): boolean =>
   config?.attributes['cleanup.policy'] === 'COMPACTION';
 
+/** 0 unless the topic is compacted. */
+export const compactedQueueCount = (config: TopicConfig | undefined): number =>
+  config !== undefined && isCompactedTopic(config) ? Math.max(config.readQueueNums, config.writeQueueNums) : 0;
+
 /** Whether the message, or each message of the batch, has the key that compaction needs. */
 export function hasKeys({ body, properties }: MessageInput, isBatch: boolean): boolean {
   if (!isBatch) return propertyOf(properties, 'KEYS') !== undefined;
@@ -29,9 +33,8 @@ export function compactedQueueIds(topics: TopicTable): () => (readonly [topic: s
     if (!isScanned) note(topics.all());
     isScanned = true;
     for (const name of names) if (!isCompactedTopic(topics.get(name))) names.delete(name);
-    return [...names].flatMap((name) => {
-      const { readQueueNums = 0, writeQueueNums = 0 } = topics.get(name) ?? {};
-      return Array.from({ length: Math.max(readQueueNums, writeQueueNums) }, (_, id) => [name, id] as const);
-    });
+    return [...names].flatMap((name) =>
+      Array.from({ length: compactedQueueCount(topics.get(name)) }, (_, id) => [name, id] as const),
+    );
   };
 }

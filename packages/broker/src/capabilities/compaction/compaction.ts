@@ -8,7 +8,7 @@ import { Compactor } from './compactor';
 import { QueueCopier } from './queue-copier';
 import { QueueRepair } from './queue-repair';
 import { serveCompacted, transferCompacted } from './compacted-transfer';
-import { compactedQueueIds, hasKeys, isCompactedTopic } from './compacted-topics';
+import { compactedQueueCount, compactedQueueIds, hasKeys, isCompactedTopic } from './compacted-topics';
 import { CompactionCheckpoint } from './compaction-checkpoint';
 
 const keys = part(brokerConfig, 'compaction', [
@@ -20,6 +20,9 @@ const keys = part(brokerConfig, 'compaction', [
 ]);
 
 const COPY_MS = 1000;
+const STEP_MS = 20;
+/** With access control. Each queue, even an empty one, is opened, polled and listed in the checkpoint. */
+const MAX_QUEUES = 8192;
 
 type Core = Pick<
   BrokerCore,
@@ -27,6 +30,8 @@ type Core = Pick<
   | 'config'
   | 'store'
   | 'topics'
+  | 'tenants'
+  | 'limits'
   | 'replication'
   | 'role'
   | 'remoting'
@@ -60,18 +65,26 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   const compactor = new Compactor(host, files, marks, () => settings.maxOffsetMapSize);
 
   topics.attributes.allow('cleanup.policy', 'COMPACTION');
+  const shares = core.tenants.share({
+    limit: 'compacted queues',
+    maxEntries: () => MAX_QUEUES,
+    size: () => copier.openCount,
+    entriesOf: (topic) => Math.max(compactedQueueCount(topics.get(topic)), copier.widths.get(topic) ?? 0),
+  });
+  core.limits.topicCharges.push((user, wanted) =>
+    shares.charge(
+      user,
+      wanted.map((one) => [one.topicName, compactedQueueCount(one)]),
+    ),
+  );
   topics.onDeleted((topic) => {
     copier.forget(topic);
     marks.removeTopic(topic);
     files.removeTopic(topic);
   });
   /** An opened queue stays in memory and in the checkpoint, and a request can name any id. */
-  const hasQueue = (topic: string, queueId: number): boolean => {
-    const { readQueueNums = 0, writeQueueNums = 0 } = topics.get(topic) ?? {};
-    return (
-      queueId >= 0 && (queueId < Math.max(readQueueNums, writeQueueNums) || store.maxOffsetInQueue(topic, queueId) > 0)
-    );
-  };
+  const hasQueue = (topic: string, queueId: number): boolean =>
+    queueId >= 0 && (queueId < compactedQueueCount(topics.get(topic)) || store.maxOffsetInQueue(topic, queueId) > 0);
   queues.add((topic, queueId) =>
     isCompacted(topic) && hasQueue(topic, queueId) ? copier.caughtUpQueue(topic, queueId) : undefined,
   );
@@ -100,9 +113,18 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   const copyAll = (): boolean => queueIds().filter((id) => copier.catchUp(...id)).length > 0;
   let cancelCopy = (): void => {};
   let hasBacklog = false;
-  const keepCopying = (): void => {
-    hasBacklog = copyAll();
-    cancelCopy = host.timers.after(hasBacklog ? 0 : COPY_MS, keepCopying);
+  const endPass = (hasMore: boolean): void => {
+    hasBacklog = hasMore;
+    cancelCopy = host.timers.after(hasMore ? 0 : COPY_MS, () => continuePass(queueIds().reverse(), false));
+  };
+  const continuePass = (left: ReturnType<typeof queueIds>, hasMore: boolean): void => {
+    const untilMs = host.clock.monotonicMs() + STEP_MS;
+    do {
+      const id = left.pop();
+      if (id === undefined) return endPass(hasMore);
+      if (isCompacted(id[0]) && copier.catchUp(...id)) hasBacklog = hasMore = true;
+    } while (host.clock.monotonicMs() < untilMs);
+    cancelCopy = host.timers.after(0, () => continuePass(left, hasMore));
   };
   core.state.addLongLived({
     name: 'compacted-queues',
@@ -115,7 +137,8 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   return {
     start: () => {
       marks.load();
-      keepCopying();
+      // At once, because a truncation reaches only the open queues.
+      endPass(copyAll());
       stops.push(
         () => cancelCopy(),
         host.timers.every(settings.compactionScheduleInternal, () => void compactor.run()),

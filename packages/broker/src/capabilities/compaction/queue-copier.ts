@@ -33,8 +33,14 @@ export interface QueueCopy extends CopiedQueue {
 /** Copies confirmed messages from the log to the compacted queues. */
 export class QueueCopier {
   private readonly copies = new Map<string, QueueCopy>();
+  /** By topic: one more than the highest id of its open queues. */
+  readonly widths = new Map<string, number>();
 
   constructor(private readonly deps: QueueCopierDeps) {}
+
+  get openCount(): number {
+    return this.copies.size;
+  }
 
   all(): QueueCopy[] {
     return [...this.copies.values()];
@@ -70,6 +76,7 @@ export class QueueCopier {
     else marks.lower(name, queue.maxOffset);
     const copy = { name, topic, queueId, queue, position: queue.maxOffset };
     this.copies.set(name, copy);
+    this.widths.set(topic, Math.max(queueId + 1, this.widths.get(topic) ?? 0));
     return copy;
   }
 
@@ -195,6 +202,7 @@ export class QueueCopier {
   }
 
   forget(topic: string): void {
+    this.widths.delete(topic);
     for (const copy of this.copies.values()) if (copy.topic === topic) this.copies.delete(copy.name);
   }
 }

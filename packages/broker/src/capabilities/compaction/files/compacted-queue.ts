@@ -17,6 +17,7 @@ const MAX_UNITS = 800;
 const MAX_SKIPPED_BYTES = 4 << 20;
 /** Records scanned per compaction step. */
 const STEP_RECORDS = 500;
+const STEP_BYTES = 4 << 20;
 
 /** What the owner of a queue records durably. The methods may throw HostError. */
 export interface QueueObserver {
@@ -259,7 +260,7 @@ export class CompactedQueue {
     const old = this.segments.slice(0, -1);
     if (!old.some((segment) => segment.last > done)) return done;
     const { truncations } = this;
-    const offsetMap = new OffsetMap(maxBytes);
+    const offsetMap = new OffsetMap(maxBytes, this.host.checksums);
     for (const record of this.recordsOf(old)) {
       if (record === undefined) yield;
       else if (record.base > done && !offsetMap.add(record.key, record.base)) break;
@@ -304,11 +305,14 @@ export class CompactedQueue {
   private *recordsOf(segments: readonly CompactedSegment[]): Generator<StoredRecord | undefined> {
     const { truncations } = this;
     const records = recordsFrom(segments, 0);
-    for (let count = 1; truncations === this.truncations; count++) {
+    for (let count = 1, bytes = 0; truncations === this.truncations; count++) {
       const next = this.unlessDamaged(() => records.next());
       if (next === undefined || next.done === true) return;
+      bytes += next.value.size;
       yield next.value;
-      if (count % STEP_RECORDS === 0) yield undefined;
+      if (count < STEP_RECORDS && bytes < STEP_BYTES) continue;
+      count = bytes = 0;
+      yield undefined;
     }
   }
 

@@ -3,11 +3,12 @@ import { TransactionCheck } from './transaction-check';
 it.each([
   [
     'checks few transactions per tick among unauthorized producers, and reaches the last although rounds overlap',
-    false,
+    Infinity,
     [[0], [1], [2], [], [0]],
   ],
-  ['looks no further than the next authorized producer', true, [[0, 1, 2]]],
-])('%s', (_what, mayPublish, expected) => {
+  ['looks no further than the next authorized producer', 0, [[0, 1, 2]]],
+  ['searches among many unauthorized producers once per round', 4999, [[0], [1, 2]]],
+])('%s', (_what, firstAllowed, expected) => {
   const due: (() => void)[] = [];
   const scope = { timers: { after: (_: number, task: () => void) => (due.push(task), () => {}) } };
   const halves = [0, 1, 2].map((physicalOffset) => ({ physicalOffset, realTopic: 'T', producerGroup: 'g' }));
@@ -21,8 +22,11 @@ it.each([
   const deps = {
     topics: { get: () => ({}), deletedAt() {} },
     acks: { rejection() {} },
-    clients: { producerGroup: () => Array(5000).fill({ peer: {}, principal: {} }) },
-    publishers: { mayPublish: () => mayPublish },
+    clients: {
+      producerGroup: () =>
+        Array.from({ length: 5000 }, (_, username) => ({ peer: { closed: false }, principal: { username } })),
+    },
+    publishers: { mayPublish: (username: number) => username >= firstAllowed },
     store: { recordAtTrustedOffset() {}, log: { minOffset: () => 0 } },
   };
   const options = { transactionCheckMax: 15, transactionCheckInterval: 1 };

@@ -1,7 +1,7 @@
 import { textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { OutgoingRequest } from '@batonmq/remoting';
-import { decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
+import { decodeMessage, numberOf, pair, propertyOf, type StoredMessage } from '@batonmq/message';
 import { HALF_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC, readdressed } from '@batonmq/message/internals';
 import type { ClientConnection } from '../../core/clients/client-registry';
 import type { BrokerCore } from '../../core/core';
@@ -27,6 +27,8 @@ const CHECKS_PER_TICK = 64;
 const BYTES_PER_TICK = 4 << 20;
 /** The cost of checking the permission of one producer, in bytes read. */
 const PRODUCER_COST = 1024;
+/** A search that passes more members than this is not repeated in the same round. */
+const MAX_SKIPPED = 16;
 /**
  * Checks include the message, so this bounds what is buffered for a user's stalled producers. The rest wait for
  * later rounds.
@@ -48,6 +50,8 @@ export class TransactionCheck {
   private nextProducer = 0;
   /** In this round, by `accountOf`. */
   private readonly sentBytes = new Map<string, number>();
+  /** The results of long searches in this round, by topic and group. Another user can fill a group with its connections. */
+  private readonly found = new Map<string, ClientConnection>();
   /** Due in this round, but not sent. */
   private unsent: Half[] = [];
 
@@ -102,6 +106,7 @@ export class TransactionCheck {
 
   private resendLater(leader: TransactionLeader): void {
     this.scanning = undefined;
+    this.found.clear();
     if (this.unsent.length === 0) return;
     this.cancelTick = leader.log.scope.timers.after(RESEND_MS, () => this.scan(leader, this.unsent.splice(0).values()));
   }
@@ -173,12 +178,17 @@ export class TransactionCheck {
    * joins under the name of a topic, and has no producers for other topics.
    */
   private producerOf({ producerGroup, realTopic }: Half): ClientConnection | undefined {
+    const key = pair(realTopic, producerGroup);
+    const known = this.found.get(key);
+    if (known?.peer.closed === false && this.mayPublish(known, realTopic)) return known;
     const members = [...(this.deps.clients.producerGroup(producerGroup)?.values() ?? [])];
     for (let left = members.length; left > 0; left--) {
       const one = members[this.nextProducer++ % members.length] as ClientConnection;
       if (one.peer.closed || (one.isProxy && producerGroup !== realTopic)) continue;
       this.tickBytes += PRODUCER_COST;
-      if (this.mayPublish(one, realTopic)) return one;
+      if (!this.mayPublish(one, realTopic)) continue;
+      if (members.length - left > MAX_SKIPPED) this.found.set(key, one);
+      return one;
     }
     return undefined;
   }

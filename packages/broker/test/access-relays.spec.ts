@@ -29,20 +29,24 @@ describe('a relayed request under access control', () => {
     expect([response.code, String(response.body), Object.keys(response.extFields)]).toEqual([0, '{}', []]);
   });
 
-  it('is signed again by a slave with only declared fields', async () => {
-    let sent: ExtFields | undefined;
-    const client = {
-      invoke: async (_: string, { header }: { header?: ExtFields }) => ((sent = header), commandOf({ code: 0 })),
-      closeIfIdle: () => {},
-    };
-    const watch = { current: () => ({ address: 'master', epoch: 3 }), whenChanged: () => () => {} };
-    const slave = new Forwarder(work.host, { ...client, forUser: () => client }, watch, {
-      brokerName: 'broker-a',
-      forwardTimeout: 30_000,
-    });
-    const known = { topic: 'orders', consumerGroup: 'readers', queueId: '0', lo: 'false' };
-    const header = { ...known, other: 'x', AccessKey: 'shop', Signature: 'of shop' };
-    await slave.forward(commandOf({ code: RequestCode.QUERY_CONSUMER_OFFSET, header }));
-    expect(sent).toEqual({ ...known, ...ForwardingHeader.encodeSome({ hop: 3, sentBy: 'shop' }) });
-  });
+  it.each([undefined, 'client of a proxy'])(
+    'is signed again by a slave with only declared fields, for %s',
+    async (user) => {
+      let sent: ExtFields | undefined;
+      const client = {
+        invoke: async (_: string, { header }: { header?: ExtFields }) => ((sent = header), commandOf({ code: 0 })),
+        closeIfIdle: () => {},
+      };
+      const watch = { current: () => ({ address: 'master', epoch: 3 }), whenChanged: () => () => {} };
+      const slave = new Forwarder(work.host, { ...client, forUser: () => client }, watch, {
+        brokerName: 'broker-a',
+        forwardTimeout: 30_000,
+        userOf: () => user,
+      });
+      const known = { topic: 'orders', consumerGroup: 'readers', queueId: '0', lo: 'false' };
+      const header = { ...known, other: 'x', AccessKey: 'shop', Signature: 'of shop' };
+      await slave.forward(commandOf({ code: RequestCode.QUERY_CONSUMER_OFFSET, header }));
+      expect(sent).toEqual({ ...known, ...ForwardingHeader.encodeSome({ hop: 3, sentBy: user ?? 'shop' }) });
+    },
+  );
 });

@@ -65,6 +65,8 @@ export interface ForwarderOptions {
    * fields.
    */
   readonly keepsSignatures?: boolean;
+  /** The user for whom an admitted request was sent, which may be a proxy's client. Default: its signer. */
+  readonly userOf?: (request: RemotingCommand) => string | undefined;
 }
 
 /** Maximum number of requests in flight. */
@@ -122,7 +124,7 @@ export class Forwarder {
     // A poll can keep a whole network buffer alive for long. Other requests are brief, and many share one.
     const isPoll = pollTimeOf(this.typeOf(request.code), relayedRequest(request).header) > 0;
     const bytes = isPoll ? retainedBytes(request) : contentBytesOf(request);
-    const user = accessKeyOf(request);
+    const user = this.userOf(request);
     if (!this.open.allows(user, MAX_OPEN) || !this.bytes.allows(user, MAX_BYTES, bytes))
       return unavailable('too many requests are waiting for a master');
     this.open.add(user, 1);
@@ -171,6 +173,10 @@ export class Forwarder {
     }
   }
 
+  private userOf(request: RemotingCommand): string | undefined {
+    return this.options.userOf?.(request) ?? accessKeyOf(request);
+  }
+
   private isVerbatim(request: RemotingCommand): boolean {
     return this.options.keepsSignatures === true && signatureOf(request) !== undefined;
   }
@@ -212,7 +218,7 @@ export class Forwarder {
         : ForwardingHeader.encodeSome({
             hop: master.epoch,
             bornAt: client.remote || undefined,
-            sentBy: accessKeyOf(original),
+            sentBy: this.userOf(original),
             isResend: again || undefined,
           }),
     );

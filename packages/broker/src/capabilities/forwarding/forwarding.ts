@@ -53,6 +53,7 @@ type Core = Pick<
   | 'registration'
   | 'requests'
   | 'catalog'
+  | 'tenants'
 >;
 
 /**
@@ -67,6 +68,7 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
   const forwarder = new Forwarder(host, remoting, watch, {
     brokerName: core.config.brokerName,
     catalog: core.catalog,
+    userOf: (request) => core.tenants.userOf(request),
     get forwardTimeout() {
       return settings.forwardTimeout;
     },

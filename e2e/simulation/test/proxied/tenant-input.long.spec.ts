@@ -52,6 +52,16 @@ describe('a tenant', () => {
     expect((await remove('%LMQ%own.room')).code).toBe(SUCCESS);
   });
 
+  it.each([0x80, 0x81, 0xc1])('cannot understate the size of an inner batch with the flags %i', async (f) => {
+    const { hostile } = await startTenants(STORE, { topic: '+queue.type=BatchCQ', group: () => ({}) });
+    const body = encodeBatch(Array.from({ length: 3 }, () => ({ body: Buffer.alloc(1), properties: '' })));
+    const codeWith = async (count: string) => {
+      const { code, header } = send('hostile', pair('INNER_NUM', count));
+      return (await hostile.invoke({ code, header: { ...header, f }, body })).code;
+    };
+    expect([await codeWith('1'), await codeWith('3')]).toEqual([MESSAGE_ILLEGAL, SUCCESS]);
+  });
+
   it('is charged for the offsets that a slave commits for it', async () => {
     const { at, hostile, world } = await startTenants(STORE);
     await hostile.invoke(send('hostile', ''));

@@ -1,4 +1,4 @@
-import { pair } from '@batonmq/message';
+import { encodeBatch, pair } from '@batonmq/message';
 import { RequestCode, ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
 import { queueOf, send, startTenants } from './tenants';
 
@@ -58,4 +58,20 @@ it.each<[string, number, Request]>([
   expect(await codeOf('hostile', request, dueMs + 1000)).toBe(SUCCESS);
   if (request !== ack) expect(await codeOf('hostile', ack)).toBe(SUCCESS);
   for (const one of [timer, pop, ack]) expect(await codeOf('honest', one)).toBe(SUCCESS);
+});
+
+it('counts the whole inner batch that the retry of a small message would read', async () => {
+  const keys = {
+    timerCongestNumEachSlot: String(SHARE),
+    maxMessageSize: '1048576',
+    mappedFileSizeCommitLog: '4194304',
+  };
+  const { hostile, world } = await startTenants(keys, { topic: '+queue.type=BatchCQ', group: () => ({}) });
+  const body = encodeBatch([1, 1, 400_000].map((bytes) => ({ body: Buffer.alloc(bytes), properties: '' })));
+  const header = { ...send('hostile', pair('UNIQ_KEY', 'K')).header, m: true };
+  await hostile.invoke({ code: RequestCode.SEND_BATCH_MESSAGE, header, body });
+  await world.run(100);
+  const pops = [0, 1].map(() => hostile.start(pop('hostile', 60_000, 0)));
+  await world.run(100);
+  expect((await Promise.all(pops)).map(({ code }) => code)).toEqual([SUCCESS, SYSTEM_BUSY]);
 });

@@ -30,7 +30,7 @@ export interface OrderInfoDeps extends History, Pick<BrokerCore, 'store' | 'stat
 
 /** An upper bound on the JSON of a lock, however its invisible times are changed. */
 export const lockBytes = (key: string, messageCount: number, attemptId = ''): number =>
-  256 + key.length + attemptId.length + 96 * messageCount;
+  256 + key.length + JSON.stringify(attemptId).length + 96 * messageCount;
 
 /** The replicated copy of the FIFO locks, on every replica. */
 export class OrderInfo implements BatchLog {

@@ -16,6 +16,9 @@ import { recordsOf } from './pop-accumulator';
 
 export type QueueReader = Pick<MessageStore, 'getMessages' | 'minOffsetInQueue' | 'maxOffsetInQueue'>;
 
+/** `storedBytes`: what was read to extract the messages, if they are not the stored records. */
+export type MessagesRead = GetResult & { readonly storedBytes?: number };
+
 const QUEUE_OFFSET_AT = 20;
 const SYS_FLAG_AT = 36;
 const HANDLE_PROPERTY = Buffer.from('POP_CK\u0001');
@@ -49,7 +52,7 @@ export class MessageReader implements QueueReader {
     maxCount: number,
     maxBytes: number,
     filter?: MessageFilter,
-  ): GetResult {
+  ): MessagesRead {
     const isLmq = topic.startsWith(LMQ_PREFIX);
     const found = this.source.getMessages(topic, queueId, offset, maxCount, maxBytes, forStoredRecords(filter, isLmq));
     if (!isLmq && !found.messages.some(needsRewrite)) return found;
@@ -64,7 +67,7 @@ export class MessageReader implements QueueReader {
       if (filter?.matchesMessage?.(record, 0) !== false) messages.push(record);
     }
     const bytes = messages.reduce((sum, { length }) => sum + length, 0);
-    return { ...found, messages, count: messages.length, bytes, nextBeginOffset };
+    return { ...found, messages, count: messages.length, bytes, nextBeginOffset, storedBytes: found.bytes };
   }
 
   private *rewrite(topic: string, from: number, buffers: readonly Buffer[]): Generator<Buffer> {

@@ -30,6 +30,8 @@ export class PopAccumulator {
   readonly messages: Buffer[] = [];
   count = 0;
   bytes = 0;
+  /** What retries would read besides their messages: each reads its whole inner batch. */
+  rereadBytes = 0;
   /** Number of messages remaining in the visited queues. */
   rest = 0;
   readonly info = new OffsetInfo();

@@ -8,6 +8,7 @@ import type { InheritedInFlight } from '../in-flight/inherited-in-flight';
 import type { OrderedQueues } from '../ordered/ordered-queues';
 import type { CheckPoint } from '../records/check-point';
 import type { RetryTopics } from '../revive/retry-topics';
+import type { MessagesRead } from './message-reader';
 import { recordsOf, type PopCall, type PopAccumulator } from './pop-accumulator';
 
 export interface QueuePopperDeps {
@@ -105,7 +106,7 @@ export class QueuePopper {
     topic: string,
     queueId: number,
     start: number,
-    result: GetResult,
+    result: MessagesRead,
     popped: PopAccumulator,
   ): void {
     const { group, popTime, invisibleTime } = call;
@@ -139,6 +140,7 @@ export class QueuePopper {
     popped.info.add(mark, queueId, start, offsets);
     popped.count += result.count;
     popped.bytes += result.bytes;
+    popped.rereadBytes += result.count * (result.storedBytes ?? 0);
     const asTheyAre = mark === '0' || this.settings().popResponseReturnActualRetryTopic;
     if (asTheyAre) popped.messages.push(...result.messages);
     else for (const bytes of result.messages) this.addRetryMessages(call, bytes, start, mark, popped);

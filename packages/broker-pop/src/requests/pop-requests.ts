@@ -162,7 +162,8 @@ export class PopRequests {
     const dueMs = call.popTime + call.invisibleTime;
     tenants.timers.requireRoom(charges.user, dueMs);
     const popped = topicPopper.pop(call);
-    if (popped.count > 0) tenants.timers.add(charges.user, dueMs, () => checkpointWeight(popped.messages));
+    if (popped.count > 0)
+      tenants.timers.add(charges.user, dueMs, () => checkpointWeight(popped.messages, popped.rereadBytes));
     charges.expectTopic(retryTopics.of(call.topic, call.group)[0], call.invisibleTime, popped.count > 0);
     return popped;
   }

@@ -2,9 +2,12 @@ import { timerWeightOf } from '@batonmq/broker/internals';
 import { decodeMessage } from '@batonmq/message';
 import { recordsOf } from '../read/pop-accumulator';
 
+/** Reading this much takes about as long as copying a small message. */
+const READ_BYTES_PER_MESSAGE = 32 << 10;
+
 /** What a checkpoint takes of its user's timer share: itself, and an ack or a retry of each of its stored records. */
-export function checkpointWeight(records: readonly Buffer[]): number {
-  let weight = 1;
+export function checkpointWeight(records: readonly Buffer[], rereadBytes = 0): number {
+  let weight = 1 + Math.floor(rereadBytes / READ_BYTES_PER_MESSAGE);
   for (const bytes of records)
     for (const { at } of recordsOf(bytes)) {
       const { body, properties } = decodeMessage(bytes, at);

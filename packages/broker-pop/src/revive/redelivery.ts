@@ -8,7 +8,7 @@ import type { History } from '../history';
 import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
 import type { GroupOffsets } from '../in-flight/in-flight-batches';
 import type { PopCounts } from '../pop-metrics';
-import type { QueueReader } from '../read/message-reader';
+import type { MessagesRead, QueueReader } from '../read/message-reader';
 import { reviveTime, type CheckPoint } from '../records/check-point';
 import { toRetryMessage } from './retry-message';
 import type { RetryTopicDeps, RetryTopics } from './retry-topics';
@@ -157,10 +157,10 @@ export class Redelivery {
 
   private read({ topic, queueId }: CheckPoint, offset: number): StoredMessage | undefined {
     for (const reader of this.deps.readers) {
-      const { status, messages } = reader.getMessages(topic, queueId, offset, 1, 1);
+      const { status, messages, storedBytes }: MessagesRead = reader.getMessages(topic, queueId, offset, 1, 1);
       if (status === 'DAMAGED') throw new Error('the message is damaged and not repaired yet');
       const [record] = messages;
-      this.spend(record?.length ?? 0);
+      this.spend(storedBytes ?? record?.length ?? 0);
       const message = record && decodeMessage(record);
       if (message?.queueOffset === offset) return message;
     }

@@ -1,14 +1,15 @@
 import { WorkPace } from './work-pace';
 
-/** Each tick, requests take `requestMs` and add that many rounds of work. @returns the largest backlog and tick */
-function flood(requestMs: number, roundMs: number) {
+/** Every `period` ticks, requests take `requestMs` and add that many rounds of work. @returns the largest backlog and tick */
+function flood(requestMs: number, roundMs: number, period = 1) {
   let [nowMs, backlog] = [0, 0];
   const most = { backlog: 0, tickMs: 0 };
   const pace = new WorkPace({ monotonicMs: () => nowMs });
   for (let tick = 0; tick < 1000; tick++) {
-    const beganMs = (nowMs += requestMs);
-    most.backlog = Math.max(most.backlog, (backlog += requestMs));
-    pace.run(() => ((nowMs += roundMs), --backlog > 0 ? 0 : 10));
+    const takenMs = tick % period === 0 ? requestMs : 0;
+    const beganMs = (nowMs += takenMs);
+    most.backlog = Math.max(most.backlog, (backlog += takenMs));
+    if (backlog > 0) pace.run(() => ((nowMs += roundMs), --backlog > 0 ? 0 : 10));
     most.tickMs = Math.max(most.tickMs, nowMs - beganMs);
   }
   return most;
@@ -16,6 +17,10 @@ function flood(requestMs: number, roundMs: number) {
 
 it('keeps up with requests that cause many rounds per tick', () => {
   expect(flood(10, 1.5).backlog).toBeLessThan(300);
+});
+
+it('keeps up with rare, slow requests', () => {
+  expect(flood(500, 1, 50).backlog).toBeLessThan(1000);
 });
 
 it('limits its part of a tick', () => {

@@ -5,6 +5,8 @@ const BURST_MS = 250;
 /** Copying a message can take twice as long as receiving it. */
 const TIME_FACTOR = 2;
 const MAX_TICK_MS = 50;
+/** The time that one slow request earns is used over several ticks. */
+const MAX_CREDIT_MS = 2000;
 
 /**
  * Gives work that stays behind more time than the requests that cause it. With a fixed amount per event loop tick, a busy
@@ -14,6 +16,7 @@ export class WorkPace {
   /** Monotonic times. */
   private behindSinceMs: number | undefined;
   private pausedMs = 0;
+  private creditMs = 0;
 
   constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
 
@@ -21,7 +24,9 @@ export class WorkPace {
   run(round: () => number): number {
     let nowMs = this.clock.monotonicMs();
     const isBehind = nowMs - (this.behindSinceMs ??= nowMs) > BURST_MS;
-    const untilMs = nowMs + (isBehind ? Math.min(TIME_FACTOR * (nowMs - this.pausedMs), MAX_TICK_MS) : 0);
+    this.creditMs = isBehind ? Math.min(this.creditMs + TIME_FACTOR * (nowMs - this.pausedMs), MAX_CREDIT_MS) : 0;
+    const untilMs = nowMs + Math.min(this.creditMs, MAX_TICK_MS);
+    this.creditMs -= untilMs - nowMs;
     for (;;) {
       const waitMs = round();
       this.pausedMs = this.clock.monotonicMs();

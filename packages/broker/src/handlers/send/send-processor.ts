@@ -12,6 +12,7 @@ import {
 } from '@batonmq/remoting';
 import type { RequestHeader } from '@batonmq/remoting/internals';
 import {
+  SYS_FLAG,
   DLQ_PREFIX,
   numberOf,
   propertyOf,
@@ -72,7 +73,7 @@ const DAY_MS = 86_400_000;
 const COMPRESSED_FLAG = 0x1;
 const MULTI_TAG_FLAG = 0x2;
 /** Marks an inner batch, which the consumer unpacks. */
-const INNER_BATCH_FLAGS = 0x80 | 0x40;
+const INNER_BATCH_FLAGS = SYS_FLAG.innerBatch | SYS_FLAG.needsUnwrap;
 
 /** SEND_MESSAGE (10), SEND_MESSAGE_V2 (310), SEND_BATCH_MESSAGE (320). @source SendMessageProcessor */
 export class SendProcessor {
@@ -306,9 +307,10 @@ export class SendProcessor {
   }
 }
 
-/** Whether consumers would unpack a single message, and not find the messages that it announces. */
+/** Whether consumers or the broker would unpack a single message, and not find the messages that it announces. */
 function isMalformedBatch({ sysFlag, body, properties }: MessageInput): boolean {
-  if ((sysFlag & (INNER_BATCH_FLAGS | COMPRESSED_FLAG)) !== INNER_BATCH_FLAGS) return false;
+  if ((sysFlag & SYS_FLAG.innerBatch) === 0) return false;
   const count = countBatch(body);
-  return count === undefined || count !== numberOf(properties, 'INNER_NUM');
+  if (count === undefined) return (sysFlag & (INNER_BATCH_FLAGS | COMPRESSED_FLAG)) === INNER_BATCH_FLAGS;
+  return count !== numberOf(properties, 'INNER_NUM');
 }

@@ -31,3 +31,4 @@ export {
   signAsNode,
   signatureOf,
 } from './signature';
+export { inTurn } from './router';

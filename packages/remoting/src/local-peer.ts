@@ -138,6 +138,10 @@ export class LocalPeer implements Peer {
     if (this.respondedBytes > MAX_TICK_BYTES) this.close();
   }
 
+  inTurn(task: () => void): void {
+    this.schedule(() => (task(), false));
+  }
+
   fail(request: RemotingCommand, error: unknown): void {
     this.respond(request, responseToFailure(this.host.log, this, request, error));
   }

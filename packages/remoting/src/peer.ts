@@ -39,6 +39,12 @@ export interface Peer {
   close(reason?: Error): void;
   /** Like `close` without a reason, but ends with a TCP reset where possible. See `Connection.end`. */
   reset(): void;
+  /**
+   * Continues a request in its user's share of the event loop: any number of them can wait for one event.
+   * @param task must not throw
+   * @internal
+   */
+  inTurn?(task: () => void): void;
 }
 
 /** Per-connection limits of servers and clients. */
@@ -212,6 +218,11 @@ export class RemotingPeer implements Peer, FrameHolder {
     const { bufferedBytes } = this.connection;
     if (bufferedBytes > SMALL_OUTPUT_BYTES) this.options.outputBudget?.hold(this, bufferedBytes);
     if (this.busy) this.pauseReading();
+  }
+
+  inTurn(task: () => void): void {
+    if (this.shares === undefined || this.user === undefined) task();
+    else this.shares.run(this.user, () => void task());
   }
 
   fail(request: RemotingCommand, error: unknown): void {

@@ -26,6 +26,9 @@ export type RequestInterceptor = RequestHandler & {
 /** A {@link RequestHandler} that receives the request decoded. */
 export type TypedHandler<T extends RequestType> = (incoming: Incoming<T>) => ReturnType<RequestHandler>;
 
+/** Runs a task through `Peer.inTurn`, or at once if the peer has no turns. */
+export const inTurn = (peer: Peer, task: () => void): void => (peer.inTurn ? peer.inTurn(task) : task());
+
 const decoding =
   <T extends RequestType>(type: T, handler: TypedHandler<T>): RequestHandler =>
   (request, peer) =>
@@ -138,8 +141,12 @@ export class RequestRouter {
 
   /** Runs the interceptors, then the handler. Errors are sent to the peer, not thrown. */
   dispatch(request: RemotingCommand, peer: Peer): void {
+    this.dispatchFrom(request, peer, 0);
+  }
+
+  private dispatchFrom(request: RemotingCommand, peer: Peer, firstInterceptor: number): void {
     try {
-      this.runInterceptors(request, peer, 0);
+      this.runInterceptors(request, peer, firstInterceptor);
     } catch (error) {
       peer.fail(request, error);
     }
@@ -162,11 +169,7 @@ export class RequestRouter {
       verdict.then(
         (result) => {
           if (result !== undefined) return peer.respond(request, result);
-          try {
-            this.runInterceptors(request, peer, i + 1);
-          } catch (error) {
-            peer.fail(request, error);
-          }
+          inTurn(peer, () => this.dispatchFrom(request, peer, i + 1));
         },
         (error: unknown) => peer.fail(request, error),
       );

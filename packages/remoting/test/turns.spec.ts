@@ -45,7 +45,7 @@ async function setUp() {
     await once(connect(server.port, '127.0.0.1').resume().end(Buffer.concat(parts)), 'close');
   };
   const distinct = <K extends keyof (typeof handled)[0]>(key: K) => [...new Set(handled.map((one) => one[key]))];
-  return { pipeline, distinct, client, now, address: `127.0.0.1:${server.port}` };
+  return { server, pipeline, distinct, client, now, address: `127.0.0.1:${server.port}` };
 }
 
 it.each([
@@ -57,6 +57,19 @@ it.each([
   await pipeline(header, TEN);
   expect(distinct('opaque')).toEqual(TEN);
   expect(distinct('tick')).toHaveLength(ticks);
+});
+
+it('continues requests that an interceptor has held in the turns of their user', async () => {
+  const { server, distinct, client, address } = await setUp();
+  const held: (() => void)[] = [];
+  server.router.intercept(
+    () =>
+      new Promise((resolve) => {
+        if (held.push(() => resolve(undefined)) === TEN.length) for (const release of held) release();
+      }),
+  );
+  await Promise.all(TEN.map(() => client.invoke(address, { code: 1, header: { user: 'tenant' } }, LIMIT_MS)));
+  expect(distinct('tick')).toHaveLength(10);
 });
 
 it('charges the first request of each connection to its user', async () => {

@@ -2,7 +2,7 @@ import { ResponseCode, type Peer, type RemotingCommand, type Response } from '@b
 import { NotLoaded, readThrough } from './archive';
 
 /** Starts three requests that wait for the same load. @returns the response codes, and the number of reads */
-async function afterLoad(state: (responses: number) => Pick<Peer, 'busy' | 'closed'>) {
+async function afterLoad(state: (responses: number) => Pick<Peer, 'busy' | 'closed' | 'inTurn'>, remark = '') {
   const codes: number[] = [];
   const peer = {
     ...state(0),
@@ -17,7 +17,8 @@ async function afterLoad(state: (responses: number) => Pick<Peer, 'busy' | 'clos
     reads++;
     return { code: ResponseCode.SUCCESS };
   };
-  for (let count = 0; count < 3; count++) void readThrough({ peer, request: {} as RemotingCommand }, handle);
+  for (let count = 0; count < 3; count++)
+    void readThrough({ peer, request: { extFields: {}, remark } as RemotingCommand }, handle);
   await loaded;
   return { codes, reads };
 }
@@ -31,4 +32,14 @@ it('stops reading once the responses fill the connection', async () => {
 
 it('takes no messages for a client that has disconnected', async () => {
   expect(await afterLoad(() => ({ busy: false, closed: true }))).toMatchObject({ reads: 0 });
+});
+
+it("repeats reads in their user's turns", async () => {
+  const inTurn = jest.fn();
+  expect(await afterLoad(() => ({ busy: false, closed: false, inTurn }))).toMatchObject({ reads: 0 });
+  expect(inTurn).toHaveBeenCalledTimes(3);
+});
+
+it('does not keep padded requests', async () => {
+  expect(await afterLoad(() => ({ busy: false, closed: false }), 'x'.repeat(100_000))).toMatchObject({ reads: 0 });
 });

@@ -2,9 +2,12 @@ import type { GetResult, MessageFilter } from '@batonmq/broker-store';
 import type { KeyKind } from '@batonmq/broker-store/internals';
 import { BatonError } from '@batonmq/host';
 import { ResponseCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
+import { contentBytesOf, inTurn } from '@batonmq/remoting/internals';
 
 /** Each attempt follows a successful load, so this is reached only if the archive's cache is far too small. */
 const MAX_ATTEMPTS = 32;
+/** Waiting requests are limited only in number. The load continues, so the retry of a larger one succeeds. */
+const MAX_WAITING_BYTES = 64 << 10;
 
 /** A queue's messages in the archive. Times are epoch milliseconds. */
 export interface ArchivedQueue {
@@ -84,12 +87,12 @@ export function readThrough(read: Read, handle: (isRepeat: boolean) => Outcome, 
     return handle(attempt > 1);
   } catch (error) {
     if (!(error instanceof NotLoaded)) throw error;
-    if (attempt >= MAX_ATTEMPTS) return busy();
+    if (attempt >= MAX_ATTEMPTS || contentBytesOf(read.request) > MAX_WAITING_BYTES) return busy();
     const { peer, request } = read;
     const repeat = (): Outcome =>
       peer.closed || peer.busy ? tryAgain() : readThrough(read, handle, tryAgain, attempt + 1);
     error.loaded.then(
-      () => respond(read, repeat),
+      () => inTurn(peer, () => respond(read, repeat)),
       (failure: unknown) => peer.fail(request, failure),
     );
     return undefined;

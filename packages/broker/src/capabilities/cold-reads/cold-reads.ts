@@ -2,6 +2,7 @@ import { brokerConfig, part } from '@batonmq/config';
 import { Requests, pullRequests } from '@batonmq/protocol';
 import { variantOf } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type RequestInterceptor } from '@batonmq/remoting';
+import { SharedCount, contentBytesOf } from '@batonmq/remoting/internals';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { ColdReadLimiter } from './cold-read-limiter';
@@ -31,7 +32,7 @@ const declaration = {
   ],
 };
 
-type Core = Pick<BrokerCore, 'host' | 'store' | 'requests' | 'queues'>;
+type Core = Pick<BrokerCore, 'host' | 'store' | 'requests' | 'queues' | 'tenants'>;
 
 /**
  * Throttles reads of old messages from disk, so that they do not slow down other clients. With
@@ -45,7 +46,9 @@ export const coldReads = standardCapability(declaration, (core: Core, settings) 
   /** The group and queue pairs whose last read was cold. */
   const cold = new Set<string>();
   const held: (() => void)[] = [];
+  let shares = new SharedCount();
   const release = (): void => {
+    shares = new SharedCount();
     for (const goOn of held.splice(0)) goOn();
   };
   const nameOf = (group = '', topic = '', queueId: string | number = ''): string => `${group}@${topic}@${queueId}`;
@@ -63,8 +66,11 @@ export const coldReads = standardCapability(declaration, (core: Core, settings) 
     const { consumerGroup, topic, queueId } = Requests.PullMessage.header.of(request);
     if (!cold.has(nameOf(consumerGroup, topic, queueId)) || consumerGroup.startsWith('CID_RMQ_SYS_')) return undefined;
     if (!settings.coldDataFlowControlEnable || !meter.isThrottled(consumerGroup)) return undefined;
-    if (held.length >= MAX_HELD)
+    // A padded request counts once more per 16 KiB.
+    const [user, weight] = [core.tenants.userOf(request), 1 + (contentBytesOf(request) >> 14)];
+    if (!shares.allows(user, MAX_HELD, weight))
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, `the group ${consumerGroup} reads too many old messages`);
+    shares.add(user, weight);
     return new Promise((resolve) => held.push(() => resolve(undefined)));
   };
   requests.intercept(interceptor);

@@ -1,5 +1,4 @@
 import { Requests } from '@batonmq/protocol';
-import { ForwardingHeader } from '@batonmq/protocol/internals';
 import {
   RequestCode,
   ResponseCode,
@@ -30,6 +29,7 @@ export class LogicalPulls {
     /** Commits the offset included in a pull. */
     private readonly commit: (
       request: RemotingCommand,
+      peer: Peer,
       queue: LeaderQueue,
       consumerGroup: string,
       offset: number,
@@ -44,7 +44,7 @@ export class LogicalPulls {
     const isLast = from === queue.leader;
     // Only the last item receives new messages, so earlier items are not long-polled.
     const flags = pull.sysFlag & ~COMMIT_FLAG & (isLast ? ~0 : ~SUSPEND_FLAG);
-    if ((pull.sysFlag & COMMIT_FLAG) !== 0) this.commit(request, queue, pull.consumerGroup, pull.commitOffset);
+    if ((pull.sysFlag & COMMIT_FLAG) !== 0) this.commit(request, peer, queue, pull.consumerGroup, pull.commitOffset);
     const queueOffset = toPhysical(from, pull.queueOffset);
     const fields: ExtFields = {
       ...Requests.PullMessage.header.encodeSome({ queueId: from.queueId, queueOffset, sysFlag: flags }),
@@ -54,9 +54,9 @@ export class LogicalPulls {
     if (this.physical.isHere(from)) return deliverAs(this.core.requests, request, peer, fields, back);
     // The other broker receives it with the cluster's credentials.
     const { header = {} } = relayedRequest(onlyDeclared(request, Requests.PullMessage.header), fields);
-    const sender = ForwardingHeader.encodeSome({ sentBy: this.core.limits.of(request).user });
     return this.physical
-      .invoke(queue.topic, from, RequestCode.PULL_MESSAGE, { ...header, ...sender })
+      .forUser(this.core.limits.of(request).user)
+      .invoke(queue.topic, from, RequestCode.PULL_MESSAGE, header)
       .then((response) => back(relayedResponse(response)));
   }
 

@@ -11,7 +11,7 @@ import {
   type RequestHandler,
   type Response,
 } from '@batonmq/remoting';
-import { commandOf } from '@batonmq/remoting/internals';
+import { commandOf, entryBytes } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
 import { LogicalPulls } from './logical-pulls';
 import { readable, itemAt, toLogical, toPhysical, type LeaderQueue } from './mapping';
@@ -33,12 +33,12 @@ export class LogicalQueues {
   private readonly translations: Readonly<Record<number, Translate>>;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'role' | 'requests' | 'groups' | 'queues' | 'limits'>,
+    private readonly core: Pick<BrokerCore, 'role' | 'requests' | 'groups' | 'queues' | 'limits' | 'tenants'>,
     private readonly table: MappingTable,
     private readonly physical: PhysicalQueues,
   ) {
-    this.pulls = new LogicalPulls(core, physical, (request, queue, group, offset) => {
-      void this.commit(request, queue, group, offset).catch(() => {});
+    this.pulls = new LogicalPulls(core, physical, (request, peer, queue, group, offset) => {
+      void this.charged(request, peer, () => this.commit(request, queue, group, offset)).catch(() => {});
     });
     const pull: Translate = (request, peer, queue) => this.pulls.pull(request, peer, queue);
     this.translations = {
@@ -54,17 +54,17 @@ export class LogicalQueues {
         return this.commit(request, queue, consumerGroup, commitOffset);
       },
       [RequestCode.SEARCH_OFFSET_BY_TIMESTAMP]: (request, _, queue) => this.byTime(request, queue),
-      [RequestCode.GET_MAX_OFFSET]: async (_request, _peer, queue) => {
+      [RequestCode.GET_MAX_OFFSET]: async (request, _peer, queue) => {
         const last = readable(queue).at(-1) ?? queue.leader;
-        return offsetResponse(toLogical(last, await physical.max(queue.topic, last)));
+        return offsetResponse(toLogical(last, await this.physicalFor(request).max(queue.topic, last)));
       },
-      [RequestCode.GET_MIN_OFFSET]: async (_request, _peer, queue) => {
+      [RequestCode.GET_MIN_OFFSET]: async (request, _peer, queue) => {
         const first = readable(queue)[0] ?? queue.leader;
-        return offsetResponse(toLogical(first, await physical.min(queue.topic, first)));
+        return offsetResponse(toLogical(first, await this.physicalFor(request).min(queue.topic, first)));
       },
-      [RequestCode.GET_EARLIEST_MSG_STORETIME]: async (_request, _peer, queue) => {
+      [RequestCode.GET_EARLIEST_MSG_STORETIME]: async (request, _peer, queue) => {
         const first = readable(queue)[0] ?? queue.leader;
-        const timestamp = await physical.earliestTime(queue.topic, first);
+        const timestamp = await this.physicalFor(request).earliestTime(queue.topic, first);
         return {
           code: ResponseCode.SUCCESS,
           header: Requests.GetEarliestMsgStoreTime.response.header.encode({ timestamp }),
@@ -88,10 +88,30 @@ export class LogicalQueues {
     const queueId = fields.field(request, 'queueId') ?? NaN;
     return (_, peer) => {
       const queue = this.table.leaderQueue(topic, queueId);
-      if (queue !== undefined) return translate(request, peer, queue);
-      throw new RequestRejected(ResponseCode.NOT_LEADER_FOR_QUEUE, `${topic}-${queueId} is led by another broker`);
+      if (queue === undefined)
+        throw new RequestRejected(ResponseCode.NOT_LEADER_FOR_QUEUE, `${topic}-${queueId} is led by another broker`);
+      if (variantOf(sendRequests, code)) return translate(request, peer, queue);
+      return this.charged(request, peer, () => translate(request, peer, queue));
     };
   };
+
+  /** Charges for a request while it waits for the earlier brokers of its queue. @throws RequestRejected SYSTEM_BUSY */
+  private async charged(
+    request: RemotingCommand,
+    peer: Peer,
+    work: () => HandlerResult,
+  ): Promise<Response | undefined> {
+    const held = this.core.tenants.holderOf(request, peer).reserve(entryBytes(request));
+    try {
+      return await work();
+    } finally {
+      held.release();
+    }
+  }
+
+  private physicalFor(request: RemotingCommand): PhysicalQueues {
+    return this.physical.forUser(this.core.tenants.userOf(request));
+  }
 
   private send(
     request: RemotingCommand,
@@ -121,7 +141,7 @@ export class LogicalQueues {
     const { consumerGroup } = Requests.QueryConsumerOffset.header.of(request);
     const all = readable(queue);
     for (const one of [...all].reverse()) {
-      const offset = await this.physical.progress(queue.topic, one, consumerGroup);
+      const offset = await this.physicalFor(request).progress(queue.topic, one, consumerGroup);
       if (offset !== undefined) return offsetResponse(toLogical(one, offset));
     }
     const [only] = all;
@@ -144,7 +164,7 @@ export class LogicalQueues {
     offset: number,
   ): Promise<Response> {
     const at = itemAt(queue, offset);
-    await this.physical.commit(
+    await this.physicalFor(request).commit(
       queue.topic,
       at,
       consumerGroup,
@@ -160,8 +180,11 @@ export class LogicalQueues {
     const boundary = boundaryType?.toUpperCase() === 'UPPER' ? 'UPPER' : 'LOWER';
     const all = readable(queue);
     for (const one of all) {
-      const offset = await this.physical.byTime(queue.topic, one, timestamp, boundary);
-      if (one === all.at(-1) || offset < (await this.physical.max(queue.topic, one)) - (boundary === 'UPPER' ? 1 : 0))
+      const offset = await this.physicalFor(request).byTime(queue.topic, one, timestamp, boundary);
+      if (
+        one === all.at(-1) ||
+        offset < (await this.physicalFor(request).max(queue.topic, one)) - (boundary === 'UPPER' ? 1 : 0)
+      )
         return offsetResponse(toLogical(one, offset));
     }
     return offsetResponse(0);

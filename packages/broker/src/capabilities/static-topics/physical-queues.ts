@@ -19,7 +19,7 @@ export const PHYSICAL = StaticTopicHeader.encode({ logical: false });
 
 type Where = Pick<LogicQueueMappingItem, 'bname' | 'queueId'>;
 type Deps = Pick<BrokerCore, 'store' | 'queues' | 'offsets' | 'offsetChanges' | 'slaveCommits' | 'groups'> & {
-  readonly remoting: Pick<RemotingClient, 'invoke'>;
+  readonly remoting: Pick<RemotingClient, 'forUser'>;
   readonly addresses: Pick<Routes, 'masterOf' | 'invalidate'>;
   readonly brokerName: string;
   /** ms */
@@ -28,7 +28,15 @@ type Deps = Pick<BrokerCore, 'store' | 'queues' | 'offsets' | 'offsetChanges' | 
 
 /** Accesses the physical queues of a topic, locally or on another broker. */
 export class PhysicalQueues {
-  constructor(private readonly deps: Deps) {}
+  constructor(
+    private readonly deps: Deps,
+    private readonly user?: string,
+  ) {}
+
+  /** The same queues over a user's own connections, so that its requests delay no others. */
+  forUser(user: string | undefined): PhysicalQueues {
+    return new PhysicalQueues(this.deps, user);
+  }
 
   isHere({ bname }: Where): boolean {
     return bname === this.deps.brokerName;
@@ -43,9 +51,12 @@ export class PhysicalQueues {
     const address = await addresses.masterOf(topic, where.bname);
     // All of these requests name their queue like GET_MAX_OFFSET.
     const queue = Requests.GetMaxOffset.header.encode({ topic, queueId: where.queueId });
-    const request = { code, header: { ...header, ...queue, ...PHYSICAL } };
+    const request = {
+      code,
+      header: { ...header, ...queue, ...PHYSICAL, ...ForwardingHeader.encodeSome({ sentBy: this.user }) },
+    };
     try {
-      const response = await remoting.invoke(address, request, timeout());
+      const response = await remoting.forUser(this.user).invoke(address, request, timeout());
       if (response.code === ResponseCode.SERVICE_NOT_AVAILABLE) addresses.invalidate(topic);
       return response;
     } catch (error) {
@@ -103,10 +114,7 @@ export class PhysicalQueues {
       slaveCommits.record(topic, consumerGroup, where.queueId, offset);
       return offsets.commit(topic, consumerGroup, where.queueId, offset);
     }
-    const header = {
-      ...Requests.UpdateConsumerOffset.header.encodeSome({ consumerGroup, commitOffset: offset }),
-      ...ForwardingHeader.encodeSome({ sentBy: charges.user }),
-    };
+    const header = Requests.UpdateConsumerOffset.header.encodeSome({ consumerGroup, commitOffset: offset });
     const { code, remark } = await this.invoke(topic, where, RequestCode.UPDATE_CONSUMER_OFFSET, header);
     if (code !== ResponseCode.SUCCESS) throw new Error(`${where.bname} returned code ${code}: ${remark ?? ''}`);
   }

@@ -15,20 +15,28 @@ export async function dropExpired(
   charges: Charges,
   scope: Scope,
 ): Promise<void> {
+  let failure: unknown;
   for (const { topic, hostedQueues } of [...table.all()])
-    for (const id of Object.keys(hostedQueues)) {
-      const queue = table.leaderQueue(topic, Number(id));
-      const [oldest, next] = queue?.items ?? [];
-      if (queue === undefined || oldest === undefined || next === undefined || next.logicOffset < 0) continue;
-      if ((await physical.min(topic, oldest)) !== (await physical.max(topic, oldest))) continue;
-      for (const group of await physical.groups(topic, oldest)) {
-        const isOnlyThere =
-          (await physical.progress(topic, oldest, group)) !== undefined &&
-          (await physical.progress(topic, next, group)) === undefined;
+    try {
+      for (const id of Object.keys(hostedQueues)) {
+        const queue = table.leaderQueue(topic, Number(id));
+        const [oldest, next] = queue?.items ?? [];
+        if (queue === undefined || oldest === undefined || next === undefined || next.logicOffset < 0) continue;
+        if ((await physical.min(topic, oldest)) !== (await physical.max(topic, oldest))) continue;
+        for (const group of await physical.groups(topic, oldest)) {
+          const isOnlyThere =
+            (await physical.progress(topic, oldest, group)) !== undefined &&
+            (await physical.progress(topic, next, group)) === undefined;
+          scope.throwIfEnded();
+          if (isOnlyThere) await physical.commit(topic, next, group, next.startOffset, charges);
+        }
         scope.throwIfEnded();
-        if (isOnlyThere) await physical.commit(topic, next, group, next.startOffset, charges);
+        await table.dropOldest(queue);
       }
+    } catch (error) {
+      // One mapping with an unknown broker must not stop the cleanup of other topics.
       scope.throwIfEnded();
-      await table.dropOldest(queue);
+      failure ??= error;
     }
+  if (failure !== undefined) throw failure;
 }

@@ -11,7 +11,7 @@ it.each([
     throw error;
   };
   const deps = {
-    host: { log: { warn() {} } },
+    host: { clock: { monotonicMs: () => 0 }, log: { warn() {} } },
     topics: table,
     groups: table,
     offsets: { lastReset() {} },

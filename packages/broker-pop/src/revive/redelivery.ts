@@ -14,7 +14,7 @@ import { toRetryMessage } from './retry-message';
 import type { RetryTopicDeps, RetryTopics } from './retry-topics';
 
 export interface RedeliveryDeps extends Pick<RetryTopicDeps, 'topics' | 'groups'> {
-  readonly host: Pick<Host, 'log'>;
+  readonly host: Pick<Host, 'log' | 'clock'>;
   readonly store: Pick<MessageStore, 'put'>;
   /** Tried in order: compaction and retention each remove messages that the other keeps. */
   readonly readers: readonly QueueReader[];
@@ -56,6 +56,8 @@ const MAX_ARCHIVE_DELAY_MS = 10_000;
 
 /** Small checkpoints can refer to large messages, which are read even if they are not copied. */
 const BYTES_PER_TICK = 1 << 20;
+/** For the costs that bytes do not show, such as finding a message in a compacted queue or creating a topic. */
+const MS_PER_TICK = 10;
 /** What handling a checkpoint or a message costs besides its bytes. */
 export const ENTRY_COST = 1024;
 
@@ -63,6 +65,7 @@ export const ENTRY_COST = 1024;
 export class Redelivery {
   count = 0;
   private spentBytes = 0;
+  private turnEndsMs = Infinity;
   private loadFailedMs = -Infinity;
 
   constructor(
@@ -73,6 +76,7 @@ export class Redelivery {
   /** Renews the budget. Each caller of `revive` does so once per tick. */
   beginTurn(): void {
     this.spentBytes = 0;
+    this.turnEndsMs = this.deps.host.clock.monotonicMs() + MS_PER_TICK;
   }
 
   get hasBudget(): boolean {
@@ -101,6 +105,8 @@ export class Redelivery {
       // Never the last attempt: another group's backlog can be the cause.
       const rePutTimes = Math.min(expired.point.rePutTimes, BACKOFF_SECONDS.length - 1);
       return this.postpone({ ...expired.point, rePutTimes }, offset, reviveQueueId, textOf(error), time);
+    } finally {
+      if (this.deps.host.clock.monotonicMs() >= this.turnEndsMs) this.spend(BYTES_PER_TICK);
     }
   }
 

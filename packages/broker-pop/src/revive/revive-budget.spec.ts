@@ -17,7 +17,7 @@ function recordOf(body: Buffer, properties: string): Buffer {
 }
 
 /** One checkpoint of three offsets. Each read returns another, large message, as after compaction, so nothing is copied. */
-function fixture(popTime: number) {
+function fixture(popTime: number, { bytes = 1 << 20, storedBytes = bytes, ms = 0 }: Record<string, number> = {}) {
   const id = { topic: 'T', group: 'g', queueId: 0, startOffset: 1, popTime, brokerName: 'b' };
   const { body, properties } = pointMessage('R', 0, { ...id, invisibleTime: 0, offsets: [1, 2, 3], rePutTimes: 0 }, 0);
   const checkpoints = [recordOf(Buffer.from(body), properties + pair('REAL_TOPIC', 'R'))];
@@ -27,9 +27,15 @@ function fixture(popTime: number) {
     offsetByTime: () => 0,
     queryByKey: () => ({ records: [] }),
   };
-  const getMessages = jest.fn(() => ({ messages: [recordOf(Buffer.alloc(1 << 20), '')] }));
+  let nowMs = 0;
+  const getMessages = jest.fn(() => ((nowMs += ms), { messages: [recordOf(Buffer.alloc(bytes), '')], storedBytes }));
   const table = { get: () => ({}), deletedAt() {} };
-  const shared = { host: { log: { warn() {} } }, topics: table, groups: table, offsets: { lastReset() {} } };
+  const shared = {
+    host: { clock: { monotonicMs: () => nowMs }, log: { warn() {} } },
+    topics: table,
+    groups: table,
+    offsets: { lastReset() {} },
+  };
   const redelivery = new Redelivery({ ...shared, readers: [{ getMessages }] } as never, () => ({}) as never);
   const deps = { log: { end: 0, now: () => NOW }, store, redelivery, counts: new PopCounts(), points: { ack() {} } };
   const readsPerTick = (run: () => boolean): number[] => {
@@ -42,11 +48,14 @@ function fixture(popTime: number) {
 
 const NOW = { wallMs: 1000, monotonicMs: 0 };
 
-it('limits the bytes that a revive queue reads per tick', () => {
-  const { deps, readsPerTick } = fixture(0);
-  const reviver = new Reviver(deps, 'R', 0, 0);
-  expect(readsPerTick(() => reviver.run(NOW.wallMs))).toEqual([1, 1, 1]);
-});
+it.each<Record<string, number>>([{}, { bytes: 1, storedBytes: 1 << 20 }, { bytes: 1, ms: 10 }])(
+  'limits what a revive queue reads per tick: %j',
+  (cost) => {
+    const { deps, readsPerTick } = fixture(0, cost);
+    const reviver = new Reviver(deps, 'R', 0, 0);
+    expect(readsPerTick(() => reviver.run(NOW.wallMs))).toEqual([1, 1, 1]);
+  },
+);
 
 it('does so for the checkpoints of a clock that was ahead', () => {
   const { deps, readsPerTick } = fixture(1_000_000);

@@ -1,4 +1,4 @@
-import { encodeBatch, pair } from '@batonmq/message';
+import { encodeBatch, pair, parseOffsetMessageId } from '@batonmq/message';
 import { RequestCode, ResponseCode, type OutgoingRequest } from '@batonmq/remoting';
 import { queueOf, send, startTenants } from './tenants';
 
@@ -74,4 +74,33 @@ it('counts the whole inner batch that the retry of a small message would read', 
   const pops = [0, 1].map(() => hostile.start(pop('hostile', 60_000, 0)));
   await world.run(100);
   expect((await Promise.all(pops)).map(({ code }) => code)).toEqual([SUCCESS, SYSTEM_BUSY]);
+});
+
+it('limits the messages that are rolled together, although each is due in another slot', async () => {
+  const { at, hostile, world } = await startTenants({ timerCongestNumEachSlot: '1', timerRollWindowSlot: '10' });
+  const nowMs = Math.round(at.clientHost.clock.wallMs());
+  const sends = [20_000, 30_000].map((delayMs) => hostile.start(timer('hostile', nowMs + delayMs, nowMs)));
+  await world.run(100);
+  expect((await Promise.all(sends)).map(({ code }) => code)).toEqual([SUCCESS, SYSTEM_BUSY]);
+});
+
+it('keeps a transaction open if its commit finds the slot full', async () => {
+  const keys = { timerCongestNumEachSlot: '1', maxMessageSize: '1048576', mappedFileSizeCommitLog: '4194304' };
+  const { at, hostile, world } = await startTenants(keys);
+  const commits: OutgoingRequest[] = [];
+  for (const msgId of ['A', 'B']) {
+    const properties =
+      pair('TIMER_DELAY_SEC', '5') + pair('TRAN_MSG', 'true') + pair('PGROUP', 'p') + pair('UNIQ_KEY', msgId);
+    const { extFields } = await hostile.invoke(send('hostile', properties, 300_000));
+    const commitLogOffset = parseOffsetMessageId(String(extFields['msgId'])).physicalOffset;
+    const header = { topic: 'hostile', producerGroup: 'p', msgId, commitLogOffset, commitOrRollback: 8 };
+    commits.push({ code: RequestCode.END_TRANSACTION, header: { ...header, tranStateTableOffset: commits.length } });
+    await world.run(1000);
+  }
+  const first = commits.map(hostile.start);
+  await world.run(1500);
+  expect((await Promise.all(first)).map(({ code }) => code)).toEqual([SUCCESS, SYSTEM_BUSY]);
+  expect((await hostile.invoke(commits[1]!)).code).toBe(SUCCESS);
+  await world.run(8000);
+  expect(at.cluster.master?.service?.store.maxOffsetInQueue('hostile', 0)).toBe(2);
 });

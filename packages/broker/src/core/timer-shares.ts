@@ -33,6 +33,8 @@ export class TimerShares {
   rejections = 0;
   /** Set by the `timers` capability. */
   settings: TimerShareSettings = { timerCongestNumEachSlot: UNLIMITED, timerPrecisionMs: 1000, timerMaxDelaySec: 0 };
+  /** What is due later than this is first copied to another slot. Set by the `timers` capability. */
+  rollWindowMs = Infinity;
   /** By user and slot number. */
   private readonly usage = new Map<string, Map<number, Usage>>();
   private sweptMs = 0;
@@ -46,13 +48,13 @@ export class TimerShares {
    */
   requireRoom(user: string | undefined, dueMs: number, isRenewal = false): void {
     const limit = this.settings.timerCongestNumEachSlot;
-    if ((this.usageOf(user, dueMs)?.scheduled ?? 0) >= (isRenewal ? 2 * limit : limit)) throw this.rejection();
+    if (this.usagesOf(user, dueMs).some(({ scheduled }) => scheduled >= (isRenewal ? 2 * limit : limit)))
+      throw this.rejection();
   }
 
   /** Counts what was scheduled. @param weight in messages; called only if there is a limit */
   add(user: string | undefined, dueMs: number, weight: () => number): void {
-    const usage = this.usageOf(user, dueMs);
-    if (usage !== undefined) usage.scheduled += weight();
+    for (const usage of this.usagesOf(user, dueMs)) usage.scheduled += weight();
   }
 
   /**
@@ -60,10 +62,10 @@ export class TimerShares {
    * @returns the error for the caller if there is no room
    */
   complete(user: string | undefined, dueMs: number, weight: number): RequestRejected | undefined {
-    const usage = dueMs > this.clock.wallMs() ? this.usageOf(user, dueMs) : undefined;
-    if (usage === undefined) return undefined;
-    if (usage.completed >= 2 * this.settings.timerCongestNumEachSlot + EXTRA_COMPLETIONS) return this.rejection();
-    usage.completed += weight;
+    const usages = dueMs > this.clock.wallMs() ? this.usagesOf(user, dueMs) : [];
+    const limit = 2 * this.settings.timerCongestNumEachSlot + EXTRA_COMPLETIONS;
+    if (usages.some(({ completed }) => completed >= limit)) return this.rejection();
+    for (const usage of usages) usage.completed += weight;
     return undefined;
   }
 
@@ -74,12 +76,19 @@ export class TimerShares {
     return new RequestRejected(ResponseCode.SYSTEM_BUSY, remark);
   }
 
-  private usageOf(user: string | undefined, dueMs: number): Usage | undefined {
-    const { timerCongestNumEachSlot, timerPrecisionMs, timerMaxDelaySec } = this.settings;
-    if (user === undefined || timerCongestNumEachSlot === UNLIMITED) return undefined;
+  private usagesOf(user: string | undefined, dueMs: number): Usage[] {
+    const { timerCongestNumEachSlot, timerMaxDelaySec } = this.settings;
+    if (user === undefined || timerCongestNumEachSlot === UNLIMITED) return [];
     const nowMs = this.clock.wallMs();
     this.sweep(nowMs);
-    const slot = Math.ceil(Math.min(Math.max(dueMs, nowMs), nowMs + timerMaxDelaySec * 1000) / timerPrecisionMs);
+    const delayMs = Math.min(Math.max(dueMs - nowMs, 0), timerMaxDelaySec * 1000);
+    const due = this.usageAt(user, nowMs + delayMs);
+    const rolled = delayMs > this.rollWindowMs ? this.usageAt(user, nowMs + this.rollWindowMs) : due;
+    return rolled === due ? [due] : [due, rolled];
+  }
+
+  private usageAt(user: string, timeMs: number): Usage {
+    const slot = Math.ceil(timeMs / this.settings.timerPrecisionMs);
     const slots = this.usage.get(user) ?? new Map<number, Usage>();
     const usage = slots.get(slot) ?? { scheduled: 0, completed: 0 };
     this.usage.set(user, slots.set(slot, usage));

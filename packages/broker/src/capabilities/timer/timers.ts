@@ -99,6 +99,7 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
   });
 
   core.tenants.timers.settings = settings;
+  core.tenants.timers.rollWindowMs = shape.windowSlots * shape.precisionMs;
   const admission = new TimerAdmission(host, core.tenants.timers, (slotMs) => wheel.slot(slotMs)?.count ?? 0);
   const markers = new MarkerLimits();
   putHooks.add({

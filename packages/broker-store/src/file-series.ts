@@ -377,4 +377,10 @@ export class FileSeries {
     while (this.starts.length > 0) this.removeAt(this.starts.length - 1);
     for (const directory of [this.directory, ...this.others]) this.files.removeTree(directory);
   }
+
+  /** Closes and forgets all files, whose directory the caller removes. */
+  abandon(): void {
+    this.removals++;
+    for (const start of this.starts.splice(0)) this.open.forget(this.path(start));
+  }
 }

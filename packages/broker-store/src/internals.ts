@@ -21,3 +21,4 @@ export type { QueueEnd } from './queue/queue-ends';
 export { hasKey, keyPrefixHash, type KeyKind, type KeyQueryResult } from './read/query-by-key';
 export { wasLastUsedByJava, wasLastUsedByUs } from './store/directory-lock';
 export { MAX_FILTER_WORK, filterBudget } from './read/filter-budget';
+export { Trash } from './store/trash';

@@ -2,6 +2,7 @@ import type { Files, Logger } from '@batonmq/host';
 import { BATCH_UNIT_BYTES } from '../format/batch-unit';
 import { OpenFiles } from '../open-files';
 import { BatchQueue } from './batch-queue';
+import type { Trash } from '../store/trash';
 
 const MAX_OPEN_FILES = 64;
 /** The topic directory, `batchconsumequeue` and the store root. */
@@ -19,6 +20,7 @@ export class BatchTable {
   constructor(
     private readonly files: Files,
     private readonly log: Logger,
+    private readonly trash: Trash,
     private readonly directory: string,
     fileSize: number,
   ) {
@@ -109,9 +111,9 @@ export class BatchTable {
   deleteTopic(topic: string): void {
     const queues = this.topics.get(topic);
     if (queues === undefined) return;
-    for (const queue of queues.values()) queue.series.removeAll();
+    for (const queue of queues.values()) queue.series.abandon();
     this.removalsUnsynced = true;
-    this.files.removeTree(`${this.directory}/${topic}`);
+    this.trash.discard(`${this.directory}/${topic}`);
     this.topics.delete(topic);
   }
 

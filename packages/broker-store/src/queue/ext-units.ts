@@ -3,6 +3,7 @@ import { extUnitSize } from '../format/ext-unit';
 import { fileName } from '../format/file-name';
 import { OpenFiles } from '../open-files';
 import { ExtQueue } from './ext-queue';
+import type { Trash } from '../store/trash';
 
 const MAX_OPEN_FILES = 16;
 const WINDOW_BYTES = 16 << 10;
@@ -30,6 +31,7 @@ export class ExtUnits {
   constructor(
     private readonly files: Files,
     private readonly log: Logger,
+    private readonly trash: Trash,
     private readonly directory: string,
     private readonly fileSize: number,
     private readonly writes: boolean,
@@ -91,7 +93,7 @@ export class ExtUnits {
     this.open.closeAll();
     this.windowQueue = -1;
     this.topics.delete(topic);
-    this.files.removeTree(`${this.directory}/${topic}`);
+    this.trash.discard(`${this.directory}/${topic}`);
   }
 
   close(): void {

@@ -10,6 +10,7 @@ import type { ExtUnits } from './ext-units';
 import type { ReadableQueue } from './readable-queue';
 import { isUsableTopic } from './topic-name';
 import { UnitView } from './unit-view';
+import type { Trash } from '../store/trash';
 
 const MAX_OPEN_FILES = 512;
 /** The topic directory, `consumequeue` and the store root. */
@@ -18,6 +19,9 @@ const DIRECTORIES_ABOVE_A_QUEUE = 3;
 const FLUSH_PER_TICK = 64;
 /** Concurrent syncs can share one file system journal commit. */
 const MAX_CONCURRENT_SYNCS = 8;
+const CACHED_TOPICS = 1 << 16;
+/** Twice as many as a broker remembers across a restart. */
+const MAX_DELETED_TOPICS = 20_000;
 const never = (): boolean => false;
 
 /** A topic and its queues, found by name or by the bytes of its name. */
@@ -48,7 +52,10 @@ export class Topic {
 export class QueueTable {
   readonly topics = new Map<string, Topic>();
   readonly unitView = new UnitView();
-  private readonly byHash = new Map<number, Topic[]>();
+  /** A cache. Clients can choose names with equal hashes, so it has no chains. */
+  private readonly byHash = new Array<Topic | undefined>(CACHED_TOPICS);
+  /** Oldest first. */
+  private readonly deleted = new Set<string>();
   private readonly open: OpenFiles;
   private dirty: ConsumeQueue[] = [];
   /** Dirty queues that the current flush round has yet to write. */
@@ -65,6 +72,7 @@ export class QueueTable {
   constructor(
     private readonly files: Files,
     private readonly log: Logger,
+    private readonly trash: Trash,
     private readonly directory: string,
     fileSize: number,
     /** Queues of topics with `queue.type=BatchCQ`. */
@@ -88,20 +96,15 @@ export class QueueTable {
     if (known !== undefined) return known;
     const topic = new Topic(name);
     this.topics.set(name, topic);
-    const hash = javaHash(name);
-    const others = this.byHash.get(hash);
-    if (others === undefined) this.byHash.set(hash, [topic]);
-    else others.push(topic);
     return topic;
   }
 
-  /** Looks up a topic by its UTF-8 name, without allocating a string if the topic is known. */
+  /** Looks up a topic by its UTF-8 name, without allocating a string if the topic is cached. */
   topicOfBytes(bytes: Buffer, start: number, end: number): Topic {
-    const candidates = this.byHash.get(javaHashOfBytes(bytes, start, end));
-    if (candidates !== undefined) {
-      for (const topic of candidates) if (sameBytes(topic.bytes, bytes, start, end)) return topic;
-    }
-    return this.topic(bytes.toString('utf8', start, end));
+    const slot = javaHashOfBytes(bytes, start, end) & (CACHED_TOPICS - 1);
+    const cached = this.byHash[slot];
+    if (cached !== undefined && sameBytes(cached.bytes, bytes, start, end)) return cached;
+    return (this.byHash[slot] = this.topic(bytes.toString('utf8', start, end)));
   }
 
   find(topic: string, queueId: number): ConsumeQueue | undefined {
@@ -341,26 +344,34 @@ export class QueueTable {
   deleteTopic(name: string, logEnd = 0): void {
     this.batch.deleteTopic(name);
     const topic = this.topics.get(name);
-    if (topic === undefined) {
-      // A new replica learns of the deletion before it receives the topic's records.
-      if (logEnd > 0) this.topic(name).ignoreBelow = logEnd;
-      return;
-    }
+    // A new replica learns of the deletion before it receives the topic's records.
+    if (topic === undefined) return this.rememberDeletion(name, logEnd);
     for (const queue of topic.queues.values()) {
-      queue.series.removeAll();
+      queue.series.abandon();
       this.unsynced.delete(queue);
       this.withMemory.delete(queue);
     }
     this.dirty = this.dirty.filter((queue) => queue.topic !== name);
     this.removalsUnsynced = true;
     this.round = this.round.filter((queue) => queue.topic !== name);
-    if (topic.usable) this.files.removeTree(`${this.directory}/${name}`);
+    if (topic.usable) this.trash.discard(`${this.directory}/${name}`);
+    this.remove(name);
+    this.rememberDeletion(name, logEnd);
+  }
+
+  private remove(name: string): void {
     this.topics.delete(name);
-    const hash = javaHash(name);
-    const left = (this.byHash.get(hash) ?? []).filter((each) => each !== topic);
-    if (left.length === 0) this.byHash.delete(hash);
-    else this.byHash.set(hash, left);
-    if (logEnd > 0) this.topic(name).ignoreBelow = logEnd;
+    this.byHash[javaHash(name) & (CACHED_TOPICS - 1)] = undefined;
+  }
+
+  private rememberDeletion(name: string, logEnd: number): void {
+    if (logEnd === 0) return;
+    this.topic(name).ignoreBelow = logEnd;
+    this.deleted.delete(name);
+    if (this.deleted.add(name).size <= MAX_DELETED_TOPICS) return;
+    const [oldest = ''] = this.deleted;
+    this.deleted.delete(oldest);
+    if (this.topics.get(oldest)?.queues.size === 0 && !this.batch.has(oldest)) this.remove(oldest);
   }
 
   /**
@@ -416,6 +427,7 @@ export class QueueTable {
   }
 
   close(): void {
+    this.trash.stop();
     this.open.closeAll();
     this.batch.close();
     this.lmq.table.journal.close();

@@ -61,6 +61,7 @@ export class Housekeeping {
     const { host, options: o } = this.deps;
     const { timers, clock } = host;
     this.lastQueueSyncMs = clock.monotonicMs();
+    this.deps.trash.empty();
     this.timers.push(
       timers.every(o.flushIntervalConsumeQueue, () => this.flushScheduled || this.flushQueues()),
       timers.every(CHECKPOINT_MS, () => this.saveCheckpoint()),

@@ -17,6 +17,7 @@ import { BatchTable } from '../queue/batch-table';
 import { ExtUnits } from '../queue/ext-units';
 import { QueueTable } from '../queue/queue-table';
 import { Manifest } from '../recovery/manifest';
+import { Trash } from './trash';
 
 /** Files of the LMQ journal have 64 MiB by default. */
 const LMQ_FILES_PER_LOG_FILE = 16;
@@ -32,6 +33,7 @@ export interface StoreComponents {
   readonly checksums: RecordChecksums;
   readonly damage: LogDamage;
   readonly table: QueueTable;
+  readonly trash: Trash;
   readonly extUnits: ExtUnits;
   readonly checkpoint: Checkpoint;
   readonly index: IndexService | undefined;
@@ -51,18 +53,20 @@ export function createComponents(host: Host, options: ResolvedOptions): StoreCom
     fileSize: o.mappedFileSizeCommitLog,
     tailCacheBytes: o.tailCacheBytes,
   });
-  const batches = new BatchTable(files, logger, `${root}/batchconsumequeue`, o.mapperFileSizeBatchConsumeQueue);
+  const trash = new Trash(host, `${root}/trash`);
+  const batches = new BatchTable(files, logger, trash, `${root}/batchconsumequeue`, o.mapperFileSizeBatchConsumeQueue);
   const queueSize = o.mappedFileSizeConsumeQueue;
   const extUnits = new ExtUnits(
     files,
     logger,
+    trash,
     `${root}/consumequeue_ext`,
     o.mappedFileSizeConsumeQueueExt,
     o.enableConsumeQueueExt,
   );
   const lmqs = new LmqIndex(new LmqTable(host, root, o.mappedFileSizeCommitLog / LMQ_FILES_PER_LOG_FILE), commitLog);
   const queues = `${root}/consumequeue`;
-  const table = new QueueTable(files, logger, queues, queueSize, batches, o.isBatchTopic, extUnits, lmqs);
+  const table = new QueueTable(files, logger, trash, queues, queueSize, batches, o.isBatchTopic, extUnits, lmqs);
   const checkpoint = new Checkpoint(host, `${root}/checkpoint`);
   const index = o.messageIndexEnable
     ? new IndexService(host, `${root}/index`, o.maxHashSlotNum, o.maxIndexNum)
@@ -90,6 +94,7 @@ export function createComponents(host: Host, options: ResolvedOptions): StoreCom
     checksums,
     damage,
     table,
+    trash,
     extUnits,
     checkpoint,
     index,

@@ -62,7 +62,8 @@ export interface EncodedChunk {
 export class ChunkBuilder {
   /** The size of the records so far. */
   private bytes = 0;
-  private readonly topics = new Map<number, TopicBlocks[]>();
+  private readonly topics = new Map<string, TopicBlocks>();
+  private readonly byHash = new Map<number, TopicBlocks>();
   private readonly blocks: OpenBlock[] = [];
   private readonly entries: Entry[] = [];
   private readonly properties = new PropertyOffsets();
@@ -101,16 +102,19 @@ export class ChunkBuilder {
     return { bytes: object, fingerprint, runs: this.entries.map(runOf), blocks };
   }
 
-  /** Allocates no string for a topic that the chunk already has. */
+  /** Usually allocates no string for a known topic. Clients can choose names with equal hashes, so `byHash` has no chains. */
   private topicOf(window: Buffer, { topicStart, topicEnd }: RecordHeader): TopicBlocks {
     const hash = javaHashOfBytes(window, topicStart, topicEnd);
-    const candidates = this.topics.get(hash) ?? [];
-    for (const topic of candidates) if (hasBytes(window, topicStart, topicEnd, topic.bytes)) return topic;
+    const cached = this.byHash.get(hash & 0xffff);
+    if (cached !== undefined && hasBytes(window, topicStart, topicEnd, cached.bytes)) return cached;
     const bytes = window.subarray(topicStart, topicEnd);
     const name = bytes.toString('utf8');
+    const known = this.topics.get(name);
+    if (known !== undefined) return known;
     const [keyHash, tagHash] = [keyPrefixHash(name, 'key'), keyPrefixHash(name, 'tag')];
     const topic = { name, bytes, keyHash, tagHash, deletedAt: this.deletions.get(name) ?? 0, open: new Map() };
-    this.topics.set(hash, [...candidates, topic]);
+    this.topics.set(name, topic);
+    this.byHash.set(hash & 0xffff, topic);
     return topic;
   }
 

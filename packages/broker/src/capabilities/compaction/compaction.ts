@@ -1,4 +1,5 @@
 import { CompactedQueues } from './files/compacted-queues';
+import { Trash } from '@batonmq/broker-store/internals';
 import { brokerConfig, part, storePaths } from '@batonmq/config';
 import { ResponseCode } from '@batonmq/remoting';
 import { standardCapability } from '../../capability';
@@ -57,6 +58,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   const { compaction: directory } = storePaths(core.config);
   const marks = new CompactionCheckpoint(new SealedFile(host, `${directory}/position-checkpoint`));
   const files = new CompactedQueues(host, directory, settings);
+  const trash = new Trash(host, `${directory}/trash`);
   const isCompacted = (topic: string): boolean => isCompactedTopic(topics.get(topic));
   const queueIds = compactedQueueIds(topics);
   const copier = new QueueCopier({ ...core, files, marks, onDamage: () => repair.wake() });
@@ -80,7 +82,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   topics.onDeleted((topic) => {
     copier.forget(topic);
     marks.removeTopic(topic);
-    files.removeTopic(topic);
+    files.removeTopic(topic, trash);
   });
   /** An opened queue stays in memory and in the checkpoint, and a request can name any id. */
   const hasQueue = (topic: string, queueId: number): boolean =>
@@ -137,6 +139,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   return {
     start: () => {
       marks.load();
+      trash.empty();
       // At once, because a truncation reaches only the open queues.
       endPass(copyAll());
       stops.push(
@@ -151,6 +154,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
       copyAll();
       await marks.prepare(store.dispatchedOffset(), copier.all());
       files.close();
+      trash.stop();
     },
   };
 });

@@ -344,11 +344,10 @@ export class CompactedQueue {
     }
   }
 
-  /** @throws HostError */
-  removeAll(): void {
+  /** Forgets all files, which the caller closes and removes. */
+  abandon(): void {
     this.truncations += 1;
-    for (const segment of [...this.segments]) this.remove(segment);
-    for (const directory of [this.layout.log, this.layout.units]) this.files.removeTree(directory);
+    this.segments = [];
   }
 }
 

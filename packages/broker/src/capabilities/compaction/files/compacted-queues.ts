@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { BATCH_UNIT_BYTES, OpenFiles } from '@batonmq/broker-store/internals';
+import { BATCH_UNIT_BYTES, OpenFiles, type Trash } from '@batonmq/broker-store/internals';
 import { CompactedQueue, type QueueObserver } from './compacted-queue';
 
 const MAX_OPEN_FILES = 64;
@@ -61,14 +61,14 @@ export class CompactedQueues {
   }
 
   /** @throws HostError */
-  removeTopic(topic: string): void {
+  removeTopic(topic: string, trash: Trash): void {
     for (const [name, queue] of this.queues) {
       if (name.slice(0, name.lastIndexOf('_')) !== topic) continue;
-      queue.removeAll();
+      queue.abandon();
+      this.open.closeAll();
       this.queues.delete(name);
     }
-    for (const kind of ['compactionLog', 'compactionCq'])
-      this.host.files.removeTree(`${this.directory}/${kind}/${topic}`);
+    for (const kind of ['compactionLog', 'compactionCq']) trash.discard(`${this.directory}/${kind}/${topic}`);
   }
 
   /** Closes the open files. */

@@ -12,20 +12,22 @@ const READ_COUNT = 256;
 const READ_BYTES = 1 << 20;
 const SAVE_MS = 1000;
 
-/** The next offset in each queue of the parent. */
-type Offsets = readonly number[];
+/** The next offset by queue id of the parent; absent if 0. */
+type Offsets = Record<number, number>;
 
 /**
  * Finds the lite topics that have work for a wildcard group by reading the parent's own queues, which list every message.
  * A new master continues at the oldest unfinished one, however many lite topics there are.
  */
 export class WildcardScan {
-  private offsets: Offsets;
-  private saved: Offsets;
+  private readonly offsets: Offsets;
+  /** One more than the highest queue id that the parent has had. */
+  private width = 0;
+  private saved: string;
   private savedMs = -Infinity;
   private nextQueue = 0;
-  /** The lite topics that are not finished, oldest first, with the offsets from which a scan finds them again. */
-  private readonly open = new Map<string, Offsets>();
+  /** The lite topics that are not finished, with the position from which a scan finds them again. */
+  private readonly open = new Map<string, { readonly queueId: number; readonly from: number }>();
 
   /** @throws HostError */
   constructor(
@@ -35,7 +37,9 @@ export class WildcardScan {
   ) {
     const record = records.get<Offsets>(group, WILDCARD);
     const isCurrent = record !== undefined && record.logEnd >= (core.topics.deletedAt(group.parent) ?? 0);
-    this.saved = this.offsets = isCurrent && Array.isArray(record.value) ? record.value : [];
+    this.offsets = isCurrent ? { ...record.value } : {};
+    this.width = Number(Object.keys(this.offsets).at(-1) ?? -1) + 1 || 0;
+    this.saved = JSON.stringify(this.offsets);
   }
 
   /** Reads some messages of the next queue that has any. @returns their lite topics; undefined if there were none */
@@ -44,11 +48,10 @@ export class WildcardScan {
     const { store, topics } = this.core;
     const { parent } = this.group;
     const { readQueueNums = 0, writeQueueNums = 0 } = topics.get(parent) ?? {};
-    const length = Math.max(readQueueNums, writeQueueNums, this.offsets.length);
-    const before = this.offsets;
+    const length = (this.width = Math.max(readQueueNums, writeQueueNums, this.width));
     for (let tried = 0; tried < length && this.open.size < MAX_OPEN; tried++) {
       const queueId = this.nextQueue++ % length;
-      const from = before[queueId] ?? 0;
+      const from = this.offsets[queueId] ?? 0;
       if (from >= store.maxOffsetInQueue(parent, queueId)) continue;
       const { status, messages, nextBeginOffset, release } = store.scan(parent, queueId, from, READ_COUNT, READ_BYTES);
       if (status === 'DAMAGED') continue;
@@ -58,9 +61,9 @@ export class WildcardScan {
         // A send is validated by the first occurrence of the property, and this is the last.
         .filter((name) => name.length <= MAX_LMQ_NAME);
       release?.();
-      for (const name of names) if (!this.open.has(name)) this.open.set(name, before);
-      const next = Math.max(from + 1, nextBeginOffset);
-      this.offsets = Array.from({ length }, (_, id) => (id === queueId ? next : (before[id] ?? 0)));
+      const position = { queueId, from };
+      for (const name of names) if (!this.open.has(name)) this.open.set(name, position);
+      this.offsets[queueId] = Math.max(from + 1, nextBeginOffset);
       return names;
     }
     return undefined;
@@ -79,12 +82,15 @@ export class WildcardScan {
   save(): void {
     const nowMs = this.core.host.clock.monotonicMs();
     if (nowMs - this.savedMs < SAVE_MS) return;
-    const [oldest = this.offsets] = this.open.values();
-    if (oldest === this.saved) return;
     this.savedMs = nowMs;
+    // With its last queue, so that the next master reads all of them even if the parent has fewer by then.
+    const oldest: Offsets = { [Math.max(0, this.width - 1)]: 0, ...this.offsets };
+    for (const { queueId, from } of this.open.values()) oldest[queueId] = Math.min(from, oldest[queueId] ?? 0);
+    const json = JSON.stringify(oldest);
+    if (json === this.saved) return;
     try {
       this.records.set(this.group, WILDCARD, oldest);
-      this.saved = oldest;
+      this.saved = json;
     } catch {
       // The log is not writable. An older position only makes the next scan longer.
     }

@@ -2,7 +2,7 @@ import { liteTopicProblem } from '@batonmq/message/internals';
 import type { Requests } from '@batonmq/protocol';
 import { LITE_POLICY, type LiteOffsetOption, type LiteSubscriptionChange } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type Incoming, type Peer, type Response } from '@batonmq/remoting';
-import type { Payer } from '@batonmq/remoting/internals';
+import { inTurn, type Payer } from '@batonmq/remoting/internals';
 import { committedOf, movedTo } from '../cursors/cursor';
 import type { Position } from '../cursors/cursors';
 import { reserveSubscriptions, type GroupSession, type LiteClient } from '../delivery/group-session';
@@ -19,6 +19,15 @@ interface Subscriber {
 /** In one request, unless a broker may hold more subscriptions. They can all be applied in one event-loop tick. */
 const MAX_NAMES = 200_000;
 const NAME_BYTES = 100;
+/** Each can write a cursor. The quotas limit additions. */
+const REMOVALS_PER_TURN = 10_000;
+
+function* partsOf(change: LiteSubscriptionChange): Generator<LiteSubscriptionChange> {
+  const names = [...new Set(change.liteTopicSet)];
+  const size = change.action === 'PARTIAL_REMOVE' ? REMOVALS_PER_TURN : Infinity;
+  do yield { ...change, liteTopicSet: names.splice(0, size) };
+  while (names.length > 0);
+}
 
 const overQuota = (remark: string): RequestRejected =>
   new RequestRejected(ResponseCode.LITE_SUBSCRIPTION_QUOTA_EXCEEDED, remark);
@@ -44,7 +53,13 @@ export class SubscriptionRequests {
     // Each entry can wait for the replicas.
     const held = core.tenants.holderOf(request, peer).reserve((request.body?.length ?? 0) + NAME_BYTES * count);
     try {
-      for (const change of body.subscriptionSet) await this.apply(change, peer, payer);
+      let logEnd = core.store.log.maxOffset();
+      for (const change of body.subscriptionSet.flatMap((one) => [...partsOf(one)])) {
+        // Any number of requests can wait for the same confirmation.
+        if (core.store.log.maxOffset() !== logEnd) await new Promise<void>((resolve) => inTurn(peer, resolve));
+        logEnd = core.store.log.maxOffset();
+        await this.apply(change, peer, payer);
+      }
     } finally {
       held.release();
     }

@@ -14,6 +14,8 @@ import type { DeletionLog } from './deletion-log';
 const EXAMINED_PER_STEP = 500;
 /** Per record and tick. With names of the maximum length a record has 25 KB. */
 const DELETED_PER_STEP = 100;
+/** Of one parent. A metric must not hold up the broker. */
+const MAX_COUNTED_GROUPS = 1000;
 
 /** Finds what the master has to delete (news-5.5.md 3.7): expired lite topics, and cursors that are no longer needed. */
 export class Expiry {
@@ -36,13 +38,13 @@ export class Expiry {
    */
   *sweep(state: MasterState, byAge: boolean): Steps<void> {
     const { host, store } = this.core;
-    let groups: BoundGroup[] | undefined;
+    let groups: Map<string, BoundGroup[]> | undefined;
     let doomed: string[] = [];
     let examined = 0;
     // Decisions are appended in the tick in which they were made.
     const flush = (): void => {
       if (doomed.length > 0) this.deletions.append(doomed);
-      for (const queue of doomed) this.count(state, queue, (groups ??= this.catalog.groups()));
+      for (const queue of doomed) this.count(state, queue, (groups ??= this.groupsByParent()));
       [doomed, examined] = [[], 0];
     };
     const nowMs = byAge ? host.clock.wallMs() : -Infinity;
@@ -76,12 +78,22 @@ export class Expiry {
     return (minutes > 0 && ageMs > minutes * 60_000) || store.minOffsetInQueue(name, 0) >= maxOffset;
   }
 
-  private count(state: MasterState, queue: string, groups: readonly BoundGroup[]): void {
+  private groupsByParent(): Map<string, BoundGroup[]> {
+    const byParent = new Map<string, BoundGroup[]>();
+    for (const group of this.catalog.groups()) {
+      const groups = byParent.get(group.parent);
+      if (groups === undefined) byParent.set(group.parent, [group]);
+      else if (groups.length < MAX_COUNTED_GROUPS) groups.push(group);
+    }
+    return byParent;
+  }
+
+  private count(state: MasterState, queue: string, groups: ReadonlyMap<string, BoundGroup[]>): void {
     const { parent = '', liteTopic = '' } = parseLiteQueueName(queue) ?? {};
     if (!this.catalog.isParent(parent)) return;
     this.expired.set(parent, (this.expired.get(parent) ?? 0) + 1);
-    for (const group of groups) {
-      const unread = group.parent === parent ? (lagOf(state, group, liteTopic)?.count ?? 0) : 0;
+    for (const group of groups.get(parent) ?? []) {
+      const unread = lagOf(state, group, liteTopic)?.count ?? 0;
       if (unread > 0) this.expiredUnread.set(group.name, (this.expiredUnread.get(group.name) ?? 0) + unread);
     }
   }

@@ -5,7 +5,7 @@ import type { Host, Scope } from '@batonmq/host';
 import { originalTopic } from '@batonmq/protocol/internals';
 import type { Response } from '@batonmq/remoting';
 import { InheritedInFlight } from './in-flight/inherited-in-flight';
-import { InFlightBatches } from './in-flight/in-flight-batches';
+import { InFlightBatches, keyOf } from './in-flight/in-flight-batches';
 import { CheckpointBuffer, type BufferLimits } from './in-flight/checkpoint-buffer';
 import { CheckpointWriter, type PutRecord } from './in-flight/checkpoint-writer';
 import { RecentCheckpoints } from './in-flight/recent-checkpoints';
@@ -194,10 +194,10 @@ export class PopService {
   }
 
   offsetReset({ topic, group, queueId, offset }: GroupQueue & { readonly offset: number }): void {
-    const isAffected: Affected = (one) => one.topic === topic && one.group === group && one.queueId === queueId;
+    const key = keyOf(topic, group, queueId);
     // A checkpoint that is written after the reset would not count as obsolete.
-    this.buffer.forgetFrom(isAffected, offset);
-    this.forget(isAffected);
+    this.buffer.forgetFrom(key, offset);
+    for (const state of [this.inFlightBatches, this.out, this.ordered]) state.forgetQueue(key);
     // Listeners must not write to the log, which a woken pop does.
     this.scope?.timers.after(0, () => this.wake(originalTopic(topic, group), group, queueId));
   }

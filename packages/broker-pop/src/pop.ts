@@ -5,6 +5,7 @@ import { readableQueues } from '@batonmq/cluster-client/internals';
 import { brokerConfig, part } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
+import { inTurn } from '@batonmq/remoting/internals';
 import { RequestModes } from './modes/request-modes';
 import { popMetrics } from './pop-metrics';
 import { PopService, type PopDeps } from './pop-service';
@@ -112,10 +113,13 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
     {
       ...core,
       modes,
-      queuesOf: async (topic) => {
+      queuesOf: async (topic, peer) => {
         // An LMQ has no route: its only queue is on the broker that is asked.
         if (core.config.enableLmq && isLmqTopic(topic)) return [{ topic, brokerName: settings.brokerName, queueId: 0 }];
         const route = await routes.of(topic).catch(() => undefined);
+        // Any number of requests can wait for one lookup, and a topic can have 65,536 queues.
+        await new Promise<void>((resolve) => inTurn(peer, resolve));
+        if (peer.busy) return undefined;
         return route && readableQueues(topic, route);
       },
       clientsOf: (group) => clientsOf(core, group),

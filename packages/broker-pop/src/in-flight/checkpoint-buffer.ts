@@ -1,6 +1,6 @@
 import type { Ack } from '../records/ack';
 import { pointKey, reviveTime, type CheckPoint } from '../records/check-point';
-import type { InFlightBatch } from './in-flight-batches';
+import { keyOf, type InFlightBatch } from './in-flight-batches';
 
 export interface BufferLimits {
   readonly enablePopBufferMerge: boolean;
@@ -32,6 +32,8 @@ const MAX_PER_FLUSH = 10_000;
  */
 export class CheckpointBuffer {
   private readonly points = new Map<string, Buffered>();
+  /** The keys of `points`, by `keyOf`. One reset can affect 65,536 queues. */
+  private readonly byQueue = new Map<string, Set<string>>();
 
   constructor(private readonly limits: () => BufferLimits) {}
 
@@ -51,7 +53,18 @@ export class CheckpointBuffer {
   }
 
   add(point: CheckPoint, reviveQueueId: number, inFlightBatch: InFlightBatch): void {
-    this.points.set(pointKey(point), { point, reviveQueueId, inFlightBatch, acked: [] });
+    const [key, queue] = [pointKey(point), keyOf(point.topic, point.group, point.queueId)];
+    this.points.set(key, { point, reviveQueueId, inFlightBatch, acked: [] });
+    this.byQueue.set(queue, (this.byQueue.get(queue) ?? new Set<string>()).add(key));
+  }
+
+  /** @param logEnd of the checkpoint's record; 0 if it needs none */
+  private remove(key: string, { point, inFlightBatch }: Buffered, logEnd = 0): void {
+    const queue = keyOf(point.topic, point.group, point.queueId);
+    const keys = this.byQueue.get(queue);
+    inFlightBatch.logEnd = logEnd;
+    this.points.delete(key);
+    if (keys?.delete(key) && keys.size === 0) this.byQueue.delete(queue);
   }
 
   /** @returns false if the checkpoint is not buffered, so the ack must be written to the log */
@@ -60,12 +73,9 @@ export class CheckpointBuffer {
     const key = pointKey(ack);
     const buffered = this.points.get(key);
     if (buffered === undefined) return false;
-    const { point, acked, inFlightBatch } = buffered;
+    const { point, acked } = buffered;
     for (const offset of ack.offsets) if (point.offsets.includes(offset) && !acked.includes(offset)) acked.push(offset);
-    if (acked.length === point.offsets.length) {
-      inFlightBatch.logEnd = 0;
-      this.points.delete(key);
-    }
+    if (acked.length === point.offsets.length) this.remove(key, buffered);
     return true;
   }
 
@@ -79,38 +89,36 @@ export class CheckpointBuffer {
   ): void {
     const { popCkStayBufferTime, popCkStayBufferTimeOut, enablePopBufferMerge } = this.limits();
     let count = 0;
-    for (const [key, { point, reviveQueueId, inFlightBatch, acked }] of this.points) {
+    for (const [key, buffered] of this.points) {
+      const { point, reviveQueueId, acked } = buffered;
       const isOld = Math.abs(nowMs - point.popTime) >= popCkStayBufferTime || !enablePopBufferMerge;
       if (!isOld && reviveTime(point) - nowMs >= popCkStayBufferTimeOut) continue;
       if (++count > MAX_PER_FLUSH) return;
       const logEnd = store(point, reviveQueueId, acked);
       this.points.delete(key);
       // A rejected checkpoint moves to the end, so that it does not block the others.
-      if (logEnd === undefined) return void this.points.set(key, { point, reviveQueueId, inFlightBatch, acked });
-      inFlightBatch.logEnd = logEnd;
+      if (logEnd === undefined) return void this.points.set(key, buffered);
+      this.remove(key, buffered, logEnd);
     }
   }
 
   clear(): void {
     this.points.clear();
+    this.byQueue.clear();
   }
 
-  /** Removes the messages from a queue offset on from the affected checkpoints. */
-  forgetFrom(isAffected: (point: CheckPoint) => boolean, from: number): void {
+  /** Removes the messages from a queue offset on from the checkpoints of a queue. @param queue see `keyOf` */
+  forgetFrom(queue: string, from: number): void {
     const isKept = (offset: number): boolean => offset < from;
-    for (const [key, buffered] of this.points) {
-      if (!isAffected(buffered.point)) continue;
+    for (const key of this.byQueue.get(queue) ?? []) {
+      const buffered = this.points.get(key) as Buffered;
       const point = { ...buffered.point, offsets: buffered.point.offsets.filter(isKept) };
-      this.points.set(key, { ...buffered, point, acked: buffered.acked.filter(isKept) });
+      if (point.offsets.length === 0) this.remove(key, buffered);
+      else this.points.set(key, { ...buffered, point, acked: buffered.acked.filter(isKept) });
     }
-    this.forget((point) => point.offsets.length === 0);
   }
 
   forget(isAffected: (point: CheckPoint) => boolean): void {
-    for (const [key, { point, inFlightBatch }] of this.points) {
-      if (!isAffected(point)) continue;
-      inFlightBatch.logEnd = 0;
-      this.points.delete(key);
-    }
+    for (const [key, buffered] of this.points) if (isAffected(buffered.point)) this.remove(key, buffered);
   }
 }

@@ -98,6 +98,11 @@ export class InFlightBatches {
     this.queues.clear();
   }
 
+  /** @param key see `keyOf` */
+  forgetQueue(key: string): void {
+    this.queues.delete(key);
+  }
+
   forget(isAffected: Affected): void {
     for (const [key, queue] of this.queues) if (isAffected(queue)) this.queues.delete(key);
   }

@@ -75,6 +75,11 @@ export class InheritedInFlight {
     this.queues.clear();
   }
 
+  /** @param key see `keyOf` */
+  forgetQueue(key: string): void {
+    this.queues.delete(key);
+  }
+
   forget(isAffected: Affected): void {
     for (const [key, queue] of this.queues) if (isAffected(queue)) this.queues.delete(key);
   }

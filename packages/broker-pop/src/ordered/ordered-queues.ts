@@ -97,6 +97,11 @@ export class OrderedQueues {
     this.log.append(queue, queue.batch);
   }
 
+  /** @param key see `keyOf` */
+  forgetQueue(key: string): void {
+    this.queues.delete(key);
+  }
+
   forget(isAffected: Affected): void {
     for (const [key, queue] of this.queues) if (isAffected(queue)) this.queues.delete(key);
   }

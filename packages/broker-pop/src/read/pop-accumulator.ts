@@ -30,7 +30,7 @@ export class PopAccumulator {
   readonly messages: Buffer[] = [];
   count = 0;
   bytes = 0;
-  /** What retries would read besides their messages: each reads its whole inner batch. */
+  /** What retries would read besides their messages: the whole inner batches. */
   rereadBytes = 0;
   /** Number of messages remaining in the visited queues. */
   rest = 0;

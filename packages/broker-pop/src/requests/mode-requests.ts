@@ -1,6 +1,6 @@
 import type { BrokerCore, Charges } from '@batonmq/broker/internals';
 import type { MessageQueue, Requests } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode, writeJson, type Incoming, type Response } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, writeJson, type Incoming, type Peer, type Response } from '@batonmq/remoting';
 import { RETRY_PREFIX } from '@batonmq/message';
 import { STRATEGIES, allocateForPop, inOrder } from '../modes/allocation';
 import type { RequestMode, RequestModes } from '../modes/request-modes';
@@ -8,7 +8,7 @@ import type { RequestMode, RequestModes } from '../modes/request-modes';
 export interface ModeDeps {
   readonly modes: RequestModes;
   /** A topic's queues across all brokers; undefined for an unknown topic. */
-  readonly queuesOf: (topic: string) => Promise<readonly MessageQueue[] | undefined>;
+  readonly queuesOf: (topic: string, peer: Peer) => Promise<readonly MessageQueue[] | undefined>;
   /** Ids of a group's members; undefined when there are none. */
   readonly clientsOf: (group: string) => readonly string[] | undefined;
   readonly topics: { get(name: string): unknown };
@@ -36,9 +36,13 @@ export class ModeRequests {
   ) {}
 
   /** QUERY_ASSIGNMENT. Absent assignments tell the client to keep its queues; an empty list, to release them all. */
-  readonly assign = async ({ body: query, reply }: Incoming<typeof Requests.QueryAssignment>): Promise<Response> => {
+  readonly assign = async ({
+    body: query,
+    peer,
+    reply,
+  }: Incoming<typeof Requests.QueryAssignment>): Promise<Response> => {
     const mode = this.deps.modes.get(query.topic, query.consumerGroup) ?? this.defaultOf(query);
-    const queues = await this.share(query, mode);
+    const queues = await this.share(query, mode, peer);
     const messageQueueAssignments = queues?.map((messageQueue) => ({ messageQueue, mode: mode.mode }));
     return reply({}, { messageQueueAssignments });
   };
@@ -66,9 +70,9 @@ export class ModeRequests {
     return { topic, consumerGroup, mode, popShareQueueNum };
   }
 
-  private async share(request: AssignmentRequest, mode: RequestMode): Promise<MessageQueue[] | undefined> {
+  private async share(request: AssignmentRequest, mode: RequestMode, peer: Peer): Promise<MessageQueue[] | undefined> {
     const { topic, consumerGroup, clientId, strategyName, messageModel } = request;
-    const known = await this.deps.queuesOf(topic);
+    const known = await this.deps.queuesOf(topic, peer);
     if (known === undefined) return undefined;
     const queues = inOrder(known);
     if (messageModel === 'BROADCASTING' || !this.settings().serverLoadBalancerEnable) return queues;

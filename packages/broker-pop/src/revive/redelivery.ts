@@ -61,11 +61,16 @@ const MS_PER_TICK = 10;
 /** What handling a checkpoint or a message costs besides its bytes. */
 export const ENTRY_COST = 1024;
 
+/** As many messages as one pop delivers. */
+const SPLIT_AT_ONCE = 32;
+
 /** Copies unacked messages to their retry topic. */
 export class Redelivery {
   count = 0;
   private spentBytes = 0;
   private turnEndsMs = Infinity;
+  /** The next messages of the inner batch that a checkpoint has read. */
+  private readonly split = new WeakMap<CheckPoint, StoredMessage[]>();
   private loadFailedMs = -Infinity;
 
   constructor(
@@ -161,11 +166,26 @@ export class Redelivery {
     return endOffset;
   }
 
-  private read({ topic, queueId }: CheckPoint, offset: number): StoredMessage | undefined {
+  private read(point: CheckPoint, offset: number): StoredMessage | undefined {
+    const { topic, queueId } = point;
+    const known = this.split.get(point)?.find(({ queueOffset }) => queueOffset === offset);
+    this.spend(known?.totalSize ?? 0);
+    if (known !== undefined) return known;
     for (const reader of this.deps.readers) {
-      const { status, messages, storedBytes }: MessagesRead = reader.getMessages(topic, queueId, offset, 1, 1);
+      const { status, messages, storedBytes }: MessagesRead = reader.getMessages(
+        topic,
+        queueId,
+        offset,
+        SPLIT_AT_ONCE,
+        1,
+      );
       if (status === 'DAMAGED') throw new Error('the message is damaged and not repaired yet');
-      const [record] = messages;
+      const [record, ...others] = messages;
+      if (others.length > 0)
+        this.split.set(
+          point,
+          others.map((bytes) => decodeMessage(bytes)),
+        );
       this.spend(storedBytes ?? record?.length ?? 0);
       const message = record && decodeMessage(record);
       if (message?.queueOffset === offset) return message;

@@ -88,7 +88,7 @@ it.each<[string, Record<string, string>, Create]>([
   ['committed offsets', { ...OFFSETS, ...LMQ }, (user, name) => commit(`%LMQ%${name}`, user)],
   ['offsets of pulls', OFFSETS, pull],
   ['offsets of pops', OFFSETS, pop],
-  ['cloned offsets', OFFSETS, clone],
+  ['cloned offsets', { maxOffsetEntries: '240' }, clone],
   ['LMQs', LMQS, (user, name) => send(user, pair('INNER_MULTI_DISPATCH', `%LMQ%${name}`))],
   ['LMQs as topics', LMQS, (_, name) => send(`%LMQ%${name}`)],
   ['delayed LMQs', LMQS, (user, name) => send(user, pair('INNER_MULTI_DISPATCH', `%LMQ%${name}`) + pair('DELAY', '9'))],

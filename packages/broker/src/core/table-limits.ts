@@ -4,9 +4,10 @@ import type { BrokerCore } from './core';
 import type { SubscriptionGroup } from './groups/subscription-groups';
 import { resetKey, type StartOffset } from './offsets/consumer-offsets';
 import type { SharedTable } from './shared-table';
+import { TableChanges } from './table-changes';
 import { MAX_RETRY_QUEUES, type TopicConfig } from './topics/topic-config';
 
-type Deps = Pick<BrokerCore, 'config' | 'store' | 'tenants' | 'topics' | 'groups' | 'offsets'>;
+type Deps = Pick<BrokerCore, 'host' | 'config' | 'store' | 'tenants' | 'topics' | 'groups' | 'offsets'>;
 
 /** Pairs of a group and a topic that it may not read. */
 const MAX_FORBIDDEN = 200_000;
@@ -16,7 +17,10 @@ const topicEntries = (topic: Pick<TopicConfig, 'readQueueNums' | 'writeQueueNums
 const RETRY_TOPIC_ENTRIES = topicEntries({ readQueueNums: MAX_RETRY_QUEUES, writeQueueNums: MAX_RETRY_QUEUES });
 const groupEntries = (group: SubscriptionGroup | undefined): number =>
   group === undefined ? 0 : 1 + (JSON.stringify(group).length >> 10);
-const offsetEntries = (queues: number): number => Math.ceil(queues / 8);
+/** An entry is at most 128 B of a JSON file, which must stay below the 512 MiB that Node.js can parse. */
+const offsetEntries = (key: string, queues: number): number =>
+  queues === 0 ? 0 : Math.ceil((JSON.stringify(key).length + 24 * queues) / 128);
+const RESET_ENTRIES = 16;
 
 /** The shares of users in the broker's own tables (docs/limits.md). They apply only with access control. */
 export class TableLimits {
@@ -27,11 +31,17 @@ export class TableLimits {
   readonly offsets: SharedTable;
   /** A key is the name of one LMQ, or the prefix of the lite topics or cursors that are charged together. */
   readonly lmqs: SharedTable;
+  readonly changes: TableChanges;
   /** Capabilities add what certain topics cost them. Each throws RequestRejected SYSTEM_BUSY. */
   readonly topicCharges: ((user: string | undefined, topics: readonly TopicConfig[]) => void)[] = [];
 
   constructor(private readonly deps: Deps) {
     const { config, store, tenants, topics, groups, offsets } = deps;
+    this.changes = new TableChanges(
+      deps.host,
+      tenants,
+      () => topics.size + groups.size + offsets.size + offsets.resets.size,
+    );
     const share = (
       limit: `max${'Topic' | 'Group' | 'Offset' | 'Lmq'}Entries`,
       size: () => number,
@@ -49,8 +59,8 @@ export class TableLimits {
     );
     this.offsets = share(
       'maxOffsetEntries',
-      () => offsets.size + offsets.resets.size,
-      (key) => (offsets.resets.has(key) ? 1 : offsetEntries(offsets.width(key))),
+      () => offsets.size + RESET_ENTRIES * offsets.resets.size,
+      (key) => (offsets.resets.has(key) ? RESET_ENTRIES : offsetEntries(key, offsets.width(key))),
     );
     this.lmqs = share(
       'maxLmqEntries',
@@ -120,7 +130,7 @@ export class Charges {
     if (tenants.access === undefined || offsets.query(topic, group, queueId) !== undefined) return;
     const key = `${topic}@${group}`;
     const queues = queueId < 0 ? (topics.get(topic)?.readQueueNums ?? 0) : offsets.width(key) + 1;
-    this.limits.offsets.charge(this.user, [[key, offsetEntries(queues)]]);
+    this.limits.offsets.charge(this.user, [[key, offsetEntries(key, queues)]]);
   }
 
   /** A reset is kept for each queue, and may create an offset that outlives it. */
@@ -133,8 +143,8 @@ export class Charges {
         widths.set(key, (widths.get(key) ?? offsets.width(key)) + 1);
     }
     this.limits.offsets.charge(this.user, [
-      ...targets.map(({ topic, group, queueId }) => [resetKey(topic, group, queueId), 1] as const),
-      ...[...widths].map(([key, queues]) => [key, offsetEntries(queues)] as const),
+      ...targets.map(({ topic, group, queueId }) => [resetKey(topic, group, queueId), RESET_ENTRIES] as const),
+      ...[...widths].map(([key, queues]) => [key, offsetEntries(key, queues)] as const),
     ]);
   }
 

@@ -14,6 +14,7 @@ import { ifRoom } from '../core/table-limits';
 import { fullTableResponse } from '../core/replicated-table';
 import { pageResponse } from '../core/table-pages';
 import { masterOnly } from './topic-requests';
+import type { Sender } from '../core/table-changes';
 
 export type GroupRequestDeps = Pick<
   BrokerCore,
@@ -68,16 +69,26 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     update(body.groupConfigList, request),
   );
 
-  const remove = async (names: readonly string[], cleanOffset: boolean): Promise<Response> => {
+  const remove = async (sender: Sender, names: readonly string[], cleanOffset: boolean): Promise<Response> => {
     masterOnly(role);
     if (names.length === 0) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, 'the list of groups is empty');
     for (const name of names) requireValidName(name);
-    await metadataLog.commit([...groups.deletion(...names), ...(cleanOffset ? offsetChanges.removal(...names) : [])]);
+    await limits.changes.run(sender, async (pause) => {
+      for (const slice of limits.changes.slices(sender, names)) {
+        await pause();
+        await metadataLog.commit([
+          ...groups.deletion(...slice),
+          ...(cleanOffset ? offsetChanges.removal(...slice) : []),
+        ]);
+      }
+    });
     return { code: ResponseCode.SUCCESS };
   };
-  router.handle(Requests.DeleteSubscriptionGroup, ({ header }) => remove([header.groupName], header.cleanOffset));
-  router.handle(Requests.DeleteSubscriptionGroupList, ({ body }) =>
-    remove([...new Set(body.groupNameList)], body.cleanOffset),
+  router.handle(Requests.DeleteSubscriptionGroup, ({ header, request, peer }) =>
+    remove({ request, peer }, [header.groupName], header.cleanOffset),
+  );
+  router.handle(Requests.DeleteSubscriptionGroupList, ({ body, request, peer }) =>
+    remove({ request, peer }, [...new Set(body.groupNameList)], body.cleanOffset),
   );
 
   router.handle(Requests.UpdateAndGetGroupForbidden, async ({ header: { group, topic, readable }, request, reply }) => {

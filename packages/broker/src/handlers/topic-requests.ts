@@ -21,6 +21,7 @@ import {
   toTopicConfig,
   type TopicConfig,
 } from '../core/topics/topic-config';
+import type { Sender } from '../core/table-changes';
 
 export type TopicRequestDeps = Pick<
   BrokerCore,
@@ -65,8 +66,8 @@ export function routeTopicRequests(router: RequestRouter, deps: TopicRequestDeps
     );
   });
 
-  router.handle(Requests.DeleteTopicInBroker, ({ header }) => deleteTopics(deps, [header.topic]));
-  router.handle(Requests.DeleteTopicInBrokerList, ({ body }) => deleteTopics(deps, body.topicList));
+  router.handle(Requests.DeleteTopicInBroker, (incoming) => deleteTopics(deps, incoming, [incoming.header.topic]));
+  router.handle(Requests.DeleteTopicInBrokerList, (incoming) => deleteTopics(deps, incoming, incoming.body.topicList));
 
   router.handle(Requests.GetAllTopicConfig, ({ header: { metadataQuery: query, ...page }, request }) => {
     if (query !== undefined) {
@@ -95,8 +96,8 @@ export function routeTopicRequests(router: RequestRouter, deps: TopicRequestDeps
   });
 }
 
-/** Deletes all of the topics, or none if one of them cannot be deleted. @throws RequestRejected */
-async function deleteTopics(deps: TopicRequestDeps, names: readonly string[]): Promise<Response> {
+/** Deletes none of the topics if one of them may not be deleted. @throws RequestRejected */
+async function deleteTopics(deps: TopicRequestDeps, sender: Sender, names: readonly string[]): Promise<Response> {
   masterOnly(deps.role);
   if (names.length === 0) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, 'the list of topics is empty');
   for (const topic of names) {
@@ -106,7 +107,15 @@ async function deleteTopics(deps: TopicRequestDeps, names: readonly string[]): P
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `the topic "${topic}" cannot be deleted`);
     rejectSharedRetryTopic(deps, topic);
   }
-  await deps.topics.delete(names);
+  const { changes } = deps.limits;
+  await changes.run(sender, async (pause) => {
+    for (const some of changes.slices(sender, names))
+      for (const slice of changes.slices(sender, deps.topics.withDependents(some))) {
+        await pause();
+        for (const topic of some) rejectSharedRetryTopic(deps, topic);
+        await deps.topics.delete(slice);
+      }
+  });
   return { code: ResponseCode.SUCCESS };
 }
 
@@ -122,9 +131,9 @@ function rejectSharedRetryTopic({ groups, offsets }: TopicRequestDeps, topic: st
   if (!topic.startsWith(RETRY_PREFIX)) return;
   const name = topic.slice(RETRY_PREFIX.length);
   if (groups.get(name) === undefined && groups.deletedAt(name) === undefined) return;
-  const other = offsets
-    .groupsOf(topic)
-    .find((group) => name.startsWith(`${group}_`) && groups.get(group) !== undefined);
+  const other = [...name.matchAll(/_/g)]
+    .map(({ index }) => name.slice(0, index))
+    .find((group) => offsets.width(`${topic}@${group}`) > 0 && groups.get(group) !== undefined);
   if (other === undefined) return;
   const remark = `${topic} also holds the pop retries of the group ${other}; keep it while that group exists`;
   throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);

@@ -25,7 +25,10 @@ export class OffsetResets {
   ) {}
 
   /** INVOKE_BROKER_TO_RESET_OFFSET (222) */
-  readonly reset = async ({
+  readonly reset = (incoming: Incoming<typeof Requests.InvokeBrokerToResetOffset>): Promise<Response> =>
+    this.core.limits.changes.run(incoming, () => this.resetNow(incoming));
+
+  private readonly resetNow = async ({
     header,
     request,
     reply,

@@ -199,9 +199,13 @@ export class TopicTable {
    */
   delete(names: readonly string[]): Promise<void> {
     const { metadataLog } = this.deps;
+    return metadataLog.commit(this.tombstones.changes(this.withDependents(names), metadataLog.nextOffset));
+  }
+
+  /** All topics that `delete` would delete, the dependents first. */
+  withDependents(names: readonly string[]): string[] {
     const dependents = names.flatMap((name) => this.dependents.flatMap((find) => [...find(name)]));
-    const all = new Set([...dependents.filter((one) => this.table.get(one) !== undefined), ...names]);
-    return metadataLog.commit(this.tombstones.changes([...all], metadataLog.nextOffset));
+    return [...new Set([...dependents.filter((one) => this.table.get(one) !== undefined), ...names])];
   }
 
   /** Call from a metadata listener, so that name servers and Java slaves pick up an extension's change. */

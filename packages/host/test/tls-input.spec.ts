@@ -21,7 +21,10 @@ async function connect(hasUsers: boolean, maxVersion: SecureVersion = 'TLSv1.3')
   const socket = connectTcp({ host, port: listener.port, allowHalfOpen: true }).on('error', () => {});
   const stream = new Duplex({ read() {}, write: (bytes, _encoding, done) => (socket.write(bytes), done()) });
   socket.on('data', (bytes) => stream.push(bytes));
-  const client = connectTls({ socket: stream, maxVersion, rejectUnauthorized: false }).on('error', () => {});
+  const client = connectTls({ socket: stream, maxVersion, ecdhCurve: 'auto', rejectUnauthorized: false }).on(
+    'error',
+    () => {},
+  );
   client.write('hello');
   await once(client, 'data');
   await listener.close();
@@ -70,4 +73,37 @@ it("decrypts a run of small records in its user's turns, and the handshake in an
   const owners = run.mock.calls.map(([owner]) => owner);
   expect(typeof owners[0]).toBe('symbol');
   expect(owners.filter((owner) => owner === 'shop').length).toBeGreaterThan(5);
+});
+
+it.each([
+  ['in', (flight: Buffer, at: number) => Buffer.concat([flight.subarray(0, at), Buffer.of(22, 3, 3, 60, 0)])],
+  ['right after', (flight: Buffer) => Buffer.concat([flight, Buffer.of(22, 3, 3, 0, 40)])],
+])('closes a connection that announces more handshake messages %s its Finished record', async (_, alter) => {
+  const log = { ...silentLog, info: jest.fn() };
+  const network = nodeNetwork(log, { tls });
+  network.shareConnections?.();
+  const accept = jest.fn((connection) => connection.destroy());
+  const listener = await network.listen({ host, port: 0, tls: 'host' }, accept);
+  const socket = connectTcp({ host, port: listener.port });
+  const changeCipher = Buffer.of(20, 3, 3, 0, 1, 1);
+  const stream = new Duplex({
+    read() {},
+    write(bytes: Buffer, _encoding, done) {
+      const at = bytes.indexOf(changeCipher);
+      socket.write(at < 0 ? bytes : alter(bytes, at + changeCipher.length), done);
+    },
+  });
+  socket.on('data', (bytes) => stream.push(bytes));
+  connectTls({ socket: stream, maxVersion: 'TLSv1.2', rejectUnauthorized: false }).on('error', () => {});
+  await once(socket, 'close');
+  await listener.close();
+  expect(accept).not.toHaveBeenCalled();
+  expect(JSON.stringify(log.info.mock.calls)).not.toContain('timeout');
+});
+
+it('accepts a second ClientHello if it has asked for another key share', async () => {
+  jest.replaceProperty(process.getBuiltinModule('node:tls'), 'DEFAULT_ECDH_CURVE', 'P-521');
+  const { client, finish } = await connect(true);
+  await new Promise((resolve) => client.write('again', resolve));
+  expect(await finish()).toBe('again');
 });

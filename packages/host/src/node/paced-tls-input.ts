@@ -4,7 +4,13 @@ import type { TimeShares } from '../host';
 const { Duplex } = process.getBuiltinModule('node:stream');
 
 const HEADER_BYTES = 5;
+const CHANGE_CIPHER_RECORD = 20;
 const HANDSHAKE_RECORD = 22;
+/** With the longest IV, MAC and padding of TLS 1.2. */
+const MAX_FINISHED_BYTES = 336;
+/** How the random of a HelloRetryRequest starts, and where it is in its record. @source RFC 8446, section 4.1.3 */
+const RETRY_RANDOM = Buffer.from('cf21ad74e59a6111', 'hex');
+const RANDOM_AT = 11;
 /** Of one read from the socket. Enough for 64 KiB in full records, so that ordinary traffic needs no turn. */
 const FREE_RECORDS = 8;
 const RECORDS_PER_TASK = 64;
@@ -31,6 +37,9 @@ export class PacedTlsInput extends Duplex {
   private readonly header = Buffer.alloc(HEADER_BYTES);
   private headerBytes = 0;
   private bodyBytesLeft = 0;
+  private handshake: 'plaintext' | 'encrypted' | 'finished' = 'plaintext';
+  /** Whether the server's first record asked for a second ClientHello, which only TLS 1.3 does. */
+  private isRetried: boolean | undefined;
 
   constructor(
     readonly socket: Socket,
@@ -50,6 +59,7 @@ export class PacedTlsInput extends Duplex {
   /** Call when the handshake is complete. Gives the TLS socket the addresses, which it cannot get from a stream. */
   secured(secure: Socket): void {
     this.secure = secure;
+    this.handshake = 'finished';
     for (const name of ['remoteAddress', 'remotePort', 'localAddress', 'localPort'] as const)
       Object.defineProperty(secure, name, { value: this.socket[name], configurable: true });
   }
@@ -57,6 +67,7 @@ export class PacedTlsInput extends Duplex {
   override _read(): void {}
 
   override _writev(writes: { chunk: Buffer }[], done: (error?: Error | null) => void): void {
+    this.isRetried ??= writes[0]?.chunk.indexOf(RETRY_RANDOM) === RANDOM_AT;
     this.socket.cork();
     for (const write of writes) this.socket.write(write.chunk, write === writes.at(-1) ? done : undefined);
     this.socket.uncork();
@@ -113,12 +124,25 @@ export class PacedTlsInput extends Duplex {
       if (skipped > 0) continue;
       this.header[this.headerBytes++] = bytes[at++] as number;
       if (this.headerBytes < HEADER_BYTES) continue;
-      // A renegotiation is a single record that costs as much as a handshake.
-      if (this.secure !== undefined && this.header[0] === HANDSHAKE_RECORD) this.destroy();
       this.bodyBytesLeft = this.header.readUInt16BE(3);
+      if (!this.admitRecord(this.header[0], this.bodyBytesLeft)) this.destroy();
       this.headerBytes = 0;
       records--;
     }
     return at;
+  }
+
+  /**
+   * The only encrypted handshake record may be a Finished. Any other is a renegotiation, which costs as much as a handshake, or
+   * has thousands of requests for one. TLS 1.3 encrypts its handshake as application data.
+   */
+  private admitRecord(type: number | undefined, length: number): boolean {
+    const { handshake } = this;
+    if (type === CHANGE_CIPHER_RECORD && handshake === 'plaintext') this.handshake = 'encrypted';
+    if (type !== HANDSHAKE_RECORD || handshake === 'plaintext') return true;
+    if (handshake === 'finished') return false;
+    if (this.isRetried === true) return true;
+    this.handshake = 'finished';
+    return length <= MAX_FINISHED_BYTES;
   }
 }

@@ -11,7 +11,7 @@ function setUp() {
   const local = { address: ADDRESS, router, peerClosed: (peer: Peer) => void gone.push(peer) };
   const client = new RemotingClient(host, { local });
   const invoke = (code: number, more: object = {}) => client.invoke(ADDRESS, { code, ...more }, 1000);
-  return { world, router, client, invoke, gone };
+  return { world, host, router, client, invoke, gone };
 }
 
 describe('a server in the same process', () => {
@@ -58,6 +58,28 @@ describe('a server in the same process', () => {
     await world.run(10);
     for (const wake of wakes) wake();
     expect([(await outcomes).filter(({ status }) => status === 'fulfilled').length, gone.length]).toEqual([65, 1]);
+  });
+
+  it("delivers responses in their user's turns, and counts them as unread until then", async () => {
+    const { world, host, router, client } = setUp();
+    const tasks: (() => boolean)[] = [];
+    Object.defineProperty(host.network, 'timeShares', {
+      value: { run: (_: string, task: () => boolean) => tasks.push(task) },
+    });
+    let [served, delivered] = [0, 0];
+    router.handle(1, () => (served++, { code: 0, body: Buffer.alloc(32 << 10) }));
+    for (let count = 0; count < 200; count++)
+      void client
+        .forUser('u')
+        .invoke(ADDRESS, { code: 1 }, 1000)
+        .then(() => delivered++);
+    const progress = [];
+    for (let round = 0; round < 5; round++) {
+      await world.run(10);
+      progress.push(`${served} ${delivered}`);
+      for (const task of tasks.splice(0)) while (task());
+    }
+    expect(progress).toEqual(['0 0', '129 0', '129 129', '200 129', '200 200']);
   });
 
   it('rejects, fails and times out like a remote server', async () => {

@@ -57,6 +57,8 @@ export class LocalPeer implements Peer {
   private readonly pending = new InFlight<Pending>();
   /** The size of the large responses that this end has sent in the current tick. */
   private respondedBytes = 0;
+  /** The size of the responses that wait for their user's turn. */
+  private waitingBytes = 0;
   /** The requests that wait for their user's turn, or because this end is busy. */
   private readonly deferred: RemotingCommand[] = [];
 
@@ -71,7 +73,7 @@ export class LocalPeer implements Peer {
 
   /**
    * @param router handles requests from the server
-   * @param schedule runs the handlers of the server. Default: immediately
+   * @param schedule runs the handlers of the server, and delivers responses that have a body. Default: immediately
    * @returns the client end
    */
   static connect(
@@ -88,7 +90,7 @@ export class LocalPeer implements Peer {
   }
 
   get busy(): boolean {
-    return this.respondedBytes > HIGH_WATER_BYTES;
+    return this.respondedBytes + this.waitingBytes > HIGH_WATER_BYTES;
   }
 
   get lastActiveMs(): number {
@@ -121,7 +123,7 @@ export class LocalPeer implements Peer {
     if (result !== 'success') return;
     const whole = joined(body);
     const { opaque } = request;
-    this.other?.settle(opaque)?.resolve({
+    const response: RemotingCommand = {
       code,
       language: PROTOCOL_LANGUAGE,
       version: PROTOCOL_VERSION,
@@ -131,11 +133,13 @@ export class LocalPeer implements Peer {
       extFields: header,
       serializeType: 'JSON',
       body: whole?.length === 0 ? undefined : whole,
-    });
-    if (whole === undefined || whole.length <= SMALL_BYTES) return;
-    if (this.respondedBytes === 0) this.host.timers.endOfTick(() => this.resume());
-    this.respondedBytes += whole.length;
-    if (this.respondedBytes > MAX_TICK_BYTES) this.close();
+    };
+    const bytes = whole?.length ?? 0;
+    if (bytes === 0) return this.other?.settle(opaque)?.resolve(response);
+    // One message can wake thousands of polls, and decoding a response takes much longer than sending it.
+    this.waitingBytes += bytes;
+    this.schedule(() => (this.deliver(response, bytes), false));
+    if (this.respondedBytes + this.waitingBytes > MAX_TICK_BYTES) this.close();
   }
 
   inTurn(task: () => void): void {
@@ -175,6 +179,15 @@ export class LocalPeer implements Peer {
       arrivedMs: this.host.clock.monotonicMs(),
     };
     if (other.deferred.push(command) === 1) other.schedule(other.dispatchNext);
+  }
+
+  private deliver(response: RemotingCommand, bytes: number): void {
+    const needsResume = bytes > SMALL_BYTES || this.busy;
+    this.waitingBytes -= bytes;
+    this.other?.settle(response.opaque)?.resolve(response);
+    if (!needsResume) return;
+    if (this.respondedBytes === 0) this.host.timers.endOfTick(() => this.resume());
+    this.respondedBytes += bytes;
   }
 
   private resume(): void {

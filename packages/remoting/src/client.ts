@@ -215,8 +215,8 @@ export class RemotingClient {
   private async open(address: string, code: number, timeoutMs: number): Promise<OpenPeer> {
     if (this.stopped) throw new RemotingError('CONNECTION_CLOSED', 'this client is stopped');
     const { local, fallback, user } = this.options;
+    const shares = this.host.network.timeShares;
     if (local?.address === address) {
-      const shares = this.host.network.timeShares;
       const schedule = shares && user !== undefined ? (task: () => boolean) => shares.run(user, task) : undefined;
       const inner = LocalPeer.connect(this.host, local, this.router, () => this.lost(address, inner), schedule);
       this.opened.set(address, inner);
@@ -226,6 +226,8 @@ export class RemotingClient {
     const dial = (to: string) => this.dial(to, timeoutMs, (peer) => peer === chosen && this.lost(address, peer));
     const invokeOn = (peer: Peer) => (request: OutgoingRequest) => this.invokeOn(address, peer, request, timeoutMs);
     chosen = await (fallback?.connect(address, code, dial, invokeOn) ?? dial(address));
+    // Any number of connections can open in one tick, each with requests to encode.
+    if (shares !== undefined && user !== undefined) await shares.turn(user);
     if (this.stopped || chosen.closed) {
       chosen.close();
       throw new RemotingError('CONNECTION_CLOSED', `the connection to ${address} is closed`);

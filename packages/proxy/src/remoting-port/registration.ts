@@ -26,6 +26,8 @@ interface Saved {
 export class Registration {
   private saved: Saved | undefined;
   private isStopped = false;
+  /** The latest addresses of `restore`, while it waits for its turn. */
+  private wanted: readonly string[] | undefined;
   /** The addresses whose current connection has carried the registration. */
   private registeredAt = new Set<string>();
 
@@ -33,6 +35,7 @@ export class Registration {
     private readonly clock: Clock,
     private readonly client: Pick<RemotingClient, 'invoke' | 'onConnected' | 'onConnectionLost'>,
     private readonly payerOf: (request: RemotingCommand) => Payer,
+    private readonly nextTurn: () => Promise<void> | undefined,
   ) {
     // Precedes the request that opened the connection, which may be a pull that needs the subscription.
     client.onConnected((address) => this.restoreAt(address));
@@ -48,9 +51,9 @@ export class Registration {
   /** Registers the client at those of `addresses` that lack the registration. All other brokers miss its changes. */
   restore(addresses: readonly string[]): void {
     if (this.saved === undefined) return;
-    const before = this.registeredAt;
-    this.registeredAt = new Set(addresses.filter((address) => before.has(address)));
-    for (const address of addresses) if (!before.has(address)) this.restoreAt(address);
+    this.registeredAt = new Set(addresses.filter((address) => this.registeredAt.has(address)));
+    if (this.wanted !== undefined) this.wanted = addresses;
+    else if (this.registeredAt.size < addresses.length) void this.restoreInTurn(addresses);
   }
 
   /** Releases the memory of the saved requests. */
@@ -102,6 +105,15 @@ export class Registration {
   private forget(): void {
     for (const reservation of this.saved?.reservations ?? []) reservation.release();
     this.saved = undefined;
+  }
+
+  private async restoreInTurn(addresses: readonly string[]): Promise<void> {
+    this.wanted = addresses;
+    const turn = this.nextTurn();
+    if (turn !== undefined) await turn;
+    const { wanted } = this;
+    this.wanted = undefined;
+    for (const address of wanted) if (!this.registeredAt.has(address)) this.restoreAt(address);
   }
 
   private restoreAt(address: string): void {

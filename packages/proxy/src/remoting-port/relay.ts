@@ -23,6 +23,7 @@ import {
   type Payer,
 } from '@batonmq/remoting/internals';
 import type { ProxyAccess } from '../access/proxy-access';
+import { turnOf } from '../call';
 import type { Brokers } from '../cluster/brokers';
 import { firstSuccess } from './first-success';
 import { mergeResponses, mergeRuleOf } from './merged-requests';
@@ -85,7 +86,12 @@ export class Relay {
   ) {
     const { fallback, requestBudget } = deps;
     this.client = new RemotingClient(deps.host, { fallback, requestBudget, user: peer.user, isRelay: true });
-    this.registration = new Registration(deps.host.clock, this.client, (request) => deps.payerOf(request, peer));
+    this.registration = new Registration(
+      deps.host.clock,
+      this.client,
+      (request) => deps.payerOf(request, peer),
+      () => turnOf(deps.host, peer.user),
+    );
     for (const type of deps.catalog.values())
       if (type.servedBy === 'client')
         this.client.handle(type.code, (request, broker) => this.toClient(type, request, broker));

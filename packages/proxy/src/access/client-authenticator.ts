@@ -64,8 +64,9 @@ export class ClientAuthenticator {
     const account = this.accounts.account(accessKey);
     if (account?.user.userStatus !== 'enable') return undefined;
     const expected = Buffer.from(this.host.checksums.signature(account.secret, dateTime), 'base64').toString('hex');
+    // Not `accessKey`: sessions and renewals keep the name, and a slice would keep the whole header.
     return constantTimeEquals(expected, signature.toLowerCase())
-      ? { accessKey, secretKey: account.user.password }
+      ? { accessKey: account.user.username, secretKey: account.user.password }
       : undefined;
   }
 }

@@ -31,11 +31,10 @@ export class Caller implements Call {
         hint: 'use a RocketMQ 5.x client, or set it',
       });
     }
-    if (this.clientId.length > MAX_CLIENT_ID)
-      throw new StatusError(
-        'BAD_REQUEST',
-        `the client id has ${this.clientId.length} characters, at most ${MAX_CLIENT_ID}`,
-      );
+    // With its padding, which the trimmed id keeps in memory.
+    const { length } = call.header('x-mq-client-id') ?? '';
+    if (length > MAX_CLIENT_ID)
+      throw new StatusError('BAD_REQUEST', `the client id has ${length} characters, at most ${MAX_CLIENT_ID}`);
     this.deadlineMs = Number.isFinite(call.deadlineMs) ? call.deadlineMs : clock.monotonicMs() + DEFAULT_TIMEOUT_MS;
     this.remote = call.remote;
   }

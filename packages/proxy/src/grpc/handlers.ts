@@ -75,7 +75,7 @@ export function telemetry(admission: AdmissionControl, handler: TelemetryHandler
   return {
     requestStream: true,
     async open(stream) {
-      const channel = channelOf(stream, encode);
+      const channel = channelOf(new WeakRef(stream), encode);
       const caller = await admission.authenticate(stream).catch((error: unknown) => {
         channel.send({ status: statusOf(error) });
         channel.end();
@@ -93,15 +93,18 @@ export function telemetry(admission: AdmissionControl, handler: TelemetryHandler
   };
 }
 
-function channelOf(stream: GrpcStream, encode: (command: object) => Buffer): TelemetryChannel {
+/** @param open weak, because a session outlives its stream, whose headers and connection are then no longer charged */
+function channelOf(open: WeakRef<GrpcStream>, encode: (command: object) => Buffer): TelemetryChannel {
   return {
     send(command) {
+      const stream = open.deref();
+      if (stream === undefined) return false;
       if (stream.unsent >= MAX_UNREAD) stream.reset();
       if (stream.cancelled) return false;
       stream.write(encode(command));
       return true;
     },
-    end: () => stream.end(),
+    end: () => open.deref()?.end(),
   };
 }
 

@@ -1,7 +1,7 @@
 import { defaultsOf } from '@batonmq/config';
 import { MemoryBudget } from '@batonmq/remoting/internals';
 import { World } from '@batonmq/simulator';
-import type { Call } from '../src/call';
+import { clientKeyOf, type Call } from '../src/call';
 import { Sessions } from '../src/clients/sessions';
 import { Telemetry } from '../src/clients/telemetry';
 import { DEFAULT_GROUP, type GroupSettings } from '../src/cluster/group-settings';
@@ -120,4 +120,32 @@ it('offers a transaction check to 64 producers, and the next check to the follow
   const asked: string[] = [];
   for (const takes of [false, true]) sessions.offerToProducers('t', ({ clientId }) => (asked.push(clientId), takes));
   expect(asked).toEqual(Array.from({ length: 65 }, (_, id) => `c${id}`));
+});
+
+it('keeps sweeping after a session has failed', async () => {
+  const { world, call, sessions, take } = setUp();
+  sessions.onLeave(() => {
+    throw new Error('injected by the test');
+  });
+  for (const clientId of ['a', 'b']) await (Object.assign(call, { clientId }), take(subscriber));
+  await world.run(3 * MINUTE);
+  expect(sessions.size).toBe(0);
+});
+
+it('queues one lookup for a client, however often it replaces its settings, and none after it has left', async () => {
+  const { world, call, metadataCache, sessions, take } = setUp();
+  let respond = (_: never[]): void => {};
+  const typesOf = jest
+    .spyOn(metadataCache, 'typesOf')
+    .mockReturnValueOnce(new Promise((resolve) => (respond = resolve)));
+  Object.assign(call, { credentials: { accessKey: 'u' } });
+  for (let id = 0; id < 100; id++) {
+    await (Object.assign(call, { clientId: 'stays' }), take(publisher));
+    await (Object.assign(call, { clientId: `leaves${id}` }), take(publisher));
+    sessions.unregister(clientKeyOf(call));
+  }
+  const visits = jest.spyOn(sessions, 'of');
+  respond([]);
+  await world.run(1);
+  expect([typesOf.mock.calls.length, visits.mock.calls.length]).toEqual([2, 2]);
 });

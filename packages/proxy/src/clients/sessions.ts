@@ -1,4 +1,4 @@
-import type { Cancel, Host } from '@batonmq/host';
+import { textOf, type Cancel, type Host } from '@batonmq/host';
 import type { Credentials } from '@batonmq/remoting';
 import { SharedCount, entryBytes, type MemoryBudget, type Reservation } from '@batonmq/remoting/internals';
 import { clientKeyOf, turnOf, type Call } from '../call';
@@ -62,7 +62,7 @@ export class Sessions {
   private cancel: Cancel = () => {};
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers' | 'network'>,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network'>,
     private readonly idleTimeoutMs: number,
     private readonly memory: MemoryBudget,
     /** Whether a session would still be authorized. One that is not is ended within ten seconds. */
@@ -108,6 +108,12 @@ export class Sessions {
   /** Clients that may know the outcome of a transaction on this topic. */
   producersOf(topic: string): readonly Session[] {
     return [...(this.producers.get(topic)?.values() ?? [])];
+  }
+
+  /** The user of one of the topic's producers, who trust each other. */
+  publisherOf(topic: string): string | undefined {
+    const [first] = this.producers.get(topic)?.values() ?? [];
+    return first?.credentials?.accessKey;
   }
 
   /** Offers something to the producers of a topic, round-robin, until one takes it or `MAX_OFFERS` have not. */
@@ -206,10 +212,14 @@ export class Sessions {
       await turnOf(this.host, SWEEPER);
       const session = this.known.get(key);
       if (session === undefined) continue;
-      if (session.seenMs < oldestMs) this.unregister(session.key, true);
-      else if (!this.isAllowed(session)) {
-        this.unregister(session.key);
-        session.channel?.end();
+      try {
+        if (session.seenMs < oldestMs) this.unregister(session.key, true);
+        else if (!this.isAllowed(session)) {
+          this.unregister(session.key);
+          session.channel?.end();
+        }
+      } catch (error) {
+        this.host.log.error({ clientId: session.clientId, error: textOf(error) }, 'failed to check a session');
       }
     }
     this.isSweeping = false;

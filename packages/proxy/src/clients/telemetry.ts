@@ -15,8 +15,8 @@ import type { TelemetryChannel, Sessions } from './sessions';
 /** Handles the long-lived telemetry stream, which carries client settings and server commands. */
 export class Telemetry {
   private responses = 0;
-  /** By user. */
-  private readonly lastLookups = new Map<string | undefined, Promise<unknown>>();
+  /** The index of the next topic to look up, by user (or client, without one) and client key. */
+  private readonly lookups = new Map<string, Map<string, number>>();
 
   constructor(
     private readonly host: Pick<Host, 'timers'>,
@@ -25,7 +25,9 @@ export class Telemetry {
     private readonly transactions: { add(topic: string): unknown },
     private readonly clientCommands: Pick<ClientCommands, 'take'>,
     private readonly config: ProxySettings,
-  ) {}
+  ) {
+    sessions.onLeave((session) => this.lookups.get(userOf(session) ?? session.key)?.delete(session.key));
+  }
 
   /** @throws StatusError, which ends the stream */
   async take(command: TelemetryCommand, call: Call, channel: TelemetryChannel): Promise<void> {
@@ -54,7 +56,7 @@ export class Telemetry {
     if (publishing) {
       const topics = publishing.topics.map(topicName);
       this.sessions.register(call, { settings, group: undefined, topics, channel });
-      void this.lookForTransactions(call, new WeakRef(topics));
+      void this.lookForTransactions(clientKeyOf(call), userOf(call), call.nextTurn);
       return producerSettings(settings, this.config);
     }
     if (subscription) {
@@ -81,22 +83,27 @@ export class Telemetry {
   /**
    * A restarted producer must receive checks for transactions that it began earlier. Each user looks up one topic at a time,
    * because all share the connections for that.
-   * @param topics of the session. Weak, because replaced settings are no longer charged to the memory budget
    */
-  private async lookForTransactions(call: Call, topics: WeakRef<readonly string[]>): Promise<void> {
-    const user = userOf(call);
-    const lookUp = async (at: number): Promise<boolean> => {
-      const current = this.sessions.of(clientKeyOf(call))?.topics;
-      const topic = current === topics.deref() ? current?.[at] : undefined;
-      if (topic === undefined) return false;
+  private async lookForTransactions(
+    clientKey: string,
+    user: string | undefined,
+    nextTurn: Call['nextTurn'],
+  ): Promise<void> {
+    const owner = user ?? clientKey;
+    const running = this.lookups.get(owner);
+    if (running !== undefined) return void running.set(clientKey, 0);
+    const waiting = new Map([[clientKey, 0]]);
+    this.lookups.set(owner, waiting);
+    // The iteration also visits the clients that it moves to the end.
+    for (const [key, at] of waiting) {
+      waiting.delete(key);
+      const session = this.sessions.of(key);
+      const topic = session?.group === undefined ? session?.topics[at] : undefined;
+      if (topic === undefined) continue;
+      waiting.set(key, at + 1);
       if ((await this.metadataCache.typesOf(topic)).includes(MessageType.TRANSACTION)) this.transactions.add(topic);
-      return true;
-    };
-    for (let at = 0; ; at++) {
-      const lookup = this.lastLookups.get(user)?.then(() => lookUp(at)) ?? lookUp(at);
-      if (user !== undefined) this.lastLookups.set(user, lookup);
-      if (!(await lookup)) return;
-      await call.nextTurn?.();
+      await nextTurn?.();
     }
+    this.lookups.delete(owner);
   }
 }

@@ -2,8 +2,8 @@ import type { Host } from '@batonmq/host';
 import { nodeCompression } from '@batonmq/host/internals';
 import { ClientBodies } from './client-bodies';
 
-const plain = { topic: 'orders', sysFlag: 0, body: Buffer.from('order') };
-const zlib = { topic: 'orders', sysFlag: 1, body: nodeCompression.deflate(plain.body) };
+const plain = { topic: 'orders', sysFlag: 0, body: Buffer.from('order'), properties: new Map<string, string>() };
+const zlib = { ...plain, sysFlag: 1, body: nodeCompression.deflate(plain.body) };
 
 it('decompresses one slow body per tick, none for a cancelled call, and does not delay uncompressed ones', async () => {
   const due: (() => void)[] = [];
@@ -12,6 +12,7 @@ it('decompresses one slow body per tick, none for a cancelled call, and does not
     clock: { monotonicMs: () => 100 * inflate.mock.calls.length },
     timers: { endOfTick: (task: () => void) => due.push(task) },
     compression: { inflate },
+    network: {},
   } as unknown as Host);
   const results = Promise.all([false, true, false].map((cancelled) => bodies.of([zlib, zlib], { cancelled })));
   expect((await bodies.ofOne(plain)).body).toBe(plain.body);
@@ -35,6 +36,7 @@ it('limits the responses that wait for one user, across its topics', async () =>
     clock: { monotonicMs: () => 0 },
     timers,
     compression: nodeCompression,
+    network: {},
   } as unknown as Host);
   const body = Buffer.concat([zlib.body], 8 << 20).subarray(0, zlib.body.length);
   const users = [...Array<string>(17).fill('hostile'), 'honest'];
@@ -43,4 +45,19 @@ it('limits the responses that wait for one user, across its topics', async () =>
   );
   for (const tick of due) tick();
   expect((await results).slice(15).map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
+});
+
+it('decompresses in a turn, and charges the properties of waiting messages', async () => {
+  const turns: (() => void)[] = [];
+  const bodies = new ClientBodies({
+    clock: { monotonicMs: () => 0 },
+    timers: { endOfTick: (task: () => void) => task() },
+    compression: nodeCompression,
+    network: { timeShares: { run: (_: symbol, task: () => void) => turns.push(task) } },
+  } as unknown as Host);
+  const message = { ...zlib, properties: new Map([['KEYS', 'k '.repeat(16_000)]]) };
+  const results = Promise.allSettled(Array.from({ length: 300 }, () => bodies.ofOne(message, 'hostile')));
+  expect(turns).toHaveLength(1);
+  turns[0]?.();
+  expect([(await results)[0]?.status, (await results)[299]?.status]).toEqual(['fulfilled', 'rejected']);
 });

@@ -10,6 +10,10 @@ const COMPRESSED = 1;
 const MAX_PLAIN_BYTES = 32 * 1024 * 1024;
 /** Approximate memory of a waiting message besides its body. */
 const MESSAGE_BYTES = 4096;
+/** Decoded properties and keys take many times their text, in memory and in the time to convert them after the wait. */
+const PROPERTY_BYTES = 128;
+const VALUE_CHARACTER_BYTES = 16;
+const DECOMPRESSION = Symbol('decompression');
 
 /** A body as a gRPC client receives it. */
 export interface ClientBody {
@@ -17,7 +21,13 @@ export interface ClientBody {
   readonly encoding: number;
 }
 
-type Stored = Pick<ReceivedMessage, 'topic' | 'sysFlag' | 'body'>;
+type Stored = Pick<ReceivedMessage, 'topic' | 'sysFlag' | 'body' | 'properties'>;
+
+function waitingBytesOf({ body, properties }: Stored): number {
+  let bytes = MESSAGE_BYTES + body.length;
+  for (const value of properties.values()) bytes += PROPERTY_BYTES + VALUE_CHARACTER_BYTES * value.length;
+  return bytes;
+}
 
 const needsDecompression = ({ sysFlag, body }: Stored): boolean =>
   (sysFlag & COMPRESSED) !== 0 && !(body[0] === 0x1f && body[1] === 0x8b);
@@ -31,8 +41,15 @@ const unchanged = ({ sysFlag, body }: Stored): ClientBody => ({
 export class ClientBodies {
   private readonly queue: DecompressionQueue;
 
-  constructor(private readonly host: Pick<Host, 'clock' | 'timers' | 'compression'>) {
-    this.queue = new DecompressionQueue(host);
+  constructor(private readonly host: Pick<Host, 'clock' | 'timers' | 'compression' | 'network'>) {
+    // In a turn, a slice also pays for a step that overruns it, and for encoding the responses that it completes.
+    const endOfTick = (slice: () => void): void =>
+      host.timers.endOfTick(() => {
+        const shares = host.network.timeShares;
+        if (shares === undefined) slice();
+        else shares.run(DECOMPRESSION, slice);
+      });
+    this.queue = new DecompressionQueue({ clock: host.clock, timers: { endOfTick } });
   }
 
   /**
@@ -42,7 +59,7 @@ export class ClientBodies {
   async of(messages: readonly Stored[], call: Pick<Call, 'cancelled' | 'user' | 'credentials'>): Promise<ClientBody[]> {
     const first = messages.find(needsDecompression);
     if (first === undefined) return messages.map(unchanged);
-    const bytes = messages.reduce((sum, { body }) => sum + MESSAGE_BYTES + body.length, 0);
+    const bytes = messages.reduce((sum, message) => sum + waitingBytesOf(message), 0);
     // A user may have any number of topics, and a body keeps the whole response alive, with the messages that were filtered out.
     const user = userOf(call);
     const owner = user === undefined ? first.topic : `user ${user}`;
@@ -50,8 +67,8 @@ export class ClientBodies {
   }
 
   /** @throws MessageError TOO_MANY_REQUESTS */
-  async ofOne(message: Stored): Promise<ClientBody> {
-    return (await this.of([message], { cancelled: false }))[0] as ClientBody;
+  async ofOne(message: Stored, user?: string): Promise<ClientBody> {
+    return (await this.of([message], { cancelled: false, user }))[0] as ClientBody;
   }
 
   private *decompress(messages: readonly Stored[], call: { readonly cancelled: boolean }): Steps<ClientBody[]> {

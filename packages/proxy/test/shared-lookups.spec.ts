@@ -2,6 +2,7 @@ import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { commandOf } from '@batonmq/remoting/internals';
 import { World } from '@batonmq/simulator';
+import { ClientCommands } from '../src/operators/client-commands';
 import { OperatorRequests } from '../src/operators/operator-requests';
 import { SiblingRequests, type SiblingProxies } from '../src/operators/siblings';
 import { AdvertisedRoutes } from '../src/remoting-port/advertised-routes';
@@ -47,4 +48,27 @@ it("continues in the user's turn after a name server's response", async () => {
   await routes.route(commandOf(Requests.GetRouteInfoByTopic.request({ topic: '%RETRY%g' })), 'user');
   await routes.clusterInfo('user');
   expect(steps).toEqual(['lookup', 'user', 'consumers', 'lookup', 'user']);
+});
+
+it('does not list megabytes of filters', () => {
+  const subscriptions = [{ topic: { name: 't' }, expression: { expression: '\u0001'.repeat(1 << 20) } }];
+  const members = [{ clientId: 'c', settings: { subscription: { subscriptions } } }];
+  const operators = new OperatorRequests({ sessions: { consumersOf: () => members } } as never);
+  const request = commandOf(Requests.GetConsumerConnectionList.request({ consumerGroup: 'g' }));
+  expect(() => operators.handle(request)).toThrow('take more than');
+});
+
+it("lets one user's silent clients hold only half of the pending commands", async () => {
+  const world = new World({ seed: 1 });
+  const commands = new ClientCommands(world.machine('proxy').boot());
+  const sent: string[] = [];
+  const invoke = (accessKey: string): void => {
+    const session = { credentials: { accessKey }, channel: { send: () => sent.push(accessKey) > 0 } };
+    commands.invoke(session as never, () => ({})).catch(() => {});
+  };
+  for (let count = 0; count < 1000; count++) invoke('hostile');
+  invoke('honest');
+  await world.run(6000);
+  invoke('hostile');
+  expect(sent.slice(500)).toEqual(['honest', 'hostile']);
 });

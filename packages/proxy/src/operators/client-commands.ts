@@ -1,4 +1,5 @@
 import type { Cancel, Host } from '@batonmq/host';
+import { SharedCount } from '@batonmq/remoting/internals';
 import type { Session } from '../clients/sessions';
 import { StatusError } from '../errors';
 import type { TelemetryCommand } from '../proto/messaging.gen';
@@ -16,20 +17,28 @@ interface Open {
 /** Sends admin commands to a client over its telemetry stream and matches the responses by nonce. */
 export class ClientCommands {
   private readonly open = new Map<string, Open>();
+  /** By the user of the client, who decides how long they stay open. */
+  private readonly count = new SharedCount();
   private lastNonce = 0;
 
   constructor(private readonly host: Pick<Host, 'timers'>) {}
 
   /** @throws StatusError NOT_FOUND, TOO_MANY_REQUESTS, REQUEST_TIMEOUT */
-  invoke(
+  async invoke(session: Session, request: (nonce: string) => object): Promise<TelemetryCommand> {
+    const user = session.credentials?.accessKey;
+    if (!this.count.allows(user, MAX_OPEN))
+      throw new StatusError('TOO_MANY_REQUESTS', `${this.count.total} client commands are already pending`, {
+        hint: 'retry later',
+      });
+    this.count.add(user, 1);
+    return this.send(session, request).finally(() => this.count.add(user, -1));
+  }
+
+  private send(
     { key: clientKey, clientId, channel }: Session,
     request: (nonce: string) => object,
   ): Promise<TelemetryCommand> {
     return new Promise((resolve, reject) => {
-      if (this.open.size >= MAX_OPEN)
-        throw new StatusError('TOO_MANY_REQUESTS', `${MAX_OPEN} client commands are already pending`, {
-          hint: 'retry later',
-        });
       const nonce = String((this.lastNonce += 1));
       const cancel = this.host.timers.after(TIMEOUT_MS, () => {
         this.open.delete(nonce);

@@ -18,6 +18,8 @@ const MAX_VERSION = 64;
 const CALL_MS = 3000;
 /** The members of a group should all have the same topics, and one can have a third of this. */
 const MAX_GROUP_TOPICS = 10_000;
+/** Of the client ids, versions and filters in a connection list, as JSON. Enough for 50,000 ordinary clients. */
+const MAX_LIST_BYTES = 4 << 20;
 
 /** The codes of the requests that can be about a 5.x client. */
 export const ABOUT_CLIENTS: ReadonlySet<number> = new Set([
@@ -61,7 +63,7 @@ export class OperatorRequests {
       ...{ clientId, clientAddr: remote, language: 'OTHER', version: 0 },
       versionDesc: settings.userAgent?.version.slice(0, MAX_VERSION),
     }));
-    const byTopic = new Map<string, object>();
+    const byTopic = new Map<string, { subString: string }>();
     for (const member of members) {
       for (const one of subscriptionsOf(member)) byTopic.set(one.topic, one);
       if (byTopic.size > MAX_GROUP_TOPICS)
@@ -69,6 +71,10 @@ export class OperatorRequests {
           hint: 'give them the same subscriptions',
         });
     }
+    checkListSize(group, [
+      ...connectionSet.map(({ clientId, versionDesc = '' }) => clientId + versionDesc),
+      ...Array.from(byTopic.values(), ({ subString }) => subString),
+    ]);
     const subscriptionTable = Object.fromEntries(byTopic);
     const how = { consumeType: typeOf(members[0] as Session), messageModel: 'CLUSTERING' };
     const body = { connectionSet, subscriptionTable, ...how, consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET' };
@@ -97,7 +103,7 @@ export class OperatorRequests {
   private async consume(session: Session, request: RemotingCommand): Promise<Response> {
     const { host, clientCommands } = this.deps;
     const message = await this.find(request);
-    const body = await this.deps.clientBodies.ofOne(message);
+    const body = await this.deps.clientBodies.ofOne(message, session.credentials?.accessKey);
     const startMs = host.clock.monotonicMs();
     const shown = receivedMessage(host, message, { name: message.topic }, undefined, 1, body);
     const response = await clientCommands.invoke(session, (nonce) => ({
@@ -128,6 +134,15 @@ export class OperatorRequests {
       hint: 'use the offset message id',
     });
   }
+}
+
+/** Stops early: the members of a group can have hundreds of megabytes, which take seconds to serialize. */
+function checkListSize(group: string, texts: readonly string[]): void {
+  let bytes = 0;
+  if (texts.every((text) => (bytes += Buffer.byteLength(JSON.stringify(text))) <= MAX_LIST_BYTES)) return;
+  throw new StatusError('BAD_REQUEST', `the ids and filters of ${group} take more than ${MAX_LIST_BYTES} B`, {
+    hint: 'use shorter ones, or several groups',
+  });
 }
 
 const success = (body: object): Response => ({ code: ResponseCode.SUCCESS, body: writeJson(body) });

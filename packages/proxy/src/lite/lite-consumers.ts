@@ -3,7 +3,7 @@ import type { Cancel, Host } from '@batonmq/host';
 import { ResponseCode } from '@batonmq/remoting';
 import { SharedCount, entryBytes, type MemoryBudget, type Reservation } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
-import { userOf, type Call } from '../call';
+import { turnOf, userOf, type Call } from '../call';
 import type { Session, Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import type { Routes } from '../cluster/routes';
@@ -34,7 +34,7 @@ export interface LiteConsumer {
 }
 
 interface Deps {
-  readonly host: Pick<Host, 'clock' | 'timers'>;
+  readonly host: Pick<Host, 'clock' | 'timers' | 'network'>;
   readonly brokers: Pick<Brokers, 'invoke'>;
   readonly routes: Pick<Routes, 'of'>;
   readonly sessions: Pick<Sessions, 'consumer'>;
@@ -141,7 +141,13 @@ export class LiteConsumers {
 
   invoker(context: CallContext): InvokeBroker {
     return async (brokerName, request) => {
-      const response = await this.deps.brokers.invoke(brokerName, request, withDeadline(context, context.deadlineMs));
+      const response = await this.deps.brokers
+        .invoke(brokerName, request, withDeadline(context, context.deadlineMs))
+        .catch(async (error: unknown) => {
+          // Thousands of expired requests can be queued behind this one. Each serializes its list, and then fails without any I/O.
+          await turnOf(this.deps.host, userOf(context));
+          throw error;
+        });
       if (response.code !== ResponseCode.SUCCESS) throw brokerError(response, `lite subscriptions at ${brokerName}`);
     };
   }

@@ -31,3 +31,19 @@ it("restores a registration in its user's turns, at the latest addresses", async
   await world.run(100);
   expect(served).toHaveBeenCalled();
 });
+
+it('keeps few unregistrations for a failover, however small they are', () => {
+  const { proxyHost: host } = new FakeCluster(1, {});
+  const budget = new MemoryBudget(1 << 20);
+  const registration = new Registration(
+    host.clock,
+    new RemotingClient(host),
+    () => budget.payer('u', 1),
+    () => undefined,
+  );
+  const producerDataSet = Array.from({ length: 20 }, (_, id) => ({ groupName: `g${id}` }));
+  registration.record(commandOf(Requests.Heartbeat.request({}, { producerDataSet })));
+  for (const { groupName: producerGroup } of producerDataSet.slice(1))
+    registration.record(commandOf(Requests.UnregisterClient.request({ clientID: 'c', producerGroup })));
+  expect([budget.rejections, budget.usedBytes]).toEqual([1, 0]);
+});

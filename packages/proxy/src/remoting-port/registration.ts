@@ -9,6 +9,8 @@ const VALID_MS = 60_000;
 const CALL_MS = 3000;
 /** Far more than a client id, two group names and a signature. */
 const MAX_UNREGISTER_BYTES = 4096;
+/** Far more than its size, to limit their number: a failover repeats them all, and their timeouts take no turns. */
+const UNREGISTER_CHARGE_BYTES = 32 * 1024;
 
 interface Saved {
   readonly heartbeatMs: number;
@@ -88,15 +90,15 @@ export class Registration {
     if (!removed.includes(true)) return;
     if (producerGroups.size + consumerGroups.size === 0 || contentBytesOf(request) > MAX_UNREGISTER_BYTES)
       this.forget();
-    else this.keep(this.saved, request);
+    else this.keep(this.saved, request, UNREGISTER_CHARGE_BYTES);
   }
 
   /** Over the memory budget nothing is kept, so a new master learns of the client from its next heartbeat. */
-  private keep({ requests, reservations }: Saved, request: RemotingCommand): void {
+  private keep({ requests, reservations }: Saved, request: RemotingCommand, extraBytes = 0): void {
     const copy = copyOf(request);
     const reservation = this.isStopped
       ? undefined
-      : this.payerOf(request).tryReserve(entryBytes([copy.header, copy.body]));
+      : this.payerOf(request).tryReserve(extraBytes + entryBytes([copy.header, copy.body]));
     if (reservation === undefined) return this.forget();
     requests.push(copy);
     reservations.push(reservation);

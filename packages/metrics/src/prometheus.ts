@@ -48,7 +48,7 @@ export async function* prometheusText(
       if (!slices.shouldYield && text.length < CHUNK_CHARACTERS) continue;
       yield text;
       text = '';
-      if (slices.isExpired) await slices.pause();
+      if (slices.shouldYield) await slices.pause();
     }
   }
   if (text !== '') yield text;

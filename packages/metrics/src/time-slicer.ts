@@ -1,12 +1,9 @@
 import type { Clock, Timers } from '@batonmq/host';
 
-/** Length of a time slice, and the number of steps between clock reads. */
 const SLICE_MS = 1;
-const STEPS = 32;
 
 /** Splits long-running work into 1 ms slices, so that it does not block the event loop. */
 export class TimeSlicer {
-  private steps = 0;
   private untilMs: number;
 
   constructor(
@@ -15,14 +12,8 @@ export class TimeSlicer {
     this.untilMs = host.clock.monotonicMs() + SLICE_MS;
   }
 
-  /** Whether to `pause`. Check after every small step; reads the clock only every 32nd time. */
+  /** Whether to `pause`. Check after every step: one series can be the sum of thousands of queues. */
   get shouldYield(): boolean {
-    this.steps = (this.steps + 1) % STEPS;
-    return this.steps === 0 && this.isExpired;
-  }
-
-  /** Whether the slice has expired. Reads the clock every time. */
-  get isExpired(): boolean {
     return this.host.clock.monotonicMs() >= this.untilMs;
   }
 

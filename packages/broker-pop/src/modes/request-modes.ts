@@ -15,7 +15,9 @@ export interface RequestModesJson {
 }
 
 /** Each change rewrites their file. */
-const MAX_MODES = 200_000;
+const MAX_BYTES = 8 << 20;
+const ROW_BYTES = 64;
+const bytesOf = (key: string): number => ROW_BYTES + 2 * key.length;
 
 /**
  * The configured request modes, by topic and group.
@@ -37,10 +39,10 @@ export class RequestModes {
       poll: { code: RequestCode.GET_ALL_MESSAGE_REQUEST_MODE, rows: readModes },
     });
     this.shares = core.tenants.share({
-      limit: 'request modes',
-      maxEntries: () => MAX_MODES,
-      size: () => this.table.confirmed.size,
-      entriesOf: (key) => Number(this.table.get(key) !== undefined),
+      limit: 'bytes of request modes',
+      maxEntries: () => MAX_BYTES,
+      size: () => ROW_BYTES * this.table.confirmed.size,
+      entriesOf: (key) => (this.table.get(key) === undefined ? 0 : bytesOf(key)),
     });
     core.topics.onDeleted((topic, logOffset) => {
       for (const [key, mode] of this.table.confirmed) if (mode.topic === topic) this.table.apply(key, null, logOffset);
@@ -53,8 +55,9 @@ export class RequestModes {
 
   /** @throws RequestRejected if the change is not confirmed, or `user` has no room for it */
   set(mode: RequestMode, user: string | undefined): Promise<void> {
-    this.shares.charge(user, [[keyOf(mode.topic, mode.consumerGroup), 1]]);
-    return this.core.metadataLog.commit([this.table.change(keyOf(mode.topic, mode.consumerGroup), mode)]);
+    const key = keyOf(mode.topic, mode.consumerGroup);
+    this.shares.charge(user, [[key, bytesOf(key)]]);
+    return this.core.metadataLog.commit([this.table.change(key, mode)]);
   }
 
   toJson(): RequestModesJson {

@@ -1,7 +1,6 @@
 import type { Host } from '@batonmq/host';
-import { RequestRejected, ResponseCode, type Peer, type RemotingCommand } from '@batonmq/remoting';
-import { entryBytes } from '@batonmq/remoting/internals';
-import type { Tenants } from './tenants';
+import { RequestRejected, ResponseCode } from '@batonmq/remoting';
+import type { Sender, Tenants } from './tenants';
 
 /** Each deleted name is searched for in the tables of all users. */
 const ROWS_PER_SLICE = 1_000_000;
@@ -11,11 +10,7 @@ const QUICK_MS = 100;
 const MAX_PAUSE_MS = 1000;
 /** Tools give up after 5 s. A later deletion could hit a topic that was created again. */
 const MAX_WAIT_MS = 3000;
-
-export interface Sender {
-  readonly request: RemotingCommand;
-  readonly peer: Peer;
-}
+const UNFINISHED = "system busy: this user's earlier deletions or resets are not finished; try again";
 
 /**
  * Paces the deletions and offset resets of each user. Every replica applies their records between messages, outside any
@@ -27,42 +22,54 @@ export class TableChanges {
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'timers'>,
-    private readonly tenants: Pick<Tenants, 'userOf' | 'holderOf'>,
+    private readonly tenants: Pick<Tenants, 'userOf' | 'holding'>,
     private readonly rowCount: () => number,
   ) {}
 
   /**
-   * Runs a change after the user's earlier ones.
+   * Runs a change after the user's earlier ones. If there are none it starts in this tick, before the connection's next request.
    * @param change resolves when it is applied. It awaits `pause` between its records
    * @throws RequestRejected SYSTEM_BUSY if it would wait too long; what `change` throws
    */
-  run<T>({ request, peer }: Sender, change: (pause: () => Promise<void>) => Promise<T>): Promise<T> {
+  run<T>(sender: Sender, change: (pause: () => Promise<void>) => Promise<T>): Promise<T> {
     const { clock, timers } = this.host;
-    const user = this.tenants.userOf(request);
+    const user = this.tenants.userOf(sender.request);
     if (user === undefined) return change(async () => {});
-    const held = this.tenants.holderOf(request, peer).reserve(entryBytes(request));
-    const arrivedMs = clock.monotonicMs();
-    let beganMs = arrivedMs;
-    const begin = (): void => void (beganMs = clock.monotonicMs());
-    const pause = (): Promise<void> => {
-      const pauseMs = Math.min(Math.max(clock.monotonicMs() - beganMs - QUICK_MS, 0), MAX_PAUSE_MS);
-      return new Promise<void>((resolve) => void timers.after(pauseMs, resolve)).then(begin);
-    };
-    const result = Promise.resolve(this.tails.get(user))
-      .then(begin)
-      .then(() => {
+    return this.tenants.holding(sender, async () => {
+      const arrivedMs = clock.monotonicMs();
+      let beganMs = arrivedMs;
+      const pause = async (): Promise<void> => {
+        const pauseMs = Math.min(Math.max(clock.monotonicMs() - beganMs - QUICK_MS, 0), MAX_PAUSE_MS);
+        await new Promise<void>((resolve) => void timers.after(pauseMs, resolve));
+        beganMs = clock.monotonicMs();
+      };
+      const start = (): Promise<T> => {
+        beganMs = clock.monotonicMs();
         if (beganMs - arrivedMs <= MAX_WAIT_MS) return change(pause);
-        throw new RequestRejected(
-          ResponseCode.SYSTEM_BUSY,
-          "system busy: this user's earlier deletions or resets are not finished; try again",
-        );
+        throw new RequestRejected(ResponseCode.SYSTEM_BUSY, UNFINISHED);
+      };
+      const result = this.tails.get(user)?.then(start) ?? change(pause);
+      const tail = result.then(pause, pause).then(() => {
+        if (this.tails.get(user) === tail) this.tails.delete(user);
       });
-    const tail = result.then(pause, pause).then(() => {
-      held.release();
-      if (this.tails.get(user) === tail) this.tails.delete(user);
+      this.tails.set(user, tail);
+      return result;
     });
-    this.tails.set(user, tail);
-    return result;
+  }
+
+  /** Like `run`, for a change with one record per slice. */
+  runEach(
+    sender: Sender,
+    slices: Iterable<readonly string[]>,
+    commit: (names: readonly string[]) => Promise<void>,
+  ): Promise<void> {
+    return this.run(sender, async (pause) => {
+      let count = 0;
+      for (const slice of slices) {
+        if (count++ > 0) await pause();
+        await commit(slice);
+      }
+    });
   }
 
   /** Splits the names that a request deletes, so that each part is quick to apply. */

@@ -12,9 +12,13 @@ type Deps = Pick<BrokerCore, 'host' | 'config' | 'store' | 'tenants' | 'topics' 
 /** Pairs of a group and a topic that it may not read. */
 const MAX_FORBIDDEN = 200_000;
 
-const topicEntries = (topic: Pick<TopicConfig, 'readQueueNums' | 'writeQueueNums'> | undefined): number =>
-  topic === undefined ? 0 : 1 + (Math.max(topic.readQueueNums, topic.writeQueueNums) >> 5);
-const RETRY_TOPIC_ENTRIES = topicEntries({ readQueueNums: MAX_RETRY_QUEUES, writeQueueNums: MAX_RETRY_QUEUES });
+const queueEntries = (queues: number): number => 1 + (queues >> 5);
+const topicEntries = (topic: TopicConfig | undefined): number =>
+  topic === undefined
+    ? 0
+    : queueEntries(Math.max(topic.readQueueNums, topic.writeQueueNums)) +
+      (JSON.stringify([topic.topicFilterType, topic.attributes]).length >> 7);
+const RETRY_TOPIC_ENTRIES = queueEntries(MAX_RETRY_QUEUES);
 const groupEntries = (group: SubscriptionGroup | undefined): number =>
   group === undefined ? 0 : 1 + (JSON.stringify(group).length >> 10);
 /** An entry is at most 128 B of a JSON file, which must stay below the 512 MiB that Node.js can parse. */

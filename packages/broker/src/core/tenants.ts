@@ -2,7 +2,7 @@ import type { Principal } from '@batonmq/auth';
 import type { NodeAccess } from '@batonmq/auth/internals';
 import type { Clock } from '@batonmq/host';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
-import { MemoryBudget, type Payer } from '@batonmq/remoting/internals';
+import { MemoryBudget, entryBytes, type Payer } from '@batonmq/remoting/internals';
 import { SharedTable, type SharedTableDefinition } from './shared-table';
 import { TimerShares } from './timer-shares';
 
@@ -12,6 +12,12 @@ const MAX_AUTHORIZED_WAIT_MS = 20_000;
 /** A user's share must have room for the largest response. */
 const MIN_UNCONFIRMED_BYTES = 64 << 20;
 const ANYONE: Principal = { username: undefined, isStillAllowed: () => true };
+
+/** An admitted request and its connection. */
+export interface Sender {
+  readonly request: RemotingCommand;
+  readonly peer: Peer;
+}
 
 /** Ties what the broker keeps after a request, such as a long poll or a registration, to the sender of that request. */
 export class Tenants {
@@ -67,6 +73,16 @@ export class Tenants {
    */
   holderOf(request: RemotingCommand, peer: Peer): Payer {
     return this.unconfirmed.payer(this.userOf(request), peer.id);
+  }
+
+  /** Charges `holderOf` for the request itself until `work` ends. @throws RequestRejected SYSTEM_BUSY; what `work` throws */
+  async holding<T>({ request, peer }: Sender, work: () => T | Promise<T>): Promise<T> {
+    const held = this.holderOf(request, peer).reserve(entryBytes(request));
+    try {
+      return await work();
+    } finally {
+      held.release();
+    }
   }
 
   /** How long a poll that asks for `wantedMs` may be suspended. It is authorized only on arrival. */

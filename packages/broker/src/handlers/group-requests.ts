@@ -14,7 +14,7 @@ import { ifRoom } from '../core/table-limits';
 import { fullTableResponse } from '../core/replicated-table';
 import { pageResponse } from '../core/table-pages';
 import { masterOnly } from './topic-requests';
-import type { Sender } from '../core/table-changes';
+import type { Sender } from '../core/tenants';
 
 export type GroupRequestDeps = Pick<
   BrokerCore,
@@ -73,15 +73,9 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     masterOnly(role);
     if (names.length === 0) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, 'the list of groups is empty');
     for (const name of names) requireValidName(name);
-    await limits.changes.run(sender, async (pause) => {
-      for (const slice of limits.changes.slices(sender, names)) {
-        await pause();
-        await metadataLog.commit([
-          ...groups.deletion(...slice),
-          ...(cleanOffset ? offsetChanges.removal(...slice) : []),
-        ]);
-      }
-    });
+    await limits.changes.runEach(sender, limits.changes.slices(sender, names), (slice) =>
+      metadataLog.commit([...groups.deletion(...slice), ...(cleanOffset ? offsetChanges.removal(...slice) : [])]),
+    );
     return { code: ResponseCode.SUCCESS };
   };
   router.handle(Requests.DeleteSubscriptionGroup, ({ header, request, peer }) =>

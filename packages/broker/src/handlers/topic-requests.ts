@@ -21,7 +21,7 @@ import {
   toTopicConfig,
   type TopicConfig,
 } from '../core/topics/topic-config';
-import type { Sender } from '../core/table-changes';
+import type { Sender } from '../core/tenants';
 
 export type TopicRequestDeps = Pick<
   BrokerCore,
@@ -108,13 +108,13 @@ async function deleteTopics(deps: TopicRequestDeps, sender: Sender, names: reado
     rejectSharedRetryTopic(deps, topic);
   }
   const { changes } = deps.limits;
-  await changes.run(sender, async (pause) => {
-    for (const some of changes.slices(sender, names))
-      for (const slice of changes.slices(sender, deps.topics.withDependents(some))) {
-        await pause();
-        for (const topic of some) rejectSharedRetryTopic(deps, topic);
-        await deps.topics.delete(slice);
-      }
+  function* slices(): Generator<readonly string[]> {
+    for (const some of changes.slices(sender, names)) yield* changes.slices(sender, deps.topics.withDependents(some));
+  }
+  await changes.runEach(sender, slices(), (slice) => {
+    // Another group may have begun to use it in the meantime.
+    for (const topic of slice) if (names.includes(topic)) rejectSharedRetryTopic(deps, topic);
+    return deps.topics.delete(slice);
   });
   return { code: ResponseCode.SUCCESS };
 }

@@ -7,16 +7,18 @@ import {
   type RequestRouter,
   type Response,
 } from '@batonmq/remoting';
-import { onlyDeclared, relayedResponse, type Reservation } from '@batonmq/remoting/internals';
+import { entryBytes, onlyDeclared, relayedResponse } from '@batonmq/remoting/internals';
 import { parseOffsetMessageId } from '@batonmq/message';
 import type { ClientConnection } from '../../core/clients/client-registry';
 import { readThrough } from '../../core/archive';
 import type { BrokerCore } from '../../core/core';
+import type { Sender } from '../../core/tenants';
 
 const TIMEOUT_MS = 10_000;
 const STATUS_TIMEOUT_MS = 5000;
 /** The most memory that a byte of JSON takes once it is parsed. */
 const PARSED_BYTES = 32;
+const CALL_BYTES = 1024;
 
 type Deps = Pick<BrokerCore, 'clients' | 'queues' | 'config' | 'tenants'>;
 
@@ -31,23 +33,26 @@ export function clientCalls(router: RequestRouter, { clients, queues, config, te
   ];
 
   const forward = async (
-    { consumerGroup, clientId }: { consumerGroup: string; clientId: string },
+    incoming: Sender & { readonly header: { consumerGroup: string; clientId: string } },
     request: OutgoingRequest,
   ): Promise<Response> => {
+    const { consumerGroup, clientId } = incoming.header;
     const member = membersOf(consumerGroup).find((one) => one.clientId === clientId);
     if (member === undefined)
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `The Consumer <${consumerGroup}> <${clientId}> not online`);
-    try {
-      // These responses declare no fields.
-      return relayedResponse(onlyDeclared(await member.peer.invoke(request, TIMEOUT_MS)));
-    } catch (error) {
-      const isLate = codeOf(error) === 'REQUEST_TIMEOUT';
-      throw new RequestRejected(isLate ? ResponseCode.CONSUME_MSG_TIMEOUT : ResponseCode.SYSTEM_ERROR, textOf(error));
-    }
+    return tenants.holding(incoming, async () => {
+      try {
+        // These responses declare no fields.
+        return relayedResponse(onlyDeclared(await member.peer.invoke(request, TIMEOUT_MS)));
+      } catch (error) {
+        const isLate = codeOf(error) === 'REQUEST_TIMEOUT';
+        throw new RequestRejected(isLate ? ResponseCode.CONSUME_MSG_TIMEOUT : ResponseCode.SYSTEM_ERROR, textOf(error));
+      }
+    });
   };
 
-  router.handle(Requests.GetConsumerRunningInfo, ({ header }) =>
-    forward(header, Requests.GetConsumerRunningInfo.request(header)),
+  router.handle(Requests.GetConsumerRunningInfo, (incoming) =>
+    forward(incoming, Requests.GetConsumerRunningInfo.request(incoming.header)),
   );
   router.handle(Requests.ConsumeMessageDirectly, (incoming) =>
     readThrough(incoming, () => {
@@ -58,7 +63,7 @@ export function clientCalls(router: RequestRouter, { clients, queues, config, te
         : undefined;
       if (record === undefined) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `there is no message ${id} here`);
       return forward(
-        header,
+        incoming,
         Requests.ConsumeMessageDirectly.request({ ...header, brokerName: config.brokerName }, record),
       );
     }),
@@ -69,7 +74,7 @@ export function clientCalls(router: RequestRouter, { clients, queues, config, te
     if (members.length === 0) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `no consumer of ${group} is online`);
     const request = Requests.GetConsumerStatusFromClient.request({ topic, group });
     const holder = tenants.holderOf(incoming.request, incoming.peer);
-    const held: Reservation[] = [];
+    const held = [holder.reserve(entryBytes(incoming.request) + CALL_BYTES * members.length)];
     const tables = members.map(async ({ clientId, peer }) => {
       const response = await peer.invoke(request, STATUS_TIMEOUT_MS);
       held.push(holder.reserve(PARSED_BYTES * (response.body?.length ?? 0)));

@@ -11,7 +11,7 @@ import {
   type RequestHandler,
   type Response,
 } from '@batonmq/remoting';
-import { commandOf, entryBytes } from '@batonmq/remoting/internals';
+import { commandOf } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
 import { LogicalPulls } from './logical-pulls';
 import { readable, itemAt, toLogical, toPhysical, type LeaderQueue } from './mapping';
@@ -38,7 +38,9 @@ export class LogicalQueues {
     private readonly physical: PhysicalQueues,
   ) {
     this.pulls = new LogicalPulls(core, physical, (request, peer, queue, group, offset) => {
-      void this.charged(request, peer, () => this.commit(request, queue, group, offset)).catch(() => {});
+      void this.core.tenants
+        .holding({ request, peer }, () => this.commit(request, queue, group, offset))
+        .catch(() => {});
     });
     const pull: Translate = (request, peer, queue) => this.pulls.pull(request, peer, queue);
     this.translations = {
@@ -91,23 +93,10 @@ export class LogicalQueues {
       if (queue === undefined)
         throw new RequestRejected(ResponseCode.NOT_LEADER_FOR_QUEUE, `${topic}-${queueId} is led by another broker`);
       if (variantOf(sendRequests, code)) return translate(request, peer, queue);
-      return this.charged(request, peer, () => translate(request, peer, queue));
+      // It may wait for one earlier broker of the queue after the other.
+      return this.core.tenants.holding({ request, peer }, () => translate(request, peer, queue));
     };
   };
-
-  /** Charges for a request while it waits for the earlier brokers of its queue. @throws RequestRejected SYSTEM_BUSY */
-  private async charged(
-    request: RemotingCommand,
-    peer: Peer,
-    work: () => HandlerResult,
-  ): Promise<Response | undefined> {
-    const held = this.core.tenants.holderOf(request, peer).reserve(entryBytes(request));
-    try {
-      return await work();
-    } finally {
-      held.release();
-    }
-  }
 
   private physicalFor(request: RemotingCommand): PhysicalQueues {
     return this.physical.forUser(this.core.tenants.userOf(request));

@@ -80,6 +80,12 @@ export class StoreReader {
     return Math.max(queue?.nextOffset ?? 0, this.maxOffsetInQueue(topic, queueId));
   }
 
+  /** The number of the topic's queues that have had messages, whatever it is configured to have now. */
+  queueCountOf(topic: string): number {
+    const { table } = this.services.deps;
+    return table.topics.get(topic)?.queues.size || table.batch.allOf(topic).length;
+  }
+
   /** Whether the topic has batch queues. */
   hasBatchQueues(topic: string): boolean {
     return this.services.deps.table.batch.has(topic);

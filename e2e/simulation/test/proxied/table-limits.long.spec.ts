@@ -1,4 +1,5 @@
 import { pair } from '@batonmq/message';
+import { Requests } from '@batonmq/protocol';
 import { RequestCode, ResponseCode, writeJson, type OutgoingRequest } from '@batonmq/remoting';
 import { SecuredProxy } from './secured-proxy';
 
@@ -121,6 +122,29 @@ it('limits the compacted queues of a tenant, including those that it has removed
   await at.cluster.world.run(31_000);
   expect(await compacted('hostile', 'B', 4000)).toBe(SYSTEM_BUSY);
   expect(await compacted('honest', 'A', 8)).toBe(SUCCESS);
+});
+
+it('keeps charging for the queues with messages that a tenant removes from its topic', async () => {
+  const { at, invoke } = await startTenants({ maxTopicEntries: '64' });
+  await invoke('hostile', createTopic('hostile', { writeQueueNums: 64 }));
+  const one = send('hostile');
+  for (let e = 0; e < 64; e++) await invoke('hostile', { ...one, header: { ...one.header, e } });
+  let count = 0;
+  while ((await invoke('hostile', createTopic(`hostile${count}`))) === SUCCESS) count++;
+  await invoke('hostile', createTopic('hostile'));
+  await at.cluster.world.run(31_000);
+  expect(await invoke('hostile', createTopic('hostile-new'))).toBe(SYSTEM_BUSY);
+});
+
+it('deletes a long list of topics in several records, on all replicas', async () => {
+  const { at, invoke, core } = await startTenants({});
+  const topicList = Array.from({ length: 70 }, (_, index) => `hostile${index}`);
+  for (const topic of topicList) await invoke('hostile', createTopic(topic));
+  expect(await invoke('hostile', Requests.DeleteTopicInBrokerList.request({}, { topicList }))).toBe(SUCCESS);
+  await at.cluster.world.run(1000);
+  expect(new Set(topicList.map((topic) => core.topics.deletedAt(topic))).size).toBe(2);
+  for (const { service } of at.cluster.brokers)
+    expect(topicList.filter((one) => service!.core.topics.get(one))).toEqual([]);
 });
 
 it('keeps heartbeats and pop retries within the limits, and frees the share of deleted topics', async () => {

@@ -14,6 +14,8 @@ import type { DeletionLog } from './deletion-log';
 const EXAMINED_PER_STEP = 500;
 /** Per record and tick. With names of the maximum length a record has 25 KB. */
 const DELETED_PER_STEP = 100;
+/** Each deleted name is looked up in the offsets of every lite group. */
+const LOOKUPS_PER_STEP = 100_000;
 /** Of one parent. A metric must not hold up the broker. */
 const MAX_COUNTED_GROUPS = 1000;
 
@@ -25,7 +27,7 @@ export class Expiry {
   readonly expiredUnread = new Map<string, number>();
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'groups'>,
     private readonly settings: LiteSettings,
     private readonly catalog: Catalog,
     private readonly deletions: DeletionLog,
@@ -40,6 +42,7 @@ export class Expiry {
     const { host, store } = this.core;
     let groups: Map<string, BoundGroup[]> | undefined;
     let doomed: string[] = [];
+    const maxDeleted = Math.min(DELETED_PER_STEP, LOOKUPS_PER_STEP / this.core.groups.size);
     let examined = 0;
     // Decisions are appended in the tick in which they were made.
     const flush = (): void => {
@@ -50,7 +53,7 @@ export class Expiry {
     const nowMs = byAge ? host.clock.wallMs() : -Infinity;
     for (const lmq of store.lmqs.list(LITE_PREFIX)) {
       if (!this.deletions.isPending(lmq.name) && this.isObsolete(state, lmq, nowMs)) doomed.push(lmq.name);
-      if (++examined < EXAMINED_PER_STEP && doomed.length < DELETED_PER_STEP) continue;
+      if (++examined < EXAMINED_PER_STEP && doomed.length < maxDeleted) continue;
       flush();
       yield;
     }

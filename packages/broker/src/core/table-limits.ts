@@ -13,10 +13,10 @@ type Deps = Pick<BrokerCore, 'host' | 'config' | 'store' | 'tenants' | 'topics' 
 const MAX_FORBIDDEN = 200_000;
 
 const queueEntries = (queues: number): number => 1 + (queues >> 5);
-const topicEntries = (topic: TopicConfig | undefined): number =>
+const topicEntries = (topic: TopicConfig | undefined, storedQueues = 0): number =>
   topic === undefined
     ? 0
-    : queueEntries(Math.max(topic.readQueueNums, topic.writeQueueNums)) +
+    : queueEntries(Math.max(topic.readQueueNums, topic.writeQueueNums, storedQueues)) +
       (JSON.stringify([topic.topicFilterType, topic.attributes]).length >> 7);
 const RETRY_TOPIC_ENTRIES = queueEntries(MAX_RETRY_QUEUES);
 const groupEntries = (group: SubscriptionGroup | undefined): number =>
@@ -54,7 +54,7 @@ export class TableLimits {
     this.topics = share(
       'maxTopicEntries',
       () => topics.size,
-      (name) => topicEntries(topics.get(name)),
+      (name) => topicEntries(topics.get(name), store.queueCountOf(name)),
     );
     this.groups = share(
       'maxGroupEntries',

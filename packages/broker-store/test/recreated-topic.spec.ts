@@ -129,6 +129,19 @@ describe('a slave that applies a topic deletion', () => {
     await f.store.stop();
   });
 
+  it('frees the name of a topic with many queues at once, and keeps a topic with the same hash', async () => {
+    const { f } = await replicaOf(0, 0);
+    for (let id = 0; id < 20; id++) for (const topic of ['Aa', 'BB']) f.store.put(message(topic, id, topic));
+    await show(f);
+    await f.store.syncQueues();
+    f.store.forgetTopic('BB', f.store.log.maxOffset());
+    for (const topic of ['BB', 'Aa']) f.store.put(message(topic, 19, 'new'));
+    await show(f);
+    await f.store.syncQueues();
+    expect(['Aa', 'BB'].map((topic) => bodiesOf(f.store, topic, 19))).toEqual([['Aa', 'new'], ['new']]);
+    await f.store.stop();
+  });
+
   it('keeps messages sent since the topic was recreated', async () => {
     const { f, deletedAt } = await replicaOf(3, 1);
     f.store.forgetTopic('T', deletedAt);

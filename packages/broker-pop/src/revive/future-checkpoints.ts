@@ -87,7 +87,7 @@ export class FutureCheckpoints {
 
   private reviveDue(now: Now): boolean {
     const { redelivery } = this.deps;
-    redelivery.beginTurn();
+    redelivery.beginTurn(this.deps.log);
     let count = 0;
     for (const [key, open] of this.open) {
       if (open.countdown.remainingMs(open.point.popTime, open.point.invisibleTime, now) > 0) continue;

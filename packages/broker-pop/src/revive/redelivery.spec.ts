@@ -11,7 +11,7 @@ it.each([
     throw error;
   };
   const deps = {
-    host: { clock: { monotonicMs: () => 0 }, log: { warn() {} } },
+    host: { log: { warn() {} } },
     topics: table,
     groups: table,
     offsets: { lastReset() {} },

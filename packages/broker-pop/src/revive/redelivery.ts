@@ -14,7 +14,7 @@ import { toRetryMessage } from './retry-message';
 import type { RetryTopicDeps, RetryTopics } from './retry-topics';
 
 export interface RedeliveryDeps extends Pick<RetryTopicDeps, 'topics' | 'groups'> {
-  readonly host: Pick<Host, 'log' | 'clock'>;
+  readonly host: Pick<Host, 'log'>;
   readonly store: Pick<MessageStore, 'put'>;
   /** Tried in order: compaction and retention each remove messages that the other keeps. */
   readonly readers: readonly QueueReader[];
@@ -79,9 +79,9 @@ export class Redelivery {
   ) {}
 
   /** Renews the budget. Each caller of `revive` does so once per tick. */
-  beginTurn(): void {
+  beginTurn(time: Time): void {
     this.spentBytes = 0;
-    this.turnEndsMs = this.deps.host.clock.monotonicMs() + MS_PER_TICK;
+    this.turnEndsMs = time.now().monotonicMs + MS_PER_TICK;
   }
 
   get hasBudget(): boolean {
@@ -111,7 +111,7 @@ export class Redelivery {
       const rePutTimes = Math.min(expired.point.rePutTimes, BACKOFF_SECONDS.length - 1);
       return this.postpone({ ...expired.point, rePutTimes }, offset, reviveQueueId, textOf(error), time);
     } finally {
-      if (this.deps.host.clock.monotonicMs() >= this.turnEndsMs) this.spend(BYTES_PER_TICK);
+      if (time.now().monotonicMs >= this.turnEndsMs) this.spend(BYTES_PER_TICK);
     }
   }
 

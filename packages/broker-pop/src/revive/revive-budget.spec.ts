@@ -31,13 +31,19 @@ function fixture(popTime: number, { bytes = 1 << 20, storedBytes = bytes, ms = 0
   const getMessages = jest.fn(() => ((nowMs += ms), { messages: [recordOf(Buffer.alloc(bytes), '')], storedBytes }));
   const table = { get: () => ({}), deletedAt() {} };
   const shared = {
-    host: { clock: { monotonicMs: () => nowMs }, log: { warn() {} } },
+    host: { log: { warn() {} } },
     topics: table,
     groups: table,
     offsets: { lastReset() {} },
   };
   const redelivery = new Redelivery({ ...shared, readers: [{ getMessages }] } as never, () => ({}) as never);
-  const deps = { log: { end: 0, now: () => NOW }, store, redelivery, counts: new PopCounts(), points: { ack() {} } };
+  const deps = {
+    log: { end: 0, now: () => ({ ...NOW, monotonicMs: nowMs }) },
+    store,
+    redelivery,
+    counts: new PopCounts(),
+    points: { ack() {} },
+  };
   const readsPerTick = (run: () => boolean): number[] => {
     const reads: number[] = [];
     for (let hasMore = true; hasMore; reads.push(getMessages.mock.calls.splice(0).length)) hasMore = run();

@@ -60,7 +60,7 @@ export class Reviver {
    */
   run(ackedUntilMs: number): boolean {
     const { tracker } = this;
-    this.deps.redelivery.beginTurn();
+    this.deps.redelivery.beginTurn(this.deps.log);
     const read = this.read();
     // The timer delivers a checkpoint just before it expires, so a later time comes from a wrong clock or a bad record.
     tracker.expireBy(this.deps.log.now().wallMs + MAX_CLOCK_SKEW_MS);

@@ -124,16 +124,12 @@ it('limits the compacted queues of a tenant, including those that it has removed
   expect(await compacted('honest', 'A', 8)).toBe(SUCCESS);
 });
 
-it('keeps charging for the queues with messages that a tenant removes from its topic', async () => {
-  const { at, invoke } = await startTenants({ maxTopicEntries: '64' });
-  await invoke('hostile', createTopic('hostile', { writeQueueNums: 64 }));
-  const one = send('hostile');
-  for (let e = 0; e < 64; e++) await invoke('hostile', { ...one, header: { ...one.header, e } });
-  let count = 0;
-  while ((await invoke('hostile', createTopic(`hostile${count}`))) === SUCCESS) count++;
-  await invoke('hostile', createTopic('hostile'));
+it('keeps charging for the queues that a tenant removes from its topic, where delayed messages can still arrive', async () => {
+  const { at, invoke } = await startTenants({ maxTopicEntries: '100' });
+  for (const writeQueueNums of [1024, 1, 32])
+    expect(await invoke('hostile', createTopic('hostile', { writeQueueNums }))).toBe(SUCCESS);
   await at.cluster.world.run(31_000);
-  expect(await invoke('hostile', createTopic('hostile-new'))).toBe(SYSTEM_BUSY);
+  expect(await invoke('hostile', createTopic('hostile-new', { writeQueueNums: 1024 }))).toBe(SYSTEM_BUSY);
 });
 
 it('deletes a long list of topics in several records, on all replicas', async () => {
@@ -145,6 +141,26 @@ it('deletes a long list of topics in several records, on all replicas', async ()
   expect(new Set(topicList.map((topic) => core.topics.deletedAt(topic))).size).toBe(2);
   for (const { service } of at.cluster.brokers)
     expect(topicList.filter((one) => service!.core.topics.get(one))).toEqual([]);
+});
+
+it("cannot make a broker accept the offsets of another's deleted topic by deleting many names", async () => {
+  const { invoke } = await startTenants({ mappedFileSizeCommitLog: '4194304', maxMessageSize: '65536' });
+  await invoke('honest', Requests.DeleteTopicInBrokerList.request({}, { topicList: ['honest'] }));
+  for (let round = 0; round < 101; round++) {
+    const topicList = Array.from({ length: 100 }, (_, index) => `hostile${round}-${index}`);
+    expect(await invoke('hostile', Requests.DeleteTopicInBrokerList.request({}, { topicList }))).toBe(SUCCESS);
+  }
+  await invoke('honest', createTopic('honest'));
+  expect(await invoke('honest', commit('honest', 'honest', 10))).toBe(INVALID_PARAMETER);
+});
+
+it('counts inherited topics by their queues', async () => {
+  const { at, invoke } = await startTenants({ maxTopicEntries: '100' });
+  const wide = (name: string) => invoke('hostile', createTopic(name, { readQueueNums: 1024 }));
+  expect(await wide('hostileA')).toBe(SUCCESS);
+  at.cluster.master?.kill();
+  await at.cluster.world.run(30_000);
+  expect(await wide('hostileB')).toBe(SYSTEM_BUSY);
 });
 
 it('keeps heartbeats and pop retries within the limits, and frees the share of deleted topics', async () => {
@@ -242,7 +258,7 @@ it("creates a consumer's retry topic after a failover, although another tenant h
 });
 
 it('rejects statistics of more queues than a response can hold', async () => {
-  const { invoke } = await startTenants({});
+  const { invoke } = await startTenants({ maxTopicEntries: '9000000' });
   const topics = ['hostile1', 'hostile2', 'hostile3'];
   for (const topic of topics) await invoke('hostile', createTopic(topic, { readQueueNums: 65_536 }));
   const header = { consumerGroup: 'hostile', topicList: topics.join(';') };

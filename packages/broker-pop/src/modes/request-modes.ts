@@ -17,7 +17,7 @@ export interface RequestModesJson {
 /** Each change rewrites their file. */
 const MAX_BYTES = 8 << 20;
 const ROW_BYTES = 64;
-const bytesOf = (key: string): number => ROW_BYTES + 2 * key.length;
+const bytesOf = (key: string): number => ROW_BYTES + 2 * Buffer.byteLength(JSON.stringify(key));
 
 /**
  * The configured request modes, by topic and group.
@@ -41,7 +41,7 @@ export class RequestModes {
     this.shares = core.tenants.share({
       limit: 'bytes of request modes',
       maxEntries: () => MAX_BYTES,
-      size: () => ROW_BYTES * this.table.confirmed.size,
+      size: this.table.weigh((_, key) => bytesOf(key)),
       entriesOf: (key) => (this.table.get(key) === undefined ? 0 : bytesOf(key)),
     });
     core.topics.onDeleted((topic, logOffset) => {

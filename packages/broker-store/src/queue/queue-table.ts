@@ -20,8 +20,8 @@ const FLUSH_PER_TICK = 64;
 /** Concurrent syncs can share one file system journal commit. */
 const MAX_CONCURRENT_SYNCS = 8;
 const CACHED_TOPICS = 1 << 16;
-/** Twice as many as a broker remembers across a restart. */
-const MAX_DELETED_TOPICS = 20_000;
+/** As many as a broker remembers across a restart. */
+const MAX_DELETED_TOPICS = 210_000;
 const never = (): boolean => false;
 
 /** A topic and its queues, found by name or by the bytes of its name. */

@@ -64,8 +64,12 @@ export class SharedTable {
       if (earlier !== undefined) this.count.add(earlier.user, -earlier.entries);
       this.count.add(user, entries);
       const keepUntilMs = Math.max(earlier?.keepUntilMs ?? 0, nowMs + dueInMs + KEEP_MS);
-      // A slice of a string would keep the whole request in memory.
-      this.charges.set(earlier === undefined ? Buffer.from(key).toString() : key, { user, entries, keepUntilMs });
+      // A slice of a string would keep the whole request in memory. UTF-8 would change lone surrogates.
+      this.charges.set(earlier === undefined ? (JSON.parse(JSON.stringify(key)) as string) : key, {
+        user,
+        entries,
+        keepUntilMs,
+      });
     }
     this.check(CHECKED_PER_CHARGE * grown.length, nowMs);
     return true;

@@ -2,29 +2,28 @@ import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { ResponseCode, type RemotingCommand, type RequestRejected } from '@batonmq/remoting';
 import type { BrokerCore } from './core';
 import type { SubscriptionGroup } from './groups/subscription-groups';
+import type { Tombstones } from './metadata/tombstones';
 import { resetKey, type StartOffset } from './offsets/consumer-offsets';
 import type { SharedTable } from './shared-table';
 import { TableChanges } from './table-changes';
-import { MAX_RETRY_QUEUES, type TopicConfig } from './topics/topic-config';
+import {
+  OFFSET_ENTRY_BYTES,
+  RESET_ENTRIES,
+  RETRY_TOPIC_ENTRIES,
+  groupEntries,
+  offsetEntries,
+  queueCount,
+  topicEntries,
+} from './table-entries';
+import type { TopicConfig } from './topics/topic-config';
 
 type Deps = Pick<BrokerCore, 'host' | 'config' | 'store' | 'tenants' | 'topics' | 'groups' | 'offsets'>;
 
 /** Pairs of a group and a topic that it may not read. */
 const MAX_FORBIDDEN = 200_000;
 
-const queueEntries = (queues: number): number => 1 + (queues >> 5);
-const topicEntries = (topic: TopicConfig | undefined, storedQueues = 0): number =>
-  topic === undefined
-    ? 0
-    : queueEntries(Math.max(topic.readQueueNums, topic.writeQueueNums, storedQueues)) +
-      (JSON.stringify([topic.topicFilterType, topic.attributes]).length >> 7);
-const RETRY_TOPIC_ENTRIES = queueEntries(MAX_RETRY_QUEUES);
-const groupEntries = (group: SubscriptionGroup | undefined): number =>
-  group === undefined ? 0 : 1 + (JSON.stringify(group).length >> 10);
-/** An entry is at most 128 B of a JSON file, which must stay below the 512 MiB that Node.js can parse. */
-const offsetEntries = (key: string, queues: number): number =>
-  queues === 0 ? 0 : Math.ceil((JSON.stringify(key).length + 24 * queues) / 128);
-const RESET_ENTRIES = 16;
+/** Of topics, and of groups. */
+const MAX_DELETIONS = 200_000;
 
 /** The shares of users in the broker's own tables (docs/limits.md). They apply only with access control. */
 export class TableLimits {
@@ -35,6 +34,7 @@ export class TableLimits {
   readonly offsets: SharedTable;
   /** A key is the name of one LMQ, or the prefix of the lite topics or cursors that are charged together. */
   readonly lmqs: SharedTable;
+  readonly deletions: Readonly<Record<'topics' | 'groups', SharedTable>>;
   readonly changes: TableChanges;
   /** Capabilities add what certain topics cost them. Each throws RequestRejected SYSTEM_BUSY. */
   readonly topicCharges: ((user: string | undefined, topics: readonly TopicConfig[]) => void)[] = [];
@@ -51,19 +51,32 @@ export class TableLimits {
       size: () => number,
       entriesOf: (key: string) => number,
     ): SharedTable => tenants.share({ limit, maxEntries: () => config[limit], size, entriesOf });
+    // Queues that are removed from a topic keep their messages, and delayed ones can still arrive.
+    const widest = new Map<string, number>();
+    this.topicCharges.push((_user, wanted) => {
+      for (const topic of wanted) {
+        const before = topics.get(topic.topicName);
+        if (before && queueCount(before) > Math.max(queueCount(topic), widest.get(topic.topicName) ?? 0))
+          widest.set(before.topicName, queueCount(before));
+      }
+    });
+    topics.onDeleted((name) => widest.delete(name));
+    this.deletions = {
+      topics: this.keep('deleted topics', topics.tombstones),
+      groups: this.keep('deleted groups', groups.tombstones),
+    };
+    const extraEntries = topics.table.weigh((topic) =>
+      topics.isSystem(topic.topicName) ? 0 : topicEntries(topic) - 1,
+    );
     this.topics = share(
       'maxTopicEntries',
-      () => topics.size,
-      (name) => topicEntries(topics.get(name), store.queueCountOf(name)),
+      () => topics.size + extraEntries(),
+      (name) => topicEntries(topics.get(name), Math.max(store.queueCountOf(name), widest.get(name) ?? 0)),
     );
-    this.groups = share(
-      'maxGroupEntries',
-      () => groups.size,
-      (name) => groupEntries(groups.get(name)),
-    );
+    this.groups = share('maxGroupEntries', groups.table.weigh(groupEntries), (name) => groupEntries(groups.get(name)));
     this.offsets = share(
       'maxOffsetEntries',
-      () => offsets.size + RESET_ENTRIES * offsets.resets.size,
+      () => Math.max(offsets.size, offsets.bytes / OFFSET_ENTRY_BYTES) + RESET_ENTRIES * offsets.resets.size,
       (key) => (offsets.resets.has(key) ? RESET_ENTRIES : offsetEntries(key, offsets.width(key))),
     );
     this.lmqs = share(
@@ -74,8 +87,24 @@ export class TableLimits {
     this.forbidden = tenants.share({
       limit: 'forbidden topics',
       maxEntries: () => MAX_FORBIDDEN,
-      size: () => groups.forbidden.table.confirmed.size,
+      size: groups.forbidden.table.weigh((row) => Object.keys(row).length),
       entriesOf: (group) => Object.keys(groups.forbidden.table.get(group) ?? {}).length,
+    });
+  }
+
+  /**
+   * Keeps tombstones while the log has records that they invalidate. Otherwise one user's deletions would evict those of another,
+   * whose old offsets would then apply to a new topic of the same name.
+   */
+  private keep(what: string, tombstones: Tombstones): SharedTable {
+    const { store, tenants } = this.deps;
+    const isKept = (offset = -1): boolean => offset >= store.log.minOffset();
+    tombstones.keptFrom = () => (tenants.access === undefined ? Infinity : store.log.minOffset());
+    return tenants.share({
+      limit: `${what} in the commit log`,
+      maxEntries: () => MAX_DELETIONS,
+      size: () => [...tombstones.table.confirmed.values()].filter(isKept).length,
+      entriesOf: (name) => Number(isKept(tombstones.table.get(name))),
     });
   }
 
@@ -119,6 +148,13 @@ export class Charges {
     const { topics } = this.limits;
     if (this.deps.tenants.access !== undefined && (isLikely || topics.lacksRoomForOwn(RETRY_TOPIC_ENTRIES)))
       topics.tryCharge(this.user, [[name, 1]], dueInMs);
+  }
+
+  deletions(table: keyof TableLimits['deletions'], names: readonly string[]): void {
+    this.limits.deletions[table].charge(
+      this.user,
+      names.map((name) => [name, 1]),
+    );
   }
 
   groups(groups: readonly SubscriptionGroup[]): void {

@@ -114,6 +114,7 @@ async function deleteTopics(deps: TopicRequestDeps, sender: Sender, names: reado
   await changes.runEach(sender, slices(), (slice) => {
     // Another group may have begun to use it in the meantime.
     for (const topic of slice) if (names.includes(topic)) rejectSharedRetryTopic(deps, topic);
+    deps.limits.of(sender.request).deletions('topics', slice);
     return deps.topics.delete(slice);
   });
   return { code: ResponseCode.SUCCESS };

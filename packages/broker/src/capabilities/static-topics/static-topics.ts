@@ -53,20 +53,23 @@ export const staticTopics = standardCapability(declaration, (core: Core, setting
   const timeout = (): number => settings.forwardTimeout;
   const physical = new PhysicalQueues({ ...core, addresses, brokerName, timeout });
 
-  requests.handle(Requests.UpdateAndCreateStaticTopic, ({ header: { topic, force, ...header }, body, request }) => {
-    masterOnly(role);
+  requests.handle(Requests.UpdateAndCreateStaticTopic, ({ header: { topic, force, ...header }, body, request, peer }) =>
+    // Each change rewrites the file of all mappings.
+    core.limits.changes.run({ request, peer }, async () => {
+      masterOnly(role);
 
-    const wanted = toMapping(body);
-    if (wanted.topic !== topic)
-      throw new RequestRejected(
-        ResponseCode.INVALID_PARAMETER,
-        `a mapping of "${wanted.topic}" for the topic ${topic}`,
-      );
-    const mapping = table.update(wanted, force === true, core.limits.of(request).user);
-    const attributes = { ...topics.get(topic)?.attributes };
-    const topicFilterType = header.topicFilterType ?? 'SINGLE_TAG';
-    return changeTopics(core, request, [{ ...header, topicName: topic, topicFilterType, attributes }], [mapping]);
-  });
+      const wanted = toMapping(body);
+      if (wanted.topic !== topic)
+        throw new RequestRejected(
+          ResponseCode.INVALID_PARAMETER,
+          `a mapping of "${wanted.topic}" for the topic ${topic}`,
+        );
+      const mapping = table.update(wanted, force === true, core.limits.of(request).user);
+      const attributes = { ...topics.get(topic)?.attributes };
+      const topicFilterType = header.topicFilterType ?? 'SINGLE_TAG';
+      return changeTopics(core, request, [{ ...header, topicName: topic, topicFilterType, attributes }], [mapping]);
+    }),
+  );
   requests.handleMatching(new LogicalQueues(core, table, physical).find);
   topics.extensions.push({
     all: () => table.details(),

@@ -78,8 +78,8 @@ const POLLED = { code: RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG, field: 'sub
 export class SubscriptionGroups {
   readonly attributes = new GroupAttributes();
   readonly forbidden: ForbiddenTopics;
-  private readonly tombstones: Tombstones;
-  private readonly table: MetadataTable<SubscriptionGroup>;
+  readonly tombstones: Tombstones;
+  readonly table: MetadataTable<SubscriptionGroup>;
   private readonly version: TableVersion;
 
   constructor(

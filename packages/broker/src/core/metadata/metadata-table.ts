@@ -64,6 +64,17 @@ export class MetadataTable<V> {
     return this.rows.size === 0 && this.pending.size === 0;
   }
 
+  /** @returns a function that sums the weights of the confirmed rows. Only its first call, after loading, scans them */
+  weigh(weightOf: (value: V, key: string) => number): () => number {
+    let total: number | undefined;
+    this.onChange(({ key, value, previous }) => {
+      if (total === undefined) return;
+      if (value !== undefined) total += weightOf(value, key);
+      if (previous !== undefined) total -= weightOf(previous, key);
+    });
+    return () => (total ??= [...this.confirmed].reduce((sum, [key, value]) => sum + weightOf(value, key), 0));
+  }
+
   /** A hash of the confirmed rows, independent of their order. Updated in constant time. */
   get digest(): string {
     return this.sum.toString(36);

@@ -4,6 +4,7 @@ import type { Metadata } from './metadata';
 import type { MetadataChange, MetadataTable, Rows, TableDefinition } from './metadata-table';
 
 const MAX_TOMBSTONES = 10_000;
+const MAX_EVICTED_AT_ONCE = 5000;
 
 export type DeletionListener = (name: string, logOffset: number) => void;
 
@@ -13,6 +14,8 @@ export type DeletionListener = (name: string, logOffset: number) => void;
  */
 export class Tombstones {
   readonly table: MetadataTable<number>;
+  /** The commit log offset from which no tombstone is evicted. Whoever sets it must limit their number. */
+  keptFrom = (): number => Infinity;
   private readonly listeners: DeletionListener[] = [];
   private covered: MetadataTable<unknown> | undefined;
   private isExempt: (name: string) => boolean = () => false;
@@ -53,8 +56,12 @@ export class Tombstones {
   /** The changes that delete `names`, and evict the oldest tombstones if there are too many. */
   changes(names: readonly string[], logOffset: number): MetadataChange[] {
     const { table, covered } = this;
-    const all = table.confirmed.size < MAX_TOMBSTONES ? [] : [...table.confirmed].sort((a, b) => a[1] - b[1]);
-    const evicted = all.slice(0, -0.9 * MAX_TOMBSTONES).filter(([name, offset]) => table.get(name) === offset);
+    const keptFrom = this.keptFrom();
+    const all = table.confirmed.size < MAX_TOMBSTONES ? [] : [...table.confirmed];
+    const evicted = all
+      .filter(([name, offset]) => offset < keptFrom && table.get(name) === offset)
+      .sort((a, b) => a[1] - b[1])
+      .slice(0, Math.min(all.length - 0.9 * MAX_TOMBSTONES, MAX_EVICTED_AT_ONCE));
     return [
       ...evicted.map(([name]) => table.change(name, undefined)),
       ...names.flatMap((name) => [

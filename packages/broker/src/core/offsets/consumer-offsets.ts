@@ -25,6 +25,11 @@ export type StartOffset = Omit<OffsetReset, 'logOffset'>;
 
 export const resetKey = (topic: string, group: string, queueId: number): string => `${topic}@${group}@${queueId}`;
 
+/** The usual maximum size of a row in the JSON file. @param key `topic@group` */
+export const offsetRowBytes = (key: string, queues: number): number =>
+  queues === 0 ? 0 : Buffer.byteLength(JSON.stringify(key)) + QUEUE_BYTES * queues;
+
+const QUEUE_BYTES = 24;
 /** Keys per journal line: about a millisecond of work. */
 const SAVED_AT_ONCE = 250;
 /** More than any topic has. Even a row from a file or a Java master then fits in a frame, at up to 31 B per queue. */
@@ -44,6 +49,8 @@ export class ConsumerOffsets {
   readonly share: OffsetSyncState;
   /** The last reset of each queue, by {@link resetKey}. Set by `OffsetChanges`. */
   resets: ReadonlyMap<string, OffsetReset> = new Map();
+  /** The sum of {@link offsetRowBytes}. */
+  bytes = 0;
   private readonly table = new OffsetTable();
   /** Key count per group, so that a topic's groups are found without scanning all keys. */
   private readonly groups = new Map<string, number>();
@@ -132,8 +139,9 @@ export class ConsumerOffsets {
     const old = isCopied ? this.table.get(key, queueId) : undefined;
     if (old !== undefined && old !== offset)
       for (const listener of this.overwriteListeners) listener(`${key}@${queueId}`, old);
-    if (this.table.set(key, queueId, offset))
-      this.share.changed(key, true, isCopied, Math.ceil((width + 1) / QUEUES_PER_KEY));
+    if (!this.table.set(key, queueId, offset)) return;
+    this.bytes += width === 0 ? offsetRowBytes(key, 1) : QUEUE_BYTES * (this.table.width(key) - width);
+    this.share.changed(key, true, isCopied, Math.ceil((width + 1) / QUEUES_PER_KEY));
   }
 
   private count(key: string, more: number): void {
@@ -181,6 +189,7 @@ export class ConsumerOffsets {
   }
 
   private remove(key: string, isCopied: boolean): void {
+    this.bytes -= offsetRowBytes(key, this.table.width(key));
     if (this.table.delete(key)) this.count(key, -1);
     // Record synced deletions of unknown keys too: a replica that still has them may later sync from this one.
     else if (!isCopied) return;

@@ -56,7 +56,7 @@ export class TopicTable {
   readonly changes: TopicChanges;
   /** A capability's limit on the queues that a request may give a topic. */
   maxQueues = Infinity;
-  private readonly table: MetadataTable<TopicConfig>;
+  readonly table: MetadataTable<TopicConfig>;
   private readonly version: TableVersion;
   private readonly dependents: ((topic: string) => Iterable<string>)[] = [];
   private readonly reserved = new Map<string, ReservedTopic>();

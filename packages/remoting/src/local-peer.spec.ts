@@ -1,3 +1,6 @@
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { World } from '@batonmq/simulator';
 import { RemotingClient, RequestRejected, RequestRouter, ResponseCode, flag, header, int64, type Peer } from '.';
 
@@ -47,6 +50,22 @@ describe('a server in the same process', () => {
     expect(served).toEqual([0, 1]);
     await world.run(10);
     expect([served, (await responses[4])?.code]).toEqual([[0, 1, 2, 3, 4], ResponseCode.SUCCESS]);
+  });
+
+  it('releases a request that times out while it waits for its turn', async () => {
+    const { world, host, client } = setUp();
+    const timeShares = { run: jest.fn(), turn: async () => {} };
+    Object.defineProperty(host.network, 'timeShares', { value: timeShares });
+    const body = new WeakRef(Buffer.alloc(1));
+    client
+      .forUser('u')
+      .invoke(ADDRESS, { code: 1, body: body.deref() }, 1000)
+      .catch(() => {});
+    await world.run(2000);
+    await setImmediate();
+    setFlagsFromString('--expose-gc');
+    runInNewContext('gc()');
+    expect([timeShares.run.mock.calls.length, body.deref()]).toEqual([1, undefined]);
   });
 
   it('closes a connection whose suspended requests get too much at once', async () => {

@@ -30,6 +30,11 @@ interface Pending {
   readonly cancelTimer: Cancel;
 }
 
+interface Deferred {
+  /** Undefined once it has timed out. */
+  command: RemotingCommand | undefined;
+}
+
 /** Runs tasks in order, each again for as long as it returns true. */
 type Schedule = (task: () => boolean) => void;
 
@@ -60,7 +65,7 @@ export class LocalPeer implements Peer {
   /** The size of the responses that wait for their user's turn. */
   private waitingBytes = 0;
   /** The requests that wait for their user's turn, or because this end is busy. */
-  private readonly deferred: RemotingCommand[] = [];
+  private readonly deferred: Deferred[] = [];
 
   private constructor(
     private readonly host: LocalPeerHost,
@@ -103,10 +108,12 @@ export class LocalPeer implements Peer {
       const opaque = this.pending.nextId();
       const cancelTimer = this.host.timers.after(timeoutMs, () => {
         const late = `no response from ${this.remote} to request ${request.code} within ${Math.round(timeoutMs)} ms`;
+        // The caller releases its budget now.
+        if (entry !== undefined) entry.command = undefined;
         this.settle(opaque)?.reject(new RemotingError('REQUEST_TIMEOUT', late));
       });
       this.pending.add({ resolve, reject, cancelTimer }, opaque);
-      this.send(request, opaque, 0);
+      const entry = this.send(request, opaque, 0);
     });
   }
 
@@ -162,9 +169,9 @@ export class LocalPeer implements Peer {
     this.close();
   }
 
-  private send({ code, header = {}, body }: OutgoingRequest, opaque: number, flag: number): void {
+  private send({ code, header = {}, body }: OutgoingRequest, opaque: number, flag: number): Deferred | undefined {
     const { other } = this;
-    if (other === undefined) return;
+    if (other === undefined) return undefined;
     // Written out because an object spread would dominate the cost of this method.
     const command: RemotingCommand = {
       code,
@@ -178,7 +185,9 @@ export class LocalPeer implements Peer {
       body: joined(body),
       arrivedMs: this.host.clock.monotonicMs(),
     };
-    if (other.deferred.push(command) === 1) other.schedule(other.dispatchNext);
+    const entry = { command };
+    if (other.deferred.push(entry) === 1) other.schedule(other.dispatchNext);
+    return entry;
   }
 
   private deliver(response: RemotingCommand, bytes: number): void {
@@ -196,8 +205,9 @@ export class LocalPeer implements Peer {
   }
 
   private readonly dispatchNext = (): boolean => {
-    const request = this.busy ? undefined : this.deferred.shift();
-    if (request === undefined) return false;
+    if (this.busy) return false;
+    const request = this.deferred.shift()?.command;
+    if (request === undefined) return this.deferred.length > 0;
     const isWanted = isOneway(request) ? !this.closed : this.other?.pending.has(request.opaque);
     if (isWanted) this.router.dispatch(request, this);
     return this.deferred.length > 0;

@@ -191,9 +191,12 @@ export class NodeNetwork implements Network {
       const timer = setTimeout(() => fail('CONNECT_TIMEOUT', `timed out after ${timeoutMs} ms`), timeoutMs);
       const onError = (cause: Error): void => fail('CONNECT_FAILED', textOf(cause), cause);
       socket.on('error', onError);
+      // Not only once it is connected: attempts to reach a peer that hangs take descriptors too.
+      const checkDescriptors = (): void => this.admission.connected(socket);
+      setImmediate(checkDescriptors);
+      socket.once('lookup', () => setImmediate(checkDescriptors));
       socket.once(secure === undefined ? 'connect' : 'secureConnect', () => {
         clearTimeout(timer);
-        this.admission.connected(socket);
         connection = new NodeConnection(socket, this.log);
         socket.removeListener('error', onError);
         resolve(connection);

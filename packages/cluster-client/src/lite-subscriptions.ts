@@ -24,7 +24,11 @@ export class LiteSubscriptions {
   private readonly tails = new Map<string, Promise<unknown>>();
   private readonly queued = new Map<string, number>();
 
-  constructor(private readonly consumer: Pick<LiteSubscriptionChange, 'clientId' | 'group' | 'topic'>) {}
+  /** @param tryReserve charges for a change of so many names that nobody waits for; undefined leaves it to the next full list */
+  constructor(
+    private readonly consumer: Pick<LiteSubscriptionChange, 'clientId' | 'group' | 'topic'>,
+    private readonly tryReserve: (nameCount: number) => { release(): void } | undefined = () => ({ release() {} }),
+  ) {}
 
   /** @throws ClientError NO_ROUTE; what `invoke` throws */
   add(
@@ -70,10 +74,11 @@ export class LiteSubscriptions {
     if (brokers.length === 0) throw new ClientError('NO_ROUTE', `${this.consumer.topic} has no queue that can be read`);
     const changes = brokers.map((brokerName) => {
       const own = names.filter((name) => isAt(route, name, brokerName));
-      if (own.length === 0 && (this.queued.get(brokerName) ?? 0) >= MAX_QUEUED) return undefined;
-      const done = this.inOrder(brokerName, () => apply(brokerName, own));
+      if (own.length > 0) return this.inOrder(brokerName, () => apply(brokerName, own));
+      const held = (this.queued.get(brokerName) ?? 0) < MAX_QUEUED ? this.tryReserve(names.length) : undefined;
       // The next full list makes up for a failure in the background.
-      return own.length > 0 ? done : undefined;
+      if (held !== undefined) void this.inOrder(brokerName, () => apply(brokerName, own).finally(() => held.release()));
+      return undefined;
     });
     await Promise.all(changes);
   }

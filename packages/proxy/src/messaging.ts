@@ -114,7 +114,7 @@ export class Messaging implements Lifecycle {
     sessions.onLeave((session, isSilent) => void (isSilent || liteConsumers.remove(session)));
     const deps = { ...shared, transactions, liteConsumers };
     const orphans = new OrphanedTransactions({ ...deps, access });
-    this.client.handle(Requests.CheckTransactionState, (check) => void orphans.take(check));
+    this.client.handle(Requests.CheckTransactionState, (check) => orphans.take(check).then(() => undefined));
     const offsets = new Offsets(brokers);
     const clientCommands = new ClientCommands(host);
     const operators = new OperatorRequests({ host, brokers, sessions, clientCommands, clientBodies, access });

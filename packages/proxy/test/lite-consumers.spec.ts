@@ -1,3 +1,4 @@
+import { MemoryBudget } from '@batonmq/remoting/internals';
 import { World } from '@batonmq/simulator';
 import { LiteConsumers } from '../src/lite/lite-consumers';
 import { holdTurns } from './held-turns';
@@ -7,7 +8,7 @@ it('fails the queued lists of a consumer one per turn', async () => {
   const host = world.machine('proxy').boot();
   const turns = holdTurns(host);
   const invoke = jest.fn().mockRejectedValue(new Error('the deadline has passed'));
-  const consumers = new LiteConsumers({ host, brokers: { invoke } } as never);
+  const consumers = new LiteConsumers({ host, memory: new MemoryBudget(1 << 20), brokers: { invoke } } as never);
   const context = { deadlineMs: 0, user: 'u' };
   const { subscriptions } = consumers.touch('c', 'g', 't', context);
   for (let count = 0; count < 3; count++)
@@ -16,5 +17,23 @@ it('fails the queued lists of a consumer one per turn', async () => {
     await world.run(1);
     expect(invoke).toHaveBeenCalledTimes(count);
     turns.grant();
+  }
+});
+
+it("charges a user for its consumers' changes in the background", async () => {
+  const world = new World({ seed: 1 });
+  const consumers = new LiteConsumers({
+    host: world.machine('proxy').boot(),
+    memory: new MemoryBudget(40_960),
+  } as never);
+  const route = { queues: [{ brokerName: 'a', readQueueNums: 1, perm: 6 }] } as never;
+  const waiting: (() => void)[] = [];
+  const invoke = () => new Promise<void>((resolve) => waiting.push(resolve));
+  for (const _round of [0, 1]) {
+    for (let id = 0; id < 50; id++)
+      await consumers.touch(`c${id}`, 'g', 't', { deadlineMs: 0, user: 'u' }).subscriptions.remove(route, [], invoke);
+    expect(waiting).toHaveLength(10);
+    for (const respond of waiting.splice(0)) respond();
+    await world.run(1);
   }
 });

@@ -16,6 +16,7 @@ const SWEEP_MS = 30_000;
 const UNREGISTER_MS = 3000;
 /** A name of the maximum length in a set. */
 const NAME_BYTES = 128;
+const CHANGE_BYTES = 2048;
 
 /** What this proxy knows of one lite consumer. */
 export interface LiteConsumer {
@@ -83,7 +84,10 @@ export class LiteConsumers {
           hint: 'add another proxy',
         },
       );
-    const subscriptions = new LiteSubscriptions({ clientId, group, topic });
+    const payer = this.deps.memory.payer(user, keyOf(clientId, group));
+    const subscriptions = new LiteSubscriptions({ clientId, group, topic }, (count) =>
+      payer.tryReserve(CHANGE_BYTES + NAME_BYTES * count),
+    );
     const consumer = {
       topic,
       user,
@@ -139,15 +143,15 @@ export class LiteConsumers {
     session?.channel?.send({ notifyUnsubscribeLiteCommand: { liteTopic } });
   }
 
-  invoker(context: CallContext): InvokeBroker {
+  invoker(call: CallContext): InvokeBroker {
+    // A background change outlives its call, and must not keep that call's headers.
+    const context = withDeadline(call, call.deadlineMs);
     return async (brokerName, request) => {
-      const response = await this.deps.brokers
-        .invoke(brokerName, request, withDeadline(context, context.deadlineMs))
-        .catch(async (error: unknown) => {
-          // Thousands of expired requests can be queued behind this one. Each serializes its list, and then fails without any I/O.
-          await turnOf(this.deps.host, userOf(context));
-          throw error;
-        });
+      const response = await this.deps.brokers.invoke(brokerName, request, context).catch(async (error: unknown) => {
+        // Thousands of expired requests can be queued behind this one. Each serializes its list, and then fails without any I/O.
+        await turnOf(this.deps.host, userOf(context));
+        throw error;
+      });
       if (response.code !== ResponseCode.SUCCESS) throw brokerError(response, `lite subscriptions at ${brokerName}`);
     };
   }

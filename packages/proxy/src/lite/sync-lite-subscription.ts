@@ -41,7 +41,8 @@ export class SyncLiteSubscription {
   private async sync(request: SyncLiteSubscriptionRequest, call: Call): Promise<object> {
     const { config, routes, metadataCache, liteConsumers, host } = this.deps;
     const [topic, group] = [topicName(request.topic), groupName(request.group)];
-    const names = request.liteTopicSet.map((name) => liteTopicName(name, config));
+    // Deleting and setting one key of a large Map many times takes quadratic time.
+    const names = [...new Set(request.liteTopicSet.map((name) => liteTopicName(name, config)))];
     const [{ lite }, route] = await Promise.all([
       requireLiteGroup(metadataCache, userOf(call), group, topic),
       routes.of(topic),
@@ -79,6 +80,7 @@ export class SyncLiteSubscription {
         );
         break;
       case Action.PARTIAL_REMOVE:
+        checkQuota(names.length, Math.max(lite.quota + QUOTA_MARGIN, subscriptions.names.size));
         await this.change(consumer, names, subscriptions.remove(route, names, invoke));
         break;
       case Action.COMPLETE_ADD:

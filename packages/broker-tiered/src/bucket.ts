@@ -37,14 +37,20 @@ export class Bucket {
     return this.runner.run('buildChunk', input, new AbortController().signal);
   }
 
-  /** Uploads an object, and resolves when it has been read back unchanged. Takes ownership of it. @throws TieredError */
-  async putVerified(path: string, object: Buffer): Promise<void> {
+  /**
+   * Uploads an object, and resolves when it has been read back unchanged. Takes ownership of it.
+   * @param mayBeRemoved whether another broker can delete it in between
+   * @throws TieredError
+   */
+  async putVerified(path: string, object: Buffer, mayBeRemoved = false): Promise<void> {
     const key = this.folder + path;
     const { bytes } = await this.request(`PUT ${path}`, 'put', { key, bytes: object });
     this.counts.uploadedBytes += bytes.length;
     const { isEqual, size } = await this.request(`GET ${path}`, 'matches', { key, bytes });
     this.counts.downloadedBytes += size;
     if (isEqual) return;
+    if (size === 0 && mayBeRemoved)
+      throw new TieredError('TIERED_UNAVAILABLE', `object ${key} is missing after its upload`);
     throw new TieredError('TIERED_CORRUPT', `object ${this.folder}${path} did not read back as it was uploaded`, {
       hint: 'check the object store; the upload is repeated',
     });

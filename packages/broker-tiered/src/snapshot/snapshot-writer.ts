@@ -45,7 +45,8 @@ export class SnapshotWriter {
     const { history, epoch } = catalog.state;
     const path = snapshotsFolder(history) + snapshotName(epoch, this.sequence++, logEnd);
     const object = encodeSnapshot(host, path, [encodePart({ header }), ...lines], settings.tieredSnapshotSecret);
-    await bucket.putVerified(path, object);
+    // A new master deletes the snapshots of one that has not learned of the election yet.
+    await bucket.putVerified(path, object, true);
     this.written = `${logEnd} ${crc}`;
   }
 

@@ -180,8 +180,10 @@ function partsOf(core: Core): PopDeps {
         core.limits.topics.isCharged(name) ? undefined : core.limits.of(),
       );
       // The creator of the topic may have left it without the queue that this record needs.
-      if (queues > topic.readQueueNums)
-        topics.put({ ...topic, readQueueNums: queues, writeQueueNums: Math.max(queues, topic.writeQueueNums) });
+      if (queues <= topic.readQueueNums) return;
+      const wider = { ...topic, readQueueNums: queues, writeQueueNums: Math.max(queues, topic.writeQueueNums) };
+      if (!topics.isSystem(name)) core.limits.of().topics([wider]);
+      topics.put(wider);
     },
     // Without a controller no slave takes over, so a dead one must not stop consumers.
     whenConfirmed: (logEnd, done) =>

@@ -44,5 +44,5 @@ export { Snapshots } from './state/snapshots';
 export { StateRuntime } from './state/state-runtime';
 export { systemRecord } from './state/system-record';
 export type { SharedTable } from './core/shared-table';
-export type { Charges } from './core/table-limits';
+export { ifRoom, type Charges } from './core/table-limits';
 export { TimeSlices } from './core/time-slices';

@@ -154,6 +154,21 @@ it("cannot make a broker accept the offsets of another's deleted topic by deleti
   expect(await invoke('honest', commit('honest', 'honest', 10))).toBe(INVALID_PARAMETER);
 });
 
+it('charges for all offsets that pops create', async () => {
+  const { invoke, core } = await startTenants({ maxOffsetEntries: '100' });
+  await invoke('hostile', createTopic('%RETRY%hostile_hostile', { readQueueNums: 1024 }));
+  await invoke('hostile', createTopic('hostile', { writeQueueNums: 1024 }));
+  const one = commit('hostile', 'hostile');
+  for (let queueId = 924; queueId < 1024; queueId++)
+    await invoke('hostile', { ...one, header: { ...one.header, queueId } });
+  for (let readQueueNums = 100; readQueueNums < 900; readQueueNums += 100) {
+    await invoke('hostile', createTopic('hostile', { readQueueNums, writeQueueNums: 1024 }));
+    await invoke('hostile', pop('hostile', 'hostile'));
+  }
+  expect(core.offsets.width('hostile@hostile')).toBeLessThan(200);
+  expect(await invoke('honest', commit('honest', 'honest'))).toBe(SUCCESS);
+});
+
 it('counts inherited topics by their queues', async () => {
   const { at, invoke } = await startTenants({ maxTopicEntries: '100' });
   const wide = (name: string) => invoke('hostile', createTopic(name, { readQueueNums: 1024 }));

@@ -18,6 +18,8 @@ export interface PopCall {
   readonly attemptId: string | undefined;
   readonly filter: MessageFilter | undefined;
   readonly reviveQueueId: number;
+  /** Called before the group gets its first offset in a queue. @throws RequestRejected SYSTEM_BUSY */
+  readonly chargeOffset: (topic: string, queueId: number) => void;
   /** Called before an ordered pop locks a queue. @throws RequestRejected SYSTEM_BUSY */
   readonly chargeLock: (queueId: number, messageCount: number) => void;
 }

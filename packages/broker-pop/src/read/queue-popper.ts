@@ -53,6 +53,8 @@ export class QueuePopper {
         return;
       }
     }
+    // An empty retry queue needs no offset, and another group with the same retry topic chooses their number.
+    if (topic !== call.topic && queueId > 0 && store.maxOffsetInQueue(topic, queueId) === 0) return;
     const from = inFlightBatches.next(topic, group, queueId) ?? this.begin(call, topic, queueId, popped);
     if (
       popped.count >= call.maxCount ||
@@ -183,6 +185,7 @@ export class QueuePopper {
     let offset = retryMark(topic) === '0' ? first : this.deps.retryTopics.initialOffset(topic, call.group, queueId);
     if (call.begin === 'last' && retryMark(topic) === '0' && !this.isRecent(topic, queueId, first))
       offset = out.begin(topic, call.group, queueId) ?? Math.max(0, store.maxOffsetInQueue(topic, queueId) - 1);
+    call.chargeOffset(topic, queueId);
     offsets.commit(topic, call.group, queueId, offset);
     if (call.begin === 'last' && retryMark(topic) === '0')
       popped.starts.push({ topic, group: call.group, queueId, offset });

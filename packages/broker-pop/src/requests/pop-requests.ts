@@ -209,6 +209,7 @@ export class PopRequests {
       order,
       attemptId,
       filter,
+      chargeOffset: (from, id) => charges.offset(from, group, id),
       chargeLock: (id, count) => {
         const key = keyOf(topic, group, id);
         this.locks.charge(charges.user, [[key, lockBytes(key, count, attemptId)]]);

@@ -1,5 +1,5 @@
 import type { LeaderLog } from '@batonmq/broker';
-import { NotLoaded, isForeignRetry } from '@batonmq/broker/internals';
+import { NotLoaded, ifRoom, isForeignRetry, type BrokerCore } from '@batonmq/broker/internals';
 import type { MessageStore } from '@batonmq/broker-store';
 import { textOf, type Host } from '@batonmq/host';
 import { decodeMessage, withoutProperty, type StoredMessage } from '@batonmq/message';
@@ -19,6 +19,7 @@ export interface RedeliveryDeps extends Pick<RetryTopicDeps, 'topics' | 'groups'
   /** Tried in order: compaction and retention each remove messages that the other keeps. */
   readonly readers: readonly QueueReader[];
   readonly offsets: GroupOffsets & History['offsets'];
+  readonly limits: Pick<BrokerCore['limits'], 'of'>;
   readonly retryTopics: RetryTopics;
   readonly points: CheckpointWriter;
   readonly counts: PopCounts;
@@ -152,8 +153,12 @@ export class Redelivery {
     const queues = this.settings().useSeparateRetryQueue ? topics.get(original)?.writeQueueNums || 1 : 1;
     const retryQueueId = queueId < queues ? queueId : 0;
     makeTopic(retryTopic, queues);
+    // Without room, the group's next pop creates the offset.
     if (offsets.query(retryTopic, group, retryQueueId) === undefined)
-      offsets.commit(retryTopic, group, retryQueueId, retryTopics.initialOffset(retryTopic, group, retryQueueId));
+      ifRoom(() => {
+        this.deps.limits.of().offset(retryTopic, group, retryQueueId);
+        offsets.commit(retryTopic, group, retryQueueId, retryTopics.initialOffset(retryTopic, group, retryQueueId));
+      });
     const retry = toRetryMessage(message, retryTopic, retryQueueId, point);
     let result = store.put(retry);
     if (result.status === 'PROPERTIES_SIZE_EXCEEDED')

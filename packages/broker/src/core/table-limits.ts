@@ -22,7 +22,8 @@ type Deps = Pick<BrokerCore, 'host' | 'config' | 'store' | 'tenants' | 'topics' 
 /** Pairs of a group and a topic that it may not read. */
 const MAX_FORBIDDEN = 200_000;
 
-/** Of topics, and of groups. */
+/** Of topics, and of groups: so many more than `maxTopicEntries`, up to the maximum. */
+const EXTRA_DELETIONS = 20_000;
 const MAX_DELETIONS = 200_000;
 
 /** The shares of users in the broker's own tables (docs/limits.md). They apply only with access control. */
@@ -97,12 +98,12 @@ export class TableLimits {
    * whose old offsets would then apply to a new topic of the same name.
    */
   private keep(what: string, tombstones: Tombstones): SharedTable {
-    const { store, tenants } = this.deps;
+    const { config, store, tenants } = this.deps;
     const isKept = (offset = -1): boolean => offset >= store.log.minOffset();
     tombstones.keptFrom = () => (tenants.access === undefined ? Infinity : store.log.minOffset());
     return tenants.share({
       limit: `${what} in the commit log`,
-      maxEntries: () => MAX_DELETIONS,
+      maxEntries: () => Math.min(config.maxTopicEntries + EXTRA_DELETIONS, MAX_DELETIONS),
       size: () => [...tombstones.table.confirmed.values()].filter(isKept).length,
       entriesOf: (name) => Number(isKept(tombstones.table.get(name))),
     });

@@ -73,10 +73,13 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     masterOnly(role);
     if (names.length === 0) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, 'the list of groups is empty');
     for (const name of names) requireValidName(name);
-    limits.of(sender.request).deletions('groups', names);
-    await limits.changes.runEach(sender, limits.changes.slices(sender, names), (slice) =>
-      metadataLog.commit([...groups.deletion(...slice), ...(cleanOffset ? offsetChanges.removal(...slice) : [])]),
-    );
+    await limits.changes.runEach(sender, limits.changes.slices(sender, names), (slice) => {
+      limits.of(sender.request).deletions('groups', slice);
+      return metadataLog.commit([
+        ...groups.deletion(...slice),
+        ...(cleanOffset ? offsetChanges.removal(...slice) : []),
+      ]);
+    });
     return { code: ResponseCode.SUCCESS };
   };
   router.handle(Requests.DeleteSubscriptionGroup, ({ header, request, peer }) =>

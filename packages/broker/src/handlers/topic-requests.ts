@@ -160,17 +160,27 @@ export function masterOnly(role: BrokerRole): void {
   }
 }
 
+/** The response to a change, once the name servers know of it. */
+export async function whenRegistered({ registration }: TopicRequestDeps, change: Promise<void>): Promise<Response> {
+  await change;
+  await registration.registered(REGISTER_MS);
+  return { code: ResponseCode.SUCCESS };
+}
+
+const changeTopics = (...args: Parameters<typeof commitTopics>): Promise<Response> =>
+  whenRegistered(args[0], commitTopics(...args));
+
 /**
- * Creates or updates topics, then waits for the in-sync replicas and the name servers.
+ * Creates or updates topics, then waits for the in-sync replicas.
  * @param related changes of other tables, for the same record
  * @throws RequestRejected
  */
-export async function changeTopics(
+export async function commitTopics(
   deps: TopicRequestDeps,
   request: RemotingCommand,
   wanted: readonly TopicConfig[],
   related: readonly MetadataChange[] = [],
-): Promise<Response> {
+): Promise<void> {
   masterOnly(deps.role);
   for (const topic of wanted) {
     const problem = topicNameProblem(topic.topicName);
@@ -196,6 +206,4 @@ export async function changeTopics(
   }
   deps.limits.of(request).topics(wanted);
   await deps.metadataLog.commit([...related, ...deps.topics.updates(wanted)]);
-  await deps.registration.registered(REGISTER_MS);
-  return { code: ResponseCode.SUCCESS };
 }

@@ -4,7 +4,7 @@ import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
-import { changeTopics, masterOnly } from '../../handlers/topic-requests';
+import { commitTopics, masterOnly, whenRegistered } from '../../handlers/topic-requests';
 import { dropExpired } from './expired-items';
 import { LogicalQueues } from './logical-queues';
 import { toMapping } from './mapping';
@@ -55,20 +55,23 @@ export const staticTopics = standardCapability(declaration, (core: Core, setting
 
   requests.handle(Requests.UpdateAndCreateStaticTopic, ({ header: { topic, force, ...header }, body, request, peer }) =>
     // Each change rewrites the file of all mappings.
-    core.limits.changes.run({ request, peer }, async () => {
-      masterOnly(role);
+    whenRegistered(
+      core,
+      core.limits.changes.run({ request, peer }, async () => {
+        masterOnly(role);
 
-      const wanted = toMapping(body);
-      if (wanted.topic !== topic)
-        throw new RequestRejected(
-          ResponseCode.INVALID_PARAMETER,
-          `a mapping of "${wanted.topic}" for the topic ${topic}`,
-        );
-      const mapping = table.update(wanted, force === true, core.limits.of(request).user);
-      const attributes = { ...topics.get(topic)?.attributes };
-      const topicFilterType = header.topicFilterType ?? 'SINGLE_TAG';
-      return changeTopics(core, request, [{ ...header, topicName: topic, topicFilterType, attributes }], [mapping]);
-    }),
+        const wanted = toMapping(body);
+        if (wanted.topic !== topic)
+          throw new RequestRejected(
+            ResponseCode.INVALID_PARAMETER,
+            `a mapping of "${wanted.topic}" for the topic ${topic}`,
+          );
+        const mapping = table.update(wanted, force === true, core.limits.of(request).user);
+        const attributes = { ...topics.get(topic)?.attributes };
+        const topicFilterType = header.topicFilterType ?? 'SINGLE_TAG';
+        return commitTopics(core, request, [{ ...header, topicName: topic, topicFilterType, attributes }], [mapping]);
+      }),
+    ),
   );
   requests.handleMatching(new LogicalQueues(core, table, physical).find);
   topics.extensions.push({

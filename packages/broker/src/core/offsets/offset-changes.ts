@@ -31,6 +31,7 @@ export class OffsetChanges {
   constructor(private readonly deps: OffsetChangesDeps) {
     const { host, metadata, topics, groups, offsets } = deps;
     this.removals = new Tombstones(host.log, metadata, FILE, 'batonRemovedOffsets');
+    this.removals.keptFrom = () => groups.tombstones.keptFrom();
     this.resets = metadata.journaledTable<ResetRow>(FILE, {
       name: 'batonOffsetResets',
       parse: (value) => value as ResetRow,

@@ -18,3 +18,14 @@ it('bounds the changes that wait in the background for a broker that does not re
   await subscriptions.register(route, invoke);
   expect(sent).toBe(5000 + 1);
 });
+
+it('reports the failure of one broker only when nothing waits for another', async () => {
+  const subscriptions = new LiteSubscriptions({ clientId: 'c', group: 'g', topic: 'T' });
+  let hasEnded = false;
+  const invoke = (brokerName: string) =>
+    brokerName === 'up'
+      ? Promise.reject(new Error('rejected'))
+      : new Promise((resolve) => setImmediate(() => resolve((hasEnded = true))));
+  await expect(subscriptions.remove(route, [...'abcdefghijkl'], invoke)).rejects.toThrow('rejected');
+  expect(hasEnded).toBe(true);
+});

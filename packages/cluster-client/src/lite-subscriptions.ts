@@ -55,7 +55,7 @@ export class LiteSubscriptions {
   async register(route: TopicRoute, invoke: InvokeBroker, brokerNames = brokersOf(route)): Promise<void> {
     const send = (brokerName: string) =>
       this.send(route, brokerName, { action: 'COMPLETE_ADD', liteTopicSet: [...this.names] }, invoke);
-    await Promise.all(brokerNames.map((brokerName) => this.inOrder(brokerName, () => send(brokerName))));
+    await allEnded(brokerNames.map((brokerName) => this.inOrder(brokerName, () => send(brokerName))));
   }
 
   /** Makes all brokers forget the consumer. Never rejects: they also do so after a timeout. */
@@ -80,7 +80,7 @@ export class LiteSubscriptions {
       if (held !== undefined) void this.inOrder(brokerName, () => apply(brokerName, own).finally(() => held.release()));
       return undefined;
     });
-    await Promise.all(changes);
+    await allEnded(changes);
   }
 
   private inOrder(brokerName: string, request: () => Promise<unknown>): Promise<unknown> {
@@ -97,6 +97,11 @@ export class LiteSubscriptions {
     const subscriptionSet = [{ ...this.consumer, ...change, batonForeignSet }];
     return invoke(brokerName, Requests.LiteSubscriptionCtl.request({ bname: brokerName }, { subscriptionSet }));
   }
+}
+
+/** Like `Promise.all`, but also waits after a failure: the caller is charged for the queued requests only until then. */
+async function allEnded(requests: readonly unknown[]): Promise<void> {
+  for (const result of await Promise.allSettled(requests)) if (result.status === 'rejected') throw result.reason;
 }
 
 const brokersOf = (route: TopicRoute): string[] => route.queues.filter(canRead).map(({ brokerName }) => brokerName);

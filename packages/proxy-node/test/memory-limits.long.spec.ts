@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { inspect } from 'node:util';
 import { status } from '@grpc/grpc-js';
 import { nodeHost, nodeNetwork, silentLog } from '@batonmq/host';
 import { RawGrpcClient, framed, prefixOf } from './raw-grpc-client';
@@ -26,8 +27,24 @@ async function setUp(which: 'grpc' | 'remoting' = 'grpc') {
   return { greedy, modest, closed, repeat };
 }
 
-/** The response echoes the message id. */
-const largeAck = { group: { name: 'g' }, topic: { name: 'T' }, entries: [{ messageId: 'x'.repeat(MB) }] };
+/** The response echoes the message ids. */
+const largeAck = {
+  group: { name: 'g' },
+  topic: { name: 'T' },
+  entries: Array<object>(128).fill({ messageId: 'x'.repeat(MB / 128) }),
+};
+
+it('rejects property and header names that would collide in the string table', async () => {
+  const { greedy, modest } = await setUp();
+  const name = 'k'.repeat(16_384);
+  const outcome = await modest
+    .invoke('SendMessage', { messages: [{ userProperties: { [name]: 'v' } }] })
+    .catch((error: unknown) => error);
+  expect(inspect(outcome)).toContain('16383');
+  greedy.begin('SendMessage', { [name]: 'v' }).end();
+  await greedy.closed;
+  expect(await modest.isServed()).toBe(true);
+});
 
 describe('a client that holds too much memory loses its connection, and no other does', () => {
   it.each(['grpc', 'remoting'] as const)('through unfinished requests on the %s port', async (which) => {

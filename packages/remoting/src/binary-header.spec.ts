@@ -33,7 +33,7 @@ describe('binary headers (21.6)', () => {
     ['a remark', header(Buffer.alloc(0), { remark: 'größer' }), { remark: 'größer' }],
     ['an empty value is an absent one', header(entry('a', '')), { extFields: { a: undefined } }],
     ['the last of a name wins', header(Buffer.concat([entry('a', '1'), entry('a', '2')])), { extFields: { a: '2' } }],
-    ['a key of 32767 bytes', header(entry('k'.repeat(32767), 'v')), { extFields: { ['k'.repeat(32767)]: 'v' } }],
+    ['a key of 16383 bytes', header(entry('k'.repeat(16383), 'v')), { extFields: { ['k'.repeat(16383)]: 'v' } }],
     [
       'bytes after the map are not the body',
       header(entry('a', '1'), { mapBytes: 8 - 8 }),

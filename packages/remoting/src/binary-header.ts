@@ -1,6 +1,7 @@
 import type { ExtFields, RemotingCommand } from './command';
 import { RemotingError } from './errors';
 import { LANGUAGES } from './language-code';
+import { MAX_KEY_LENGTH } from './long-keys';
 
 const malformed = (what: string): RemotingError => new RemotingError('HEADER_MALFORMED', `binary header: ${what}`);
 
@@ -62,7 +63,7 @@ function readMap(bytes: Buffer, start: number, end: number): ExtFields {
     if (end - at < 2) throw malformed('truncated entry');
     const keyBytes = bytes.readInt16BE(at);
     const valueAt = at + 2 + keyBytes;
-    if (keyBytes < 0 || end - valueAt < 4) throw malformed(`key of ${keyBytes} B`);
+    if (keyBytes < 0 || keyBytes > MAX_KEY_LENGTH || end - valueAt < 4) throw malformed(`key of ${keyBytes} B`);
     const valueBytes = bytes.readInt32BE(valueAt);
     if (valueBytes < 0 || end - valueAt - 4 < valueBytes) throw malformed(`value of ${valueBytes} B`);
     const name = textOf(at + 2, valueAt);

@@ -32,3 +32,4 @@ export {
   signatureOf,
 } from './signature';
 export { inTurn } from './router';
+export { MAX_KEY_LENGTH } from './long-keys';

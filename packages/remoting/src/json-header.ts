@@ -1,6 +1,7 @@
 import { languageName } from './language-code';
 import type { ExtFields, RemotingCommand } from './command';
 import { RemotingError } from './errors';
+import { hasLongKey } from './long-keys';
 
 type Parsed = Record<string, unknown>;
 
@@ -11,9 +12,11 @@ type Parsed = Record<string, unknown>;
  * @source RemotingSerializable.decode, remoting.md 2.1
  */
 export function readJsonHeader(bytes: Buffer, body: Buffer | undefined): RemotingCommand {
+  const text = bytes.toString('utf8');
+  if (hasLongKey(text)) throw new RemotingError('HEADER_MALFORMED', 'the name of a header field is too long');
   let parsed: unknown;
   try {
-    parsed = JSON.parse(bytes.toString('utf8'));
+    parsed = JSON.parse(text);
   } catch (cause) {
     throw new RemotingError('HEADER_MALFORMED', `header of ${bytes.length} B is not JSON`, { cause });
   }

@@ -1,4 +1,5 @@
 import { pathOf, resolveReferences, type Reference } from './json-references';
+import { MAX_KEY_LENGTH } from './long-keys';
 
 /** Deeper than any RocketMQ body. Protects recursive consumers from stack overflow. */
 const MAX_DEPTH = 128;
@@ -39,8 +40,6 @@ const ENDS_OBJECT = 0x7d;
 
 /** Keys of larger objects are recorded while parsing, because Object.keys takes 100 ms for 200,000 members. */
 const LARGE_OBJECT = 5000;
-/** V8 hashes longer strings only by their length, so many such keys would take quadratic time. */
-const MAX_KEY_LENGTH = 16_383;
 const namesOfLarge = new WeakMap<object, readonly string[]>();
 
 /** Like Object.keys, but constant-time for large incrementally parsed objects, where duplicate keys may be repeated. */

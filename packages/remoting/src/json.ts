@@ -1,6 +1,7 @@
 import { RemotingError } from './errors';
 import { JsonReader } from './json-reader';
 import { findReferences, resolveReferences } from './json-references';
+import { hasLongKey } from './long-keys';
 
 /** Results of parsing bodies before their handlers run (see LargeBodyParser). */
 const preparsed = new WeakMap<
@@ -50,6 +51,8 @@ export function readJson(bytes: Buffer): unknown {
 }
 
 function parse(text: string): unknown {
+  // The reader rejects such a key. Larger requests have been through it.
+  if (text.length <= MAX_SYNC_JSON_BYTES && hasLongKey(text)) return new JsonReader(text).read();
   let value: unknown;
   try {
     value = JSON.parse(text);

@@ -1,5 +1,6 @@
 import type { Checksums } from '@batonmq/host';
 import { PROPERTY, type ReceivedMessage } from '@batonmq/message';
+import { MAX_KEY_LENGTH } from '@batonmq/remoting/internals';
 import { DigestType } from '../proto/messaging.gen';
 import { RESERVED_NAMES } from '../send/reserved-names';
 import { typeOf } from '../send/outgoing-message';
@@ -25,7 +26,8 @@ export function receivedMessage(
   const originTopic = properties.get('DLQ_ORIGIN_TOPIC');
   const originId = properties.get('DLQ_ORIGIN_MESSAGE_ID');
   const userProperties: Record<string, string> = {};
-  for (const [name, value] of properties) if (!RESERVED_NAMES.has(name)) userProperties[name] = value;
+  for (const [name, value] of properties)
+    if (name.length <= MAX_KEY_LENGTH && !RESERVED_NAMES.has(name)) userProperties[name] = value;
   return {
     topic,
     userProperties,

@@ -1,3 +1,4 @@
+import { MAX_KEY_LENGTH } from '@batonmq/remoting/internals';
 import { BufferReader } from 'protobufjs/light';
 
 /** For all strings of a request together. Unlike message bodies, they are copied, validated and split. */
@@ -47,6 +48,8 @@ export class CountingReader extends BufferReader {
     const text = super.stringVerify();
     this.characters += text.length;
     if (this.characters > MAX_CHARACTERS) throw new RangeError(`it has more than ${MAX_CHARACTERS} characters of text`);
+    if (this.lastTag === MAP_KEY_TAG && text.length > MAX_KEY_LENGTH)
+      throw new RangeError(`it has a name of more than ${MAX_KEY_LENGTH} characters`);
     if (this.lastTag === MAP_KEY_TAG && /^\d{1,7}$/.test(text) && ++this.indexKeys > MAX_INDEX_KEYS)
       throw new RangeError(`it has more than ${MAX_INDEX_KEYS} numeric property names`);
     return text;

@@ -1,0 +1,20 @@
+import { encodeFrame, FrameReader } from './frame';
+import { readJson } from './json';
+
+const [FITS, LONG] = ['k'.repeat(16_383), 'k'.repeat(16_384)];
+const ALLOWED = { a: `${LONG}":\\`, [FITS]: ':' };
+
+it('rejects long names in a body, but not long values', () => {
+  const read = (value: object): unknown => readJson(Buffer.from(JSON.stringify(value)));
+  expect(read(ALLOWED)).toEqual(ALLOWED);
+  expect(() => read({ a: '"', [LONG]: '' })).toThrow('16383 characters');
+});
+
+it.each(['JSON', 'ROCKETMQ'] as const)('does so in a %s header', (serializeType) => {
+  const read = (header: Record<string, string>) => () => {
+    const reader = new FrameReader();
+    encodeFrame({ code: 1, opaque: 1, flag: 0, header, serializeType }, (bytes) => reader.push(bytes, () => {}));
+  };
+  expect(read(ALLOWED)).not.toThrow();
+  expect(read({ [LONG]: 'v' })).toThrow(expect.objectContaining({ code: 'HEADER_MALFORMED' }));
+});

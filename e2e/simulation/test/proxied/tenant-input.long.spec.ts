@@ -62,6 +62,13 @@ describe('a tenant', () => {
     expect([await codeWith('1'), await codeWith('3')]).toEqual([MESSAGE_ILLEGAL, SUCCESS]);
   });
 
+  it('is charged for the lite topics of pipelined sends', async () => {
+    const { hostile, world } = await startTenants({ maxLmqEntries: '16' }, LITE);
+    const sends = Array.from({ length: 20 }, (_, n) => hostile.start(send('hostile', pair('__LITE_TOPIC', `t${n}`))));
+    await world.run(1000);
+    expect((await Promise.all(sends)).filter(({ code }) => code === SUCCESS)).toHaveLength(8);
+  });
+
   it('is charged for the offsets that a slave commits for it', async () => {
     const { at, hostile, world } = await startTenants(STORE);
     await hostile.invoke(send('hostile', ''));

@@ -69,7 +69,7 @@ export class GroupRecords {
   charge(group: BoundGroup, liteTopic: string, user: string | undefined): void {
     const lmq = cursorQueueName(group, liteTopic);
     if (!this.cache.has(lmq) && this.core.store.maxOffsetInQueue(lmq, 0) === 0)
-      this.core.limits.chargeLmqWithPrefix(user, cursorQueueName(group, ''));
+      this.core.limits.chargeLmq(user, cursorQueueName(group, ''), lmq);
   }
 
   /** Call when an LMQ was deleted. */

@@ -126,8 +126,8 @@ export class LiteSends {
   private charge({ topic, lmq }: MessageInput, user: string | undefined): undefined {
     const { store, limits, tenants } = this.core;
     if (lmq === undefined || tenants.access === undefined || store.maxOffsetInQueue(lmq, 0) > 0) return;
-    if (this.settings.enableLmqQuota) this.quota.charge(user, [[topic, this.catalog.count(topic) + 1]]);
-    limits.chargeLmqWithPrefix(user, liteQueueName(topic, ''));
+    const count = limits.chargeLmq(user, liteQueueName(topic, ''), lmq);
+    if (this.settings.enableLmqQuota) this.quota.charge(user, [[topic, count]]);
   }
 
   /** The store may still reject the message, so the reservation also ends when the log is dispatched past it. */

@@ -59,8 +59,10 @@ export class SharedTable {
       this.rejections += 1;
       return false;
     }
-    for (const [key, entries] of grown) {
+    for (const [key, wanted] of grown) {
       const earlier = this.charges.get(key);
+      // Only `check` lowers a charge: the earlier change may still take effect.
+      const entries = earlier?.user === user ? Math.max(wanted, earlier.entries) : wanted;
       if (earlier !== undefined) this.count.add(earlier.user, -earlier.entries);
       this.count.add(user, entries);
       const keepUntilMs = Math.max(earlier?.keepUntilMs ?? 0, nowMs + dueInMs + KEEP_MS);

@@ -12,10 +12,10 @@ it('leaves room for the widest topic in half of the default limit', () => {
   expect(entries).toEqual([1, 1, 33, 256_065]);
 });
 
-it('keeps the charge of a name with a lone surrogate', () => {
+it.each(['\ufffd', '\ud800'])('does not replace a charge with a smaller one for %j', (name) => {
   const definition = { limit: 'rows', maxEntries: () => 20, size: () => 0, entriesOf: () => 0 };
   const table = new SharedTable({ monotonicMs: () => 0 }, () => true, definition);
   table.charge('user', [['\ud800', 9]]);
-  table.charge('user', [['\ufffd', 1]]);
-  expect(table.tryCharge('user', [['other', 1]])).toBe(false);
+  table.charge('user', [[name, 1]]);
+  expect(table.tryCharge('user', [['other', 2]])).toBe(false);
 });

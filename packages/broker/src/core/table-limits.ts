@@ -39,6 +39,8 @@ export class TableLimits {
   readonly changes: TableChanges;
   /** Capabilities add what certain topics cost them. Each throws RequestRejected SYSTEM_BUSY. */
   readonly topicCharges: ((user: string | undefined, topics: readonly TopicConfig[]) => void)[] = [];
+  /** By prefix: the new LMQs that the store does not count yet. */
+  private readonly undispatched = new Map<string, Set<string>>();
 
   constructor(private readonly deps: Deps) {
     const { config, store, tenants, topics, groups, offsets } = deps;
@@ -114,9 +116,26 @@ export class TableLimits {
     return new Charges(this, this.deps, request);
   }
 
-  /** Call before one more LMQ with this prefix is created. @throws RequestRejected SYSTEM_BUSY */
-  chargeLmqWithPrefix(user: string | undefined, prefix: string): void {
-    this.lmqs.charge(user, [[`*${prefix}`, this.deps.store.lmqs.count(prefix) + 1]]);
+  /**
+   * Call in the tick that appends the first record of an LMQ, before it does.
+   * @returns how many LMQs with this prefix there will be
+   * @throws RequestRejected SYSTEM_BUSY
+   */
+  chargeLmq(user: string | undefined, prefix: string, name: string): number {
+    const { store, tenants } = this.deps;
+    const names = this.undispatched.get(prefix) ?? new Set<string>();
+    const count = store.lmqs.count(prefix) + names.size;
+    if (names.has(name)) return count;
+    if (tenants.access === undefined) return count + 1;
+    this.lmqs.charge(user, [[`*${prefix}`, count + 1]]);
+    this.undispatched.set(prefix, names.add(name));
+    const release = (): void => {
+      if (names.delete(name) && names.size === 0) this.undispatched.delete(prefix);
+    };
+    void Promise.resolve()
+      .then(() => store.whenDispatched(store.log.maxOffset()))
+      .then(release, release);
+    return count + 1;
   }
 }
 

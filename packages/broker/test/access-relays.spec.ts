@@ -29,6 +29,15 @@ describe('a relayed request under access control', () => {
     expect([response.code, String(response.body), Object.keys(response.extFields)]).toEqual([0, '{}', []]);
   });
 
+  it('fails if the status of a consumer has a name that would collide in the string table', async () => {
+    const body = writeJson({ messageQueueTable: {}, ['k'.repeat(100_000)]: 0 });
+    work.client.handle(RequestCode.GET_CONSUMER_STATUS_FROM_CLIENT, () => ({ code: 0, body }));
+    const heartbeat = writeJson({ clientID: 'c', consumerDataSet: [{ groupName: 'readers' }] });
+    await work.as('admin').invoke(RequestCode.HEART_BEAT, {}, heartbeat);
+    const header = { group: 'readers', topic: 'orders' };
+    expect((await work.invoke(RequestCode.INVOKE_BROKER_TO_GET_CONSUMER_STATUS, header)).remark).toContain('too long');
+  });
+
   it.each([undefined, 'client of a proxy'])(
     'is signed again by a slave with only declared fields, for %s',
     async (user) => {

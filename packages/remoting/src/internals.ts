@@ -32,4 +32,4 @@ export {
   signatureOf,
 } from './signature';
 export { inTurn } from './router';
-export { MAX_KEY_LENGTH } from './long-keys';
+export { MAX_KEY_LENGTH, hasLongKey } from './long-keys';

@@ -48,7 +48,7 @@ export class ReadService {
     this.limits = limitsOf(deps);
     this.getter = new MessageGetter(commitLog, this.reader, deps.extUnits, this.unitRepair, deps.checksums);
     this.timeSearch = new TimeSearch(commitLog);
-    this.unindexedKeys = new UnindexedKeys(commitLog);
+    this.unindexedKeys = new UnindexedKeys(commitLog, deps.host.checksums);
   }
 
   /** Call after the options have changed. */

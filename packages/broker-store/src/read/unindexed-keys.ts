@@ -1,9 +1,12 @@
+import type { Checksums } from '@batonmq/host';
 import { PROPERTY, propertyOf, RecordHeader } from '@batonmq/message';
 import { FOUND } from '@batonmq/message/internals';
 import type { CommitLog } from '../log/commit-log';
 import { LogCursor } from '../log/log-cursor';
 
 const WINDOW_BYTES = 64 << 10;
+/** V8 hashes a string of over 16,383 characters by its length alone, so longer keys are replaced by a digest. */
+const MAX_KEY_LENGTH = 1024;
 
 /**
  * Finds records by UNIQ_KEY at the end of the log, which the key index does not cover.
@@ -16,7 +19,10 @@ export class UnindexedKeys {
   private readonly cursor: LogCursor;
   private scannedTo = 0;
 
-  constructor(private readonly log: CommitLog) {
+  constructor(
+    private readonly log: CommitLog,
+    private readonly checksums: Pick<Checksums, 'md5'>,
+  ) {
     this.cursor = new LogCursor(log, WINDOW_BYTES, true);
   }
 
@@ -24,7 +30,7 @@ export class UnindexedKeys {
   find(topic: string, key: string, from: number): number[] {
     this.forgetBelow(from);
     this.scanFrom(Math.max(this.scannedTo, from));
-    return this.offsets.get(`${topic}#${key}`)?.filter((offset) => offset >= from) ?? [];
+    return this.offsets.get(this.keyOf(topic, key))?.filter((offset) => offset >= from) ?? [];
   }
 
   /** Called after the log is truncated. */
@@ -32,6 +38,11 @@ export class UnindexedKeys {
     this.offsets.clear();
     this.cursor.reset();
     this.scannedTo = 0;
+  }
+
+  private keyOf(topic: string, key: string): string {
+    if (key.length <= MAX_KEY_LENGTH) return `${topic}#${key}`;
+    return `${topic}\x02${this.checksums.md5(Buffer.from(key)).toString('hex')}`;
   }
 
   private forgetBelow(from: number): void {
@@ -55,7 +66,7 @@ export class UnindexedKeys {
       const properties = cursor.buffer.toString('utf8', header.propertiesStart, header.propertiesEnd);
       const uniqueKey = propertyOf(properties, PROPERTY.uniqueKey);
       if (uniqueKey === undefined) continue;
-      const key = `${cursor.buffer.toString('utf8', header.topicStart, header.topicEnd)}#${uniqueKey}`;
+      const key = this.keyOf(cursor.buffer.toString('utf8', header.topicStart, header.topicEnd), uniqueKey);
       const earlier = offsets.get(key) ?? [];
       earlier.push(at);
       offsets.delete(key);

@@ -1,7 +1,7 @@
 import type { Accounts } from '@batonmq/auth/internals';
 import type { Host } from '@batonmq/host';
 import type { Credentials } from '@batonmq/remoting';
-import { constantTimeEquals } from '@batonmq/remoting/internals';
+import { MAX_KEY_LENGTH, constantTimeEquals } from '@batonmq/remoting/internals';
 import { StatusError } from '../errors';
 
 /**
@@ -77,5 +77,5 @@ function fieldsOf(authorization: string): Partial<Record<string, string>> {
     const split = part.indexOf('=');
     return [part.slice(0, split).trim(), part.slice(split + 1).trim()] as const;
   });
-  return Object.fromEntries(pairs);
+  return Object.fromEntries(pairs.filter(([name]) => name.length <= MAX_KEY_LENGTH));
 }

@@ -7,7 +7,7 @@ import {
   type RequestRouter,
   type Response,
 } from '@batonmq/remoting';
-import { entryBytes, onlyDeclared, relayedResponse } from '@batonmq/remoting/internals';
+import { entryBytes, hasLongKey, onlyDeclared, relayedResponse } from '@batonmq/remoting/internals';
 import { parseOffsetMessageId } from '@batonmq/message';
 import type { ClientConnection } from '../../core/clients/client-registry';
 import { readThrough } from '../../core/archive';
@@ -78,6 +78,8 @@ export function clientCalls(router: RequestRouter, { clients, queues, config, te
     const tables = members.map(async ({ clientId, peer }) => {
       const response = await peer.invoke(request, STATUS_TIMEOUT_MS);
       held.push(holder.reserve(PARSED_BYTES * (response.body?.length ?? 0)));
+      if (hasLongKey(String(response.body)))
+        throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `the status of ${clientId} has a name that is too long`);
       return [clientId, Requests.GetConsumerStatusFromClient.response.body.of(response).messageQueueTable] as const;
     });
     void Promise.allSettled(tables).then(() => held.forEach((one) => one.release()));

@@ -1,4 +1,5 @@
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
+import { MAX_KEY_LENGTH } from '@batonmq/remoting/internals';
 import { describeRule, isAllowed, type AttributeRule } from '../attribute-rule';
 
 interface Attribute {
@@ -72,6 +73,7 @@ export function readAttributeChanges(text = ''): Record<string, string> {
   return Object.fromEntries(
     items.map((item) => {
       const [name = '', value = ''] = item.split('=');
+      if (name.length > MAX_KEY_LENGTH) throw rejected(`the name of an attribute has ${name.length} characters`);
       if (/^-./.test(name) || (/^\+./.test(name) && value !== '')) return [name, value];
       throw rejected(`attribute "${item}" must be +key=value or -key`);
     }),

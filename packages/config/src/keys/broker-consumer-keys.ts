@@ -34,15 +34,15 @@ export const brokerConsumerKeys = {
   realTimeNotifyConsumerChange: flag(true, { doc: 'sends membership notifications immediately' }),
   maxTopicEntries: int(600_000, {
     min: 1,
-    doc: 'topics, one more entry per 32 queues; applies with access control, and one user gets at most half',
+    doc: 'topics, weighted by queues and attributes; applies with access control, and one user gets at most half',
   }),
   maxGroupEntries: int(400_000, {
     min: 1,
-    doc: 'consumer groups, one more entry per KiB of settings; applies with access control, and one user gets at most half',
+    doc: 'consumer groups, weighted by the size of their settings; applies with access control, and one user gets at most half',
   }),
   maxOffsetEntries: int(4_000_000, {
     min: 1,
-    doc: 'consumer offsets, one entry per topic, group and 8 queues; applies with access control, and one user gets at most half',
+    doc: 'consumer offsets, one entry per 96 B and 16 per reset queue; applies with access control, and one user gets at most half',
   }),
   maxLmqEntries: int(8_000_000, {
     min: 1,

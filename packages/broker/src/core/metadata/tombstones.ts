@@ -14,7 +14,7 @@ export type DeletionListener = (name: string, logOffset: number) => void;
  */
 export class Tombstones {
   readonly table: MetadataTable<number>;
-  /** The commit log offset from which no tombstone is evicted. Whoever sets it must limit their number. */
+  /** The commit log offset from which no tombstone is evicted. `TableLimits` limits their number. */
   keptFrom = (): number => Infinity;
   private readonly listeners: DeletionListener[] = [];
   private covered: MetadataTable<unknown> | undefined;

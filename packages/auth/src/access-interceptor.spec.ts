@@ -53,6 +53,16 @@ describe('AccessInterceptor', () => {
     expect(remark(send('bills', admin))).toBeUndefined();
   });
 
+  it.each([
+    [admin, 'other'],
+    [rocket, 'rocket'],
+  ])('charges a connection that %s opens for another user to %s', (signer, user) => {
+    const connection = { remote: peer.remote };
+    const forwarded = request(RequestCode.SEND_MESSAGE_V2, { b: 'orders', batonSentBy: 'other' }, {}, signer);
+    new AccessInterceptor(host, directory, on).identify(forwarded, connection);
+    expect(connection).toMatchObject({ user });
+  });
+
   it('returns the same response for every authentication failure', () => {
     const tampered = send('orders', rocket);
     const responses = [

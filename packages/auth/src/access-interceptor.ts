@@ -114,7 +114,7 @@ export class AccessInterceptor implements Publishers {
   readonly identify = (request: RemotingCommand, peer: Sender): void => {
     if (this.trusted?.trusts(accessKeyOf(request), peer.remote)) return this.setUser(peer, '');
     const account = this.signerOf(request);
-    if (typeof account !== 'string') this.setUser(peer, account.user.username);
+    if (typeof account !== 'string') this.setUser(peer, account.user.username, request);
   };
 
   /** Like `check`, for a user that was authenticated by other means. */
@@ -210,8 +210,9 @@ export class AccessInterceptor implements Publishers {
     return this.options.authorizationEnabled && !this.options.authorizationWhitelist.has(code);
   }
 
-  private setUser(peer: Sender, user: string): void {
-    peer.user ??= user;
+  /** A node forwards each user's requests on a separate connection, which then takes that user's turns and shares. */
+  private setUser(peer: Sender, user: string, request?: RemotingCommand): void {
+    peer.user ??= (request && accessKeyOf(request) === user && this.originOf(request)) || user;
     this.options.onUser?.(peer.remote, user);
   }
 
@@ -222,7 +223,7 @@ export class AccessInterceptor implements Publishers {
     requiresAuthorization: boolean,
   ): Response | undefined {
     const { username, userType } = account.user;
-    this.setUser(peer, username);
+    this.setUser(peer, username, request);
     const denied = this.isExempt(account, request.code)
       ? undefined
       : this.missing(request, account, peer, requiresAuthorization);

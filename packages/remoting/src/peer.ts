@@ -23,7 +23,7 @@ export interface Peer {
   readonly id: number;
   /** `ip:port` */
   readonly remote: string;
-  /** The first user that authenticated on this connection. Set by access control. */
+  /** The first user that authenticated on this connection, or for whom a node did. Set by access control. */
   user?: string | undefined;
   readonly closed: boolean;
   /** Backpressure: unsent output exceeds the high-water mark. Defer or shrink large responses. */

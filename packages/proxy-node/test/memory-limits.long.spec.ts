@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { constants } from 'node:http2';
 import { connect } from 'node:net';
 import { inspect } from 'node:util';
 import { status } from '@grpc/grpc-js';
@@ -41,8 +42,12 @@ it('rejects property and header names that would collide in the string table', a
     .invoke('SendMessage', { messages: [{ userProperties: { [name]: 'v' } }] })
     .catch((error: unknown) => error);
   expect(inspect(outcome)).toContain('16383');
-  greedy.begin('SendMessage', { [name]: 'v' }).end();
-  await greedy.closed;
+  const call = greedy
+    .begin('SendMessage', { [name]: 'v' })
+    .end()
+    .resume();
+  await new Promise((resolve) => call.once('close', resolve));
+  expect(call.rstCode).toBe(constants.NGHTTP2_ENHANCE_YOUR_CALM);
   expect(await modest.isServed()).toBe(true);
 });
 
@@ -69,10 +74,12 @@ describe('a client that holds too much memory loses its connection, and no other
     expect(await modest.isServed()).toBe(true);
   });
 
-  it('through headers alone', async () => {
+  it('through headers', async () => {
     const { greedy, closed, repeat } = await setUp();
-    const headers = { padding: 'x'.repeat(MB / 32) };
-    await repeat(TOO_MANY_MB * 32, (sent) => greedy.begin('SendMessage', headers).write(prefixOf(1), () => sent()));
+    const headers = { padding: 'x'.repeat(MB / 80) };
+    // Without their headers, all calls that a connection may have would fit.
+    const part = Buffer.concat([prefixOf(10_001), Buffer.alloc(10_000)]);
+    await repeat(10_000, (sent) => greedy.begin('SendMessage', headers).write(part, () => sent()));
     expect(closed).toEqual(['10.1.2.3:4711']);
   });
 });

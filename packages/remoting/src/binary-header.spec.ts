@@ -53,6 +53,7 @@ describe('binary headers (21.6)', () => {
     ['a negative map', header(Buffer.alloc(0), { mapBytes: -1 })],
     ['a map beyond the header', header(Buffer.alloc(0), { mapBytes: 1 })],
     ['an entry truncated in its first byte', header(Buffer.alloc(1))],
+    ['a key of 16384 bytes', header(entry('k'.repeat(16384), 'v'))],
     ['a negative key', header(entry('a', 'b', { key: -1 }))],
     ['a key beyond the map', header(entry('a', 'b', { key: 100 }))],
     ['a negative value', header(entry('a', 'b', { value: -1 }))],
@@ -65,7 +66,7 @@ describe('binary headers (21.6)', () => {
     const bytes = binaryHeader(200050, 1, 0, 479, 'JAVA', undefined, { a: undefined, b: '' });
     expect(bytes.readInt16BE(0)).toBe(3442);
     expect(read(bytes)).toMatchObject({ code: 200050, extFields: { b: undefined } });
-    expect(() => binaryHeader(1, 1, 0, 479, 'JAVA', undefined, { ['k'.repeat(32768)]: 'v' })).toThrow(
+    expect(() => binaryHeader(1, 1, 0, 479, 'JAVA', undefined, { ['k'.repeat(16384)]: 'v' })).toThrow(
       expect.objectContaining({ code: 'HEADER_MALFORMED' }),
     );
   });

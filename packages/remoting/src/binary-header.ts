@@ -12,7 +12,6 @@ const TRUNCATED_CODES = new Map<number, number>(
   [200050, 200051, 200052, 200053, 200054, 200055, 200056, 200151].map((code) => [(code << 16) >> 16, code]),
 );
 
-const MAX_KEY_BYTES = 0x7fff;
 /**
  * A map up to this size is converted to one string and then sliced, since each call into Node.js costs more than a short
  * field. A retained field may keep that string alive, hence the limit.
@@ -93,7 +92,7 @@ function writeUtf8(bytes: Buffer, text: string, at: number): number {
   return text.length;
 }
 
-/** @throws RemotingError HEADER_MALFORMED for a name of more than 32767 B */
+/** @throws RemotingError HEADER_MALFORMED for a name of more than 16,383 B */
 export function binaryHeader(
   code: number,
   opaque: number,
@@ -123,7 +122,7 @@ export function binaryHeader(
     const value = fields[name];
     if (value === undefined) continue;
     const keyBytes = writeUtf8(bytes, name, at + 2);
-    if (keyBytes > MAX_KEY_BYTES) throw malformed(`key of ${keyBytes} B to send`);
+    if (keyBytes > MAX_KEY_LENGTH) throw malformed(`key of ${keyBytes} B to send`);
     bytes.writeInt16BE(keyBytes, at);
     at += 2 + keyBytes;
     const valueBytes = writeUtf8(bytes, String(value), at + 4);

@@ -28,10 +28,12 @@ export interface ConnectionDeps {
 
 /** The flow control window of a call, as in grpc-java. */
 const WINDOW_BYTES = 1024 * 1024;
+/** Of one call, decompressed: twice grpc-java's limit. It also excludes the names that V8 hashes only by their length. */
+const MAX_HEADER_BYTES = 16_383;
 
 const SESSION_OPTIONS = {
   // Clients queue further calls.
-  settings: { maxConcurrentStreams: 10_000, initialWindowSize: WINDOW_BYTES },
+  settings: { maxConcurrentStreams: 10_000, initialWindowSize: WINDOW_BYTES, maxHeaderListSize: MAX_HEADER_BYTES },
   // In MB. The MemoryBudget applies instead: this limit would reject the calls that follow one large response.
   maxSessionMemory: 1_000_000,
 };
@@ -39,8 +41,6 @@ const SESSION_OPTIONS = {
 const CONNECTION_WINDOW_BYTES = 4 * WINDOW_BYTES;
 /** Interval of pings, and the time to respond to one. */
 const KEEPALIVE_MS = 60_000;
-/** V8 hashes longer names only by their length, so each one that a call keeps alive would slow down the next. */
-const MAX_KEY_LENGTH = 16_383;
 const UNSUPPORTED_MEDIA_TYPE = 415;
 
 const ignore = (): void => {};
@@ -112,8 +112,8 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
   private accept(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, headerBytes: number): void {
     // A reset by the client is reported as an error, and then as `close`.
     stream.on('error', ignore);
-    if (headerBytes > MAX_KEY_LENGTH && Object.keys(headers).some(({ length }) => length > MAX_KEY_LENGTH))
-      return void setImmediate(() => this.close());
+    // The setting applies only once the client has acknowledged it.
+    if (headerBytes > MAX_HEADER_BYTES) return void setImmediate(() => this.close());
     if (stream.closed) return;
     // GOAWAY tells the client that this call has not run.
     if (this.isDraining) return void setImmediate(() => stream.close(constants.NGHTTP2_REFUSED_STREAM));

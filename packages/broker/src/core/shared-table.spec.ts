@@ -32,3 +32,11 @@ it('frees the share of deleted rows, but not of those that are still due', () =>
   clock.nowMs = 200_000;
   expect(fill('a')).toBe(8);
 });
+
+it('counts uncharged rows also next to charges whose rows do not exist yet, until they are deleted', () => {
+  const { rows, clock, table, fill } = tableOf(16, [...'abcdefgh']);
+  expect([...'stuvwxyz'].filter((key) => table.tryCharge('a', [[key, 1]], 100_000))).toHaveLength(4);
+  rows.clear();
+  clock.nowMs = 1000;
+  expect(fill('a')).toBe(4);
+});

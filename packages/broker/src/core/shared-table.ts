@@ -37,6 +37,9 @@ export class SharedTable {
   private readonly charges = new Map<string, Charge>();
   private unchecked = this.charges.entries();
   private checkedMs = -Infinity;
+  /** Entries that nobody is charged for, as after a restart. Remembered, because charges for absent rows would hide them. */
+  private uncharged = 0;
+  private recountAtMs = -Infinity;
 
   constructor(
     private readonly clock: Pick<Clock, 'monotonicMs'>,
@@ -64,6 +67,7 @@ export class SharedTable {
       // Only `check` lowers a charge: the earlier change may still take effect.
       const entries = earlier?.user === user ? Math.max(wanted, earlier.entries) : wanted;
       if (earlier !== undefined) this.count.add(earlier.user, -earlier.entries);
+      else this.uncharged -= this.table.entriesOf(key);
       this.count.add(user, entries);
       const keepUntilMs = Math.max(earlier?.keepUntilMs ?? 0, nowMs + dueInMs + KEEP_MS);
       // A slice of a string would keep the whole request in memory. UTF-8 would change lone surrogates.
@@ -102,8 +106,8 @@ export class SharedTable {
       growth += earlier?.user === user ? Math.max(0, entries - earlier.entries) : entries;
     }
     if (growth === 0) return true;
-    const uncharged = Math.max(0, this.table.size() - this.count.total);
-    return this.count.allows(user, this.table.maxEntries() - uncharged, growth);
+    this.uncharged = Math.max(0, this.uncharged, this.table.size() - this.count.total);
+    return this.count.allows(user, this.table.maxEntries() - this.uncharged, growth);
   }
 
   /** @returns false if it is too early */
@@ -111,7 +115,15 @@ export class SharedTable {
     if (nowMs - this.checkedMs < 1000) return false;
     this.checkedMs = nowMs;
     this.check(CHECKED_WHEN_FULL, nowMs);
+    if (this.uncharged > 0 && nowMs >= this.recountAtMs) this.recount(nowMs);
     return true;
+  }
+
+  /** Notices the deletion of uncharged rows. It visits all charges, so the more there are, the later it is repeated. */
+  private recount(nowMs: number): void {
+    this.recountAtMs = nowMs + (1000 * this.charges.size) / CHECKED_WHEN_FULL;
+    this.uncharged = this.table.size();
+    for (const [key, { entries }] of this.charges) this.uncharged -= Math.min(entries, this.table.entriesOf(key));
   }
 
   /** Lowers the next charges to what their rows have now. */

@@ -55,7 +55,7 @@ function enable(core: Core, settings: TieredSettings, openObjectStore: OpenObjec
   const expiryClock = new ExpiryClock(host.clock);
   // Not even a full disk overrides this hold: sends are rejected instead.
   core.store.retention.hold({ name: 'tiered storage', offset: () => catalog.end });
-  core.queues.setArchive(new TieredArchive(core, { catalog, reader, finder, health }));
+  core.queues.setArchive(new TieredArchive(core, { catalog, reader, health }));
   monitor(core, { bucket, catalog, cache, health });
 
   const probe = (): void => {

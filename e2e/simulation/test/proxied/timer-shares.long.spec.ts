@@ -84,23 +84,37 @@ it('limits the messages that are rolled together, although each is due in anothe
   expect((await Promise.all(sends)).map(({ code }) => code)).toEqual([SUCCESS, SYSTEM_BUSY]);
 });
 
-it('keeps a transaction open if its commit finds the slot full', async () => {
-  const keys = { timerCongestNumEachSlot: '1', maxMessageSize: '1048576', mappedFileSizeCommitLog: '4194304' };
-  const { at, hostile, world } = await startTenants(keys);
-  const commits: OutgoingRequest[] = [];
-  for (const msgId of ['A', 'B']) {
-    const properties =
-      pair('TIMER_DELAY_SEC', '5') + pair('TRAN_MSG', 'true') + pair('PGROUP', 'p') + pair('UNIQ_KEY', msgId);
-    const { extFields } = await hostile.invoke(send('hostile', properties, 300_000));
-    const commitLogOffset = parseOffsetMessageId(String(extFields['msgId'])).physicalOffset;
-    const header = { topic: 'hostile', producerGroup: 'p', msgId, commitLogOffset, commitOrRollback: 8 };
-    commits.push({ code: RequestCode.END_TRANSACTION, header: { ...header, tranStateTableOffset: commits.length } });
-    await world.run(1000);
-  }
-  const first = commits.map(hostile.start);
-  await world.run(1500);
-  expect((await Promise.all(first)).map(({ code }) => code)).toEqual([SUCCESS, SYSTEM_BUSY]);
-  expect((await hostile.invoke(commits[1]!)).code).toBe(SUCCESS);
-  await world.run(8000);
-  expect(at.cluster.master?.service?.store.maxOffsetInQueue('hostile', 0)).toBe(2);
+it.each([
+  ['messages', ''],
+  ['half messages', pair('TRAN_MSG', 'true') + pair('PGROUP', 'p')],
+])("limits a user's %s with a delay level, and leaves the level open to others", async (_name, properties) => {
+  const tenants = await startTenants({ timerCongestNumEachSlot: '1' });
+  const sends = (['hostile', 'hostile', 'honest'] as const).map((user) =>
+    tenants[user].start(send(user, properties + pair('DELAY', '3'))),
+  );
+  await tenants.world.run(100);
+  expect((await Promise.all(sends)).map(({ code }) => code)).toEqual([SUCCESS, SYSTEM_BUSY, SUCCESS]);
 });
+
+it.each(['TIMER_DELAY_SEC', 'DELAY'])(
+  'keeps a transaction with %s open if its commit finds the slot full',
+  async (delay) => {
+    const keys = { timerCongestNumEachSlot: '1', maxMessageSize: '1048576', mappedFileSizeCommitLog: '4194304' };
+    const { at, hostile, world } = await startTenants(keys);
+    const commits: OutgoingRequest[] = [];
+    for (const msgId of ['A', 'B']) {
+      const properties = pair(delay, '2') + pair('TRAN_MSG', 'true') + pair('PGROUP', 'p') + pair('UNIQ_KEY', msgId);
+      const { extFields } = await hostile.invoke(send('hostile', properties, 300_000));
+      const commitLogOffset = parseOffsetMessageId(String(extFields['msgId'])).physicalOffset;
+      const header = { topic: 'hostile', producerGroup: 'p', msgId, commitLogOffset, commitOrRollback: 8 };
+      commits.push({ code: RequestCode.END_TRANSACTION, header: { ...header, tranStateTableOffset: commits.length } });
+      await world.run(1000);
+    }
+    const first = commits.map(hostile.start);
+    await world.run(1500);
+    expect((await Promise.all(first)).map(({ code }) => code)).toEqual([SUCCESS, SYSTEM_BUSY]);
+    expect((await hostile.invoke(commits[1]!)).code).toBe(SUCCESS);
+    await world.run(8000);
+    expect(at.cluster.master?.service?.store.maxOffsetInQueue('hostile', 0)).toBe(2);
+  },
+);

@@ -326,3 +326,24 @@ it('rejects reads at once while 2,048 of the topic wait for the object store, an
   await cluster.world.run(3000);
   expect(bodies(await tiered.readAll('Orders'))).toEqual(['m0']);
 });
+
+it('gives a user one share of the waiting reads, however many topics it has', async () => {
+  const { group, bucket, cluster } = await TieredGroup.start();
+  for (const topic of ['A', 'B']) {
+    await group.createTopic(topic);
+    await group.send(topic, 1);
+  }
+  await group.expireLog();
+  bucket.fault = 'hung';
+  const { queues } = group.master.service!.core;
+  const rejected: string[] = [];
+  const search = (topic: string, user: string): void =>
+    void queues
+      .offsetByTime(topic, 0, queues.earliestTime(topic, 0) + 1, 'LOWER', user)
+      .catch(() => rejected.push(user));
+  for (let count = 0; count < 2048; count++) search('A', 'hostile');
+  search('B', 'hostile');
+  search('A', 'honest');
+  await cluster.world.run(100);
+  expect(rejected).toEqual(['hostile']);
+});

@@ -2,7 +2,7 @@ import { NotLoaded } from '@batonmq/broker/internals';
 import { Redelivery } from './redelivery';
 
 it.each([
-  ['keeps a late message that is only waiting for its download', new NotLoaded(Promise.resolve()), 1],
+  ['keeps a late message that is only waiting for its download', new NotLoaded(() => Promise.resolve()), 1],
   ['drops a message that cannot be read', new Error('damaged'), 0],
 ])('after the last attempt, skipWhenCKRePutReachMaxTimes %s', (_, error, checkpoints) => {
   const putPoint = jest.fn(() => 1);

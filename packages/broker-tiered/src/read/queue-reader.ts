@@ -6,7 +6,7 @@ import { TieredError } from '../errors';
 import { storeTimestampOf } from '../format/block';
 import { endOf, queueName, type Run } from '../format/segment-index';
 import { BlockRead } from './block-read';
-import type { RunFinder, SegmentRuns } from './run-finder';
+import { RunFinder, type SegmentRuns } from './run-finder';
 import type { SegmentReader } from './segment-reader';
 
 /** A chunk has about one run of each queue, so all queues together read ahead by about this many chunks. */
@@ -19,9 +19,8 @@ export interface QueueReaderDeps {
   readonly store: MessageStore;
   readonly catalog: Catalog;
   readonly reader: SegmentReader;
-  readonly finder: RunFinder;
-  /** Starts a read unless too many are waiting. Reports its failure, and passes it on. */
-  readonly watched: <T>(topic: string, read: () => Promise<T>) => Promise<T>;
+  /** Starts a read unless too many of the user or topic are waiting. Reports its failure, and passes it on. */
+  readonly watched: <T>(account: string, read: (reader: SegmentReader) => Promise<T>) => Promise<T>;
 }
 
 /** The segment that a read of the queue offsets [`from`, `end`) continues in. */
@@ -55,23 +54,24 @@ export class QueueReader implements ArchivedQueue {
   }
 
   get(offset: number, maxCount: number, maxBytes: number, filter?: MessageFilter): GetResult {
-    const { store, reader, watched } = this.deps;
+    const { store, reader } = this.deps;
     const { maxTransferCountOnMessageInMemory: countLimit, maxTransferBytesOnMessageInMemory: byteLimit } =
       store.options;
     const read = new BlockRead(offset, Math.min(maxCount, countLimit), Math.min(maxBytes, byteLimit), filter);
     if (offset >= this.queue.endOffset) return this.skipTo(read, Infinity);
     const span = this.spanAt(offset);
-    if (span === undefined) throw new NotLoaded(watched(this.topic, () => this.loadSpan(offset)));
+    if (span === undefined) throw this.notLoaded((charged) => this.loadSpan(charged, offset));
     const first = indexOfRun(span.runs, offset);
     let at = first;
     for (let run = span.runs[at]; run !== undefined; run = span.runs[++at]) {
       if (run.queueOffset > read.next && at === first) return this.skipTo(read, run.queueOffset);
       const block = run.queueOffset > read.next ? undefined : reader.cachedBlock(span.segment, run);
-      if (block === undefined && at === first) {
-        const loaded = watched(this.topic, () => reader.block(span.segment, run, this.topic));
-        if (maxCount > 1) this.readAhead(span, at);
-        throw new NotLoaded(loaded);
-      }
+      if (block === undefined && at === first)
+        throw this.notLoaded((charged) => {
+          const loaded = charged.block(span.segment, run);
+          if (maxCount > 1) this.readAhead(span, at);
+          return loaded;
+        });
       if (block === undefined || !read.take(run, block, isLmqTopic(this.topic))) break;
     }
     // Single messages are read at random offsets, for redelivery, and they continue the same run for many reads.
@@ -79,19 +79,23 @@ export class QueueReader implements ArchivedQueue {
     return this.resultOf(read, read.count > 0 ? 'FOUND' : 'NO_MATCHED_MESSAGE');
   }
 
-  offsetByTime(timestampMs: number): Promise<number> {
-    return this.deps.watched(this.topic, () => this.search(timestampMs));
+  offsetByTime(timestampMs: number, user?: string): Promise<number> {
+    return this.deps.watched(user ?? this.topic, (reader) => this.search(reader, timestampMs));
   }
 
-  private async search(timestampMs: number): Promise<number> {
-    const { finder, reader } = this.deps;
+  private notLoaded(load: (reader: SegmentReader) => Promise<unknown>): NotLoaded {
+    return new NotLoaded((user) => this.deps.watched(user ?? this.topic, load));
+  }
+
+  private async search(reader: SegmentReader, timestampMs: number): Promise<number> {
+    const finder = new RunFinder(this.deps.catalog, reader);
     if (timestampMs <= this.earliestMs) return this.minOffset;
     const isReached = ({ lastMs }: { readonly lastMs: number }): boolean => lastMs >= timestampMs;
     const found = await finder.find(this.topic, this.queueId, this.queue, isReached, isReached);
     const run = found?.runs.find(isReached);
     if (found === undefined || run === undefined) return Infinity;
     if (run.firstMs >= timestampMs) return run.queueOffset;
-    const block = await reader.block(found.segment, run, this.topic);
+    const block = await reader.block(found.segment, run);
     return block.queueOffsetOf(block.records().findIndex((record) => storeTimestampOf(record) >= timestampMs));
   }
 
@@ -119,7 +123,7 @@ export class QueueReader implements ArchivedQueue {
     if (left <= 0 || span.end >= Math.min(localMin, this.queue.endOffset)) return;
     const next = this.spanAt(span.end);
     if (next !== undefined) prefetch(next, 0, left);
-    else if (!span.isFollowed) this.loadSpan(span.end).catch(() => {});
+    else if (!span.isFollowed && reader.cache.hasSpareCapacity) this.loadSpan(reader, span.end).catch(() => {});
     span.isFollowed = true;
   }
 
@@ -138,12 +142,12 @@ export class QueueReader implements ArchivedQueue {
     );
   }
 
-  private async loadSpan(offset: number): Promise<void> {
-    const { finder, reader, catalog } = this.deps;
+  private async loadSpan(reader: SegmentReader, offset: number): Promise<void> {
+    const { catalog } = this.deps;
     const { topic, queueId, queue } = this;
     const previous = this.spans().find(({ end, segment }) => end === offset && catalog.has(segment));
     const range = { ...queue, firstRun: previous?.segment.end ?? queue.firstRun };
-    const found = await finder.find(topic, queueId, range, (run) => endOf(run) > offset);
+    const found = await new RunFinder(catalog, reader).find(topic, queueId, range, (run) => endOf(run) > offset);
     if (found === undefined)
       throw new TieredError('TIERED_CORRUPT', `no segment has offset ${offset} of queue ${queueId} of ${topic}`, {
         hint: 'the catalog lists it; reset the offsets of the group to continue without it',

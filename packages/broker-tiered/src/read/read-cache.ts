@@ -48,22 +48,22 @@ export class ReadCache {
 
   /**
    * Returns the cached value, or loads it once for all concurrent callers. Failures are not cached.
-   * @param topic gets at most half of the capacity for downloads that is free
+   * @param account gets at most half of the capacity for downloads that is free
    * @throws TieredError TIERED_BUSY; the error of `fetch`
    */
-  async load<T>(key: string, bytes: number, fetch: () => Promise<T>, topic?: string): Promise<T> {
+  async load<T>(key: string, bytes: number, fetch: () => Promise<T>, account?: string): Promise<T> {
     const known = this.get<T>(key) ?? (this.loads.get(key) as Promise<T> | undefined);
     if (known !== undefined) return known;
     if (
-      !this.loadCount.allows(topic, MAX_LOADS) ||
-      (this.loads.size > 0 && !this.loadingBytes.allows(topic, this.maxBytes, bytes))
+      !this.loadCount.allows(account, MAX_LOADS) ||
+      (this.loads.size > 0 && !this.loadingBytes.allows(account, this.maxBytes, bytes))
     )
       throw new TieredError('TIERED_BUSY', 'too many downloads from the object store are in progress', {
         hint: 'try again, or raise tieredReadCacheSize',
       });
     this.makeRoom(bytes);
-    this.loadingBytes.add(topic, bytes);
-    this.loadCount.add(topic, 1);
+    this.loadingBytes.add(account, bytes);
+    this.loadCount.add(account, 1);
     const loading = fetch();
     this.loads.set(key, loading);
     let value: T;
@@ -71,8 +71,8 @@ export class ReadCache {
       value = await loading;
     } finally {
       this.loads.delete(key);
-      this.loadingBytes.add(topic, -bytes);
-      this.loadCount.add(topic, -1);
+      this.loadingBytes.add(account, -bytes);
+      this.loadCount.add(account, -1);
     }
     this.set(key, value, bytes);
     return value;

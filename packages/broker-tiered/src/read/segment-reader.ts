@@ -33,7 +33,13 @@ export class SegmentReader {
   constructor(
     private readonly bucket: Bucket,
     readonly cache: ReadCache,
+    private readonly account?: string,
   ) {}
+
+  /** A reader whose downloads take the share of a user or topic. */
+  chargedTo(account: string): SegmentReader {
+    return new SegmentReader(this.bucket, this.cache, account);
+  }
 
   header(segment: RemoteSegment): Promise<IndexHeader> {
     return this.json(segment, segment.header);
@@ -51,20 +57,17 @@ export class SegmentReader {
     const { keyPages } = await this.header(segment);
     const path = segment.folder + segment.index;
     const extent = keyPages[pageOf(hash, keyPages.length)] as Extent;
-    return blocksWithKey(
-      await this.cache.load(pageKey(segment, extent), extent[1], () => this.frame(path, extent)),
-      hash,
-    );
+    return blocksWithKey(await this.load(pageKey(segment, extent), extent[1], () => this.frame(path, extent)), hash);
   }
 
   cachedBlock(segment: RemoteSegment, location: BlockLocation): Block | undefined {
     return this.cache.get(blockKey(segment, location));
   }
 
-  block(segment: RemoteSegment, location: BlockLocation, topic?: string): Promise<Block> {
+  block(segment: RemoteSegment, location: BlockLocation): Promise<Block> {
     const { chunk, position, bytes } = location;
     const fetch = async () => new Block(await this.frame(segment.folder + chunkName(chunk), [position, bytes]));
-    return this.cache.load(blockKey(segment, location), bytes, fetch, topic);
+    return this.load(blockKey(segment, location), bytes, fetch);
   }
 
   /** Starts loading a block if there is capacity. A failure shows when the block is read. */
@@ -74,8 +77,8 @@ export class SegmentReader {
   }
 
   /** All blocks of the chunk that contains a commit log offset. */
-  async chunkAt(segment: RemoteSegment, logOffset: number, topic?: string): Promise<Block[]> {
-    return this.chunk(segment, chunkOf(await this.header(segment), logOffset), topic);
+  async chunkAt(segment: RemoteSegment, logOffset: number): Promise<Block[]> {
+    return this.chunk(segment, chunkOf(await this.header(segment), logOffset));
   }
 
   cachedChunkAt(segment: RemoteSegment, logOffset: number): Block[] | undefined {
@@ -84,7 +87,7 @@ export class SegmentReader {
   }
 
   /** All blocks of a chunk. */
-  async chunk(segment: RemoteSegment, chunk: number, topic?: string): Promise<Block[]> {
+  async chunk(segment: RemoteSegment, chunk: number): Promise<Block[]> {
     const path = segment.folder + chunkName(chunk);
     const bytes = (await this.header(segment)).chunkBytes[chunk] as number;
     const fetch = async (): Promise<Block[]> => {
@@ -98,13 +101,17 @@ export class SegmentReader {
       }
       return blocks;
     };
-    return this.cache.load(path, bytes, fetch, topic);
+    return this.load(path, bytes, fetch);
+  }
+
+  private load<T>(key: string, bytes: number, fetch: () => Promise<T>): Promise<T> {
+    return this.cache.load(key, bytes, fetch, this.account);
   }
 
   private json<T>(segment: RemoteSegment, extent: Extent): Promise<T> {
     const path = segment.folder + segment.index;
     const fetch = async () => JSON.parse(String(await this.frame(path, extent))) as T;
-    return this.cache.load(pageKey(segment, extent), JSON_FACTOR * extent[1], fetch);
+    return this.load(pageKey(segment, extent), JSON_FACTOR * extent[1], fetch);
   }
 
   private async frame(path: string, extent: Extent): Promise<Buffer> {

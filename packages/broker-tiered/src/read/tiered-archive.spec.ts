@@ -2,7 +2,10 @@ import { TieredArchive } from './tiered-archive';
 
 it('answers a query by key while another topic floods it with queries and reads', async () => {
   const catalog = { segments: [], queue: () => ({ earliestMs: 0 }) };
-  const archive = new TieredArchive({ topics: { isClosed: () => false } } as never, { catalog } as never);
+  const archive = new TieredArchive(
+    { topics: { isClosed: () => false } } as never,
+    { catalog, reader: { chargedTo() {} } } as never,
+  );
   const query = (topic: string) => archive.queryByKey({ topic, key: 'k', maxNum: 1 } as never, 0);
   const flood = Promise.allSettled([
     ...Array.from({ length: 32 }, () => query('A')),

@@ -7,7 +7,6 @@ import type { Catalog, RemoteSegment } from '../catalog';
 import { logOffsetOf, storeTimestampOf } from '../format/block';
 import type { Health } from '../health';
 import { QueueReader, type QueueReaderDeps } from './queue-reader';
-import type { RunFinder } from './run-finder';
 import type { SegmentReader } from './segment-reader';
 
 /** Segments whose indexes a query by key downloads concurrently. */
@@ -16,7 +15,7 @@ const SEGMENTS_AT_ONCE = 8;
 const MAX_KEY_QUERIES = 32;
 /** Reads that share a download still hold their requests, until an unresponsive object store times out. */
 const MAX_WAITING = 4096;
-/** The limits are shared among topics. Reads by log offset, whose topic is unknown, count as one. */
+/** The limits are shared among users, or else topics. Reads by log offset, whose topic is unknown, then count as one. */
 const BY_OFFSET = '';
 /** The local index has a resolution of one second, and callers rely on that margin. */
 const TIME_MARGIN_MS = 1000;
@@ -29,25 +28,25 @@ export class TieredArchive implements Archive {
 
   constructor(
     private readonly core: Pick<BrokerCore, 'store' | 'topics'>,
-    { catalog, reader, finder, health }: { catalog: Catalog; reader: SegmentReader; finder: RunFinder; health: Health },
+    { catalog, reader, health }: { catalog: Catalog; reader: SegmentReader; health: Health },
   ) {
-    const watched = async <T>(topic: string, read: () => Promise<T>): Promise<T> => {
-      if (!this.waiting.allows(topic, MAX_WAITING))
+    const watched = async <T>(account: string, read: (reader: SegmentReader) => Promise<T>): Promise<T> => {
+      if (!this.waiting.allows(account, MAX_WAITING))
         throw new RequestRejected(
           ResponseCode.SYSTEM_BUSY,
           `${this.waiting.total} reads wait for the object store; try again`,
         );
-      this.waiting.add(topic, 1);
+      this.waiting.add(account, 1);
       try {
-        return await read();
+        return await read(reader.chargedTo(account));
       } catch (error) {
         health.failed('read', error);
         throw error;
       } finally {
-        this.waiting.add(topic, -1);
+        this.waiting.add(account, -1);
       }
     };
-    this.deps = { store: core.store, catalog, reader, finder, watched };
+    this.deps = { store: core.store, catalog, reader, watched };
   }
 
   queue(topic: string, queueId: number): ArchivedQueue | undefined {
@@ -61,25 +60,26 @@ export class TieredArchive implements Archive {
     if (segment === undefined) return undefined;
     const blocks = reader.cachedChunkAt(segment, logOffset);
     if (blocks === undefined)
-      throw new NotLoaded(watched(BY_OFFSET, () => reader.chunkAt(segment, logOffset, BY_OFFSET)));
+      throw new NotLoaded((user) => watched(user ?? BY_OFFSET, (charged) => charged.chunkAt(segment, logOffset)));
     const records = blocks.map((block) => block.record(block.indexOfLogOffset(logOffset)));
     return records.find((record) => logOffsetOf(record) === logOffset);
   }
 
   async queryByKey(query: KeyQuery, below: number): Promise<Buffer[]> {
-    if (!this.keyQueries.allows(query.topic, MAX_KEY_QUERIES))
+    const account = query.user ?? query.topic;
+    if (!this.keyQueries.allows(account, MAX_KEY_QUERIES))
       throw new RequestRejected(
         ResponseCode.SYSTEM_BUSY,
         `${this.keyQueries.total} queries by key are running; try again`,
       );
-    this.keyQueries.add(query.topic, 1);
+    this.keyQueries.add(account, 1);
     return this.deps
-      .watched(query.topic, () => this.findByKey(query, below))
-      .finally(() => this.keyQueries.add(query.topic, -1));
+      .watched(account, (reader) => this.findByKey(reader, query, below))
+      .finally(() => this.keyQueries.add(account, -1));
   }
 
-  private async findByKey(query: KeyQuery, below: number): Promise<Buffer[]> {
-    const { catalog, reader } = this.deps;
+  private async findByKey(reader: SegmentReader, query: KeyQuery, below: number): Promise<Buffer[]> {
+    const { catalog } = this.deps;
     const { topic, key, kind, maxNum, isUnique } = query;
     // What the broker looks up in its own topics is pending, and so in the local log.
     if (this.core.topics.isClosed(topic)) return [];
@@ -101,7 +101,7 @@ export class TieredArchive implements Archive {
           // The blocks of a chunk overlap in the log, so any of them can have the latest match.
           if (location.chunk !== chunk && found.length >= maxNum) break;
           chunk = location.chunk;
-          const records = (await reader.block(segment, location, topic)).records().filter(matches).slice(-maxNum);
+          const records = (await reader.block(segment, location)).records().filter(matches).slice(-maxNum);
           // Copies, so that the result does not retain whole blocks.
           found = [...found, ...records.map((record) => Buffer.from(record))];
           found = found.sort((a, b) => logOffsetOf(a) - logOffsetOf(b)).slice(-maxNum);

@@ -13,13 +13,13 @@ async function afterLoad(state: (responses: number) => Pick<Peer, 'busy' | 'clos
   const loaded = Promise.resolve();
   let reads = 0;
   const handle = (isRepeat: boolean): Response => {
-    if (!isRepeat) throw new NotLoaded(loaded);
+    if (!isRepeat) throw new NotLoaded(() => loaded);
     reads++;
     return { code: ResponseCode.SUCCESS };
   };
   for (let count = 0; count < 3; count++)
     void readThrough({ peer, request: { extFields: {}, remark } as RemotingCommand }, handle);
-  await loaded;
+  await new Promise(setImmediate);
   return { codes, reads };
 }
 
@@ -38,6 +38,16 @@ it("repeats reads in their user's turns", async () => {
   const inTurn = jest.fn();
   expect(await afterLoad(() => ({ busy: false, closed: false, inTurn }))).toMatchObject({ reads: 0 });
   expect(inTurn).toHaveBeenCalledTimes(3);
+});
+
+it('charges the load to the user of the connection', async () => {
+  const user = await new Promise((resolve) => {
+    const read = { peer: { user: 'alice' } as Peer, request: { extFields: {} } as RemotingCommand };
+    void readThrough(read, () => {
+      throw new NotLoaded((charged) => new Promise(() => resolve(charged)));
+    });
+  });
+  expect(user).toBe('alice');
 });
 
 it('does not keep padded requests', async () => {

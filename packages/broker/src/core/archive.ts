@@ -22,7 +22,7 @@ export interface ArchivedQueue {
    */
   get(offset: number, maxCount: number, maxBytes: number, filter?: MessageFilter): GetResult;
   /** Queue offset of the first archived message stored at or after the time; Infinity if there is none. */
-  offsetByTime(timestampMs: number): Promise<number>;
+  offsetByTime(timestampMs: number, user?: string): Promise<number>;
 }
 
 /** A search by key among the records stored in [`beginMs`, `endMs`]. */
@@ -35,6 +35,8 @@ export interface KeyQuery {
   readonly maxNum: number;
   readonly beginMs: number;
   readonly endMs: number;
+  /** Whose share of the archive the search takes. */
+  readonly user?: string | undefined;
 }
 
 /**
@@ -55,10 +57,15 @@ export interface Archive {
  * Repeat the read when `loaded` resolves.
  */
 export class NotLoaded extends BatonError<'NOT_LOADED'> {
-  constructor(readonly loaded: Promise<unknown>) {
+  /** Whose share the load takes. It starts in a microtask, so that the catcher can set this. */
+  user: string | undefined;
+  readonly loaded: Promise<unknown>;
+
+  constructor(load: (user: string | undefined) => Promise<unknown>) {
     super('NOT_LOADED', 'the messages are being loaded from the archive');
+    this.loaded = Promise.resolve().then(() => load(this.user));
     // A caller may also give up and read again later.
-    loaded.catch(() => {});
+    this.loaded.catch(() => {});
   }
 }
 
@@ -87,6 +94,7 @@ export function readThrough(read: Read, handle: (isRepeat: boolean) => Outcome, 
     return handle(attempt > 1);
   } catch (error) {
     if (!(error instanceof NotLoaded)) throw error;
+    error.user = read.peer.user;
     if (attempt >= MAX_ATTEMPTS || contentBytesOf(read.request) > MAX_WAITING_BYTES) return busy();
     const { peer, request } = read;
     const repeat = (): Outcome =>

@@ -109,23 +109,35 @@ export class Queues {
     return this.store.maxOffsetInQueue(topic, queueId);
   }
 
-  /** See `MessageStore.offsetByTime`. */
-  async offsetByTime(topic: string, queueId: number, timestampMs: number, boundary: Boundary): Promise<number> {
+  /** See `MessageStore.offsetByTime`. @param user whose share of the archive the search takes */
+  async offsetByTime(
+    topic: string,
+    queueId: number,
+    timestampMs: number,
+    boundary: Boundary,
+    user: string | undefined,
+  ): Promise<number> {
     const source = this.find(topic, queueId);
-    if (source === undefined) return this.searchLog(topic, queueId, timestampMs, boundary);
+    if (source === undefined) return this.searchLog(topic, queueId, timestampMs, boundary, user);
     const end = this.maxOffsetInQueue(topic, queueId);
     if (boundary === 'LOWER') return endOfOlder(source, end, timestampMs);
     return Math.max(source.minOffset, endOfOlder(source, end, timestampMs + 1) - 1);
   }
 
-  private async searchLog(topic: string, queueId: number, timestampMs: number, boundary: Boundary): Promise<number> {
+  private async searchLog(
+    topic: string,
+    queueId: number,
+    timestampMs: number,
+    boundary: Boundary,
+    user: string | undefined,
+  ): Promise<number> {
     const { store } = this;
     const archived = this.archived(topic, queueId);
     const localMin = store.minOffsetInQueue(topic, queueId);
     const fromMs = boundary === 'LOWER' ? timestampMs : timestampMs + 1;
     if (archived === undefined || store.offsetByTime(topic, queueId, fromMs, 'LOWER') > localMin)
       return store.offsetByTime(topic, queueId, timestampMs, boundary);
-    const first = Math.min(localMin, await archived.offsetByTime(fromMs));
+    const first = Math.min(localMin, await archived.offsetByTime(fromMs, user));
     return boundary === 'LOWER' ? first : Math.max(archived.minOffset, first - 1);
   }
 
@@ -148,7 +160,7 @@ export class Queues {
   messageAt(physicalOffset: UntrustedOffset, request: RemotingCommand): Buffer | undefined {
     if (physicalOffset < this.store.log.minOffset()) return this.archive?.messageAt(physicalOffset);
     const dispatched = this.untilDispatched(physicalOffset, request);
-    if (dispatched !== undefined) throw new NotLoaded(dispatched);
+    if (dispatched !== undefined) throw new NotLoaded(() => dispatched);
     return this.store.indexedRecordAt(physicalOffset);
   }
 

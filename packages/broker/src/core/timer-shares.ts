@@ -1,3 +1,4 @@
+import type { MessageInput } from '@batonmq/broker-store';
 import type { Clock } from '@batonmq/host';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 
@@ -27,7 +28,7 @@ export const timerWeightOf = (bodyBytes: number, propertyBytes: number): number 
 
 /**
  * Applies `timerCongestNumEachSlot` to each user. Slots are delivered in order, so a user who could direct days of requests at
- * one slot would delay everyone's timers and pop retries. Callers without a user are not limited. Times are epoch ms.
+ * one slot would delay everyone's timers, delay levels and retries. Callers without a user are not limited. Times are epoch ms.
  */
 export class TimerShares {
   rejections = 0;
@@ -50,6 +51,16 @@ export class TimerShares {
     const limit = this.settings.timerCongestNumEachSlot;
     if (this.usagesOf(user, dueMs).some(({ scheduled }) => scheduled >= (isRenewal ? 2 * limit : limit)))
       throw this.rejection();
+  }
+
+  /** `requireRoom` and `add` for one message. */
+  schedule(
+    user: string | undefined,
+    dueMs: number,
+    { body, properties }: Pick<MessageInput, 'body' | 'properties'>,
+  ): void {
+    this.requireRoom(user, dueMs);
+    this.add(user, dueMs, () => timerWeightOf(body.length, properties.length));
   }
 
   /** Counts what was scheduled. @param weight in messages; called only if there is a limit */

@@ -87,10 +87,10 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
     return { code: ResponseCode.SUCCESS };
   });
 
-  router.handle(Requests.SearchOffsetByTimestamp, async ({ header: { topic, queueId, timestamp, boundaryType } }) => {
-    return offsetResponse(
-      await queues.offsetByTime(topic, queueId, timestamp, boundaryType?.toUpperCase() === 'UPPER' ? 'UPPER' : 'LOWER'),
-    );
+  router.handle(Requests.SearchOffsetByTimestamp, async ({ header, peer }) => {
+    const { topic, queueId, timestamp, boundaryType } = header;
+    const boundary = boundaryType?.toUpperCase() === 'UPPER' ? 'UPPER' : 'LOWER';
+    return offsetResponse(await queues.offsetByTime(topic, queueId, timestamp, boundary, peer.user));
   });
 
   router.handle(Requests.GetMaxOffset, ({ header: { topic, queueId } }) => {

@@ -31,6 +31,7 @@ export class OffsetResets {
   private readonly resetNow = async ({
     header,
     request,
+    peer,
     reply,
   }: Incoming<typeof Requests.InvokeBrokerToResetOffset>): Promise<Response> => {
     const { topics, groups, offsetChanges, role } = this.core;
@@ -48,7 +49,7 @@ export class OffsetResets {
     const targets: [queueId: number, offset: number][] = [];
     const deletions = (): string => `${topics.deletedAt(topic)} ${groups.deletedAt(group)}`;
     const before = deletions();
-    for (const queueId of queues) targets.push([queueId, await this.targetOf(topic, queueId, header)]);
+    for (const queueId of queues) targets.push([queueId, await this.targetOf(topic, queueId, header, peer.user)]);
     // The offsets would apply to a new topic or group of the same name, and skip its messages.
     if (deletions() !== before)
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `${topic} or ${group} was deleted during the reset`);
@@ -95,11 +96,12 @@ export class OffsetResets {
     topic: string,
     queueId: number,
     { offset, timestamp }: { offset?: number; timestamp: number },
+    user: string | undefined,
   ): Promise<number> {
     const { queues } = this.core;
     const [min, max] = [Math.max(0, queues.minOffsetInQueue(topic, queueId)), queues.maxOffsetInQueue(topic, queueId)];
     if (offset === undefined || offset < 0) {
-      return timestamp < 0 ? max : queues.offsetByTime(topic, queueId, timestamp, 'LOWER');
+      return timestamp < 0 ? max : queues.offsetByTime(topic, queueId, timestamp, 'LOWER', user);
     }
 
     if (offset >= min && offset <= max) return offset;

@@ -90,7 +90,7 @@ export class PhysicalQueues {
   }
 
   async byTime(topic: string, where: Where, timestamp: number, boundary: 'LOWER' | 'UPPER'): Promise<number> {
-    if (this.isHere(where)) return this.deps.queues.offsetByTime(topic, where.queueId, timestamp, boundary);
+    if (this.isHere(where)) return this.deps.queues.offsetByTime(topic, where.queueId, timestamp, boundary, this.user);
     const header = Requests.SearchOffsetByTimestamp.header.encodeSome({ timestamp, boundaryType: boundary });
     return this.number(topic, where, RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, header);
   }

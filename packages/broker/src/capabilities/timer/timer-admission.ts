@@ -4,7 +4,7 @@ import { numberOf } from '@batonmq/message';
 import { HALF_TOPIC, TIMER_TOPIC } from '@batonmq/message/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { wantsTimer } from '../../core/timed-properties';
-import { timerWeightOf, type TimerShares } from '../../core/timer-shares';
+import type { TimerShares } from '../../core/timer-shares';
 import { slotTime } from './files/slot-assignment';
 import { dueTime } from './timer-request';
 
@@ -23,12 +23,11 @@ export class TimerAdmission {
     const dueMs = this.dueMsOf(placed);
     if (dueMs === undefined) return;
     if (user === undefined && this.isCongested(dueMs)) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, CONGESTED);
-    this.shares.requireRoom(user, dueMs);
-    this.shares.add(user, dueMs, () => timerWeightOf(placed.body.length, placed.properties.length));
+    this.shares.schedule(user, dueMs, placed);
   }
 
   /** A half message is counted in advance, because its producer would not learn that the commit was rejected. */
-  private dueMsOf({ topic, properties }: Pick<MessageInput, 'topic' | 'properties'>): number | undefined {
+  dueMsOf({ topic, properties }: Pick<MessageInput, 'topic' | 'properties'>): number | undefined {
     if (topic === TIMER_TOPIC) return (numberOf(properties, 'TIMER_OUT_MS') ?? 0) + 1;
     return topic === HALF_TOPIC && wantsTimer(properties) ? dueTime(properties, this.host.clock.wallMs()) : undefined;
   }

@@ -54,6 +54,7 @@ type Core = Pick<
 /** Adds timer messages, delivered at an arbitrary time (broker.md 12.3). Rejects them if `timerWheelEnable=false`. */
 export const timers = standardCapability(declaration, (core: Core, settings) => {
   const { host, store, role, topics, putHooks, requests } = core;
+  core.tenants.timers.settings = settings;
   if (!settings.timerWheelEnable) {
     putHooks.add({
       triggerProperties: TIMED_BY,
@@ -98,12 +99,12 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
     delays.histograms.delete(topic);
   });
 
-  core.tenants.timers.settings = settings;
   core.tenants.timers.rollWindowMs = shape.windowSlots * shape.precisionMs;
   const admission = new TimerAdmission(host, core.tenants.timers, (slotMs) => wheel.slot(slotMs)?.count ?? 0);
   const markers = new MarkerLimits();
   putHooks.add({
     triggerProperties: TIMED_BY,
+    dueMsOf: (placed) => admission.dueMsOf(placed),
     charge: (placed, { user }) => {
       admission.admit(placed, user);
       return markers.charge(placed, user, host.clock.wallMs());

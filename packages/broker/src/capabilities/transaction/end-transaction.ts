@@ -9,8 +9,7 @@ import {
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
-import { decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
-import { TIMER_TOPIC } from '@batonmq/message/internals';
+import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
 import { messagesWithKey } from '../../core/messages-with-key';
 import { originOf } from '../../core/record-marks';
@@ -152,9 +151,9 @@ export class EndTransaction {
 
   /** A delay starts at the commit, so a producer could direct many commits at one slot. The next check finds another. */
   private congestionOf(placed: MessageInput, half: StoredMessage, request: RemotingCommand): Response | undefined {
-    if (placed.topic !== TIMER_TOPIC) return undefined;
-    const { tenants } = this.deps;
-    const dueMs = (numberOf(placed.properties, 'TIMER_OUT_MS') ?? 0) + 1;
+    const { tenants, putHooks } = this.deps;
+    const dueMs = putHooks.dueMsOf(placed);
+    if (dueMs === undefined) return undefined;
     const weight = timerWeightOf(half.body.length, half.properties.length);
     const error = tenants.timers.complete(tenants.userOf(request), dueMs, weight);
     return error && { code: error.responseCode, remark: error.message };

@@ -80,11 +80,21 @@ export class TransactionCheck {
     this.cancelTick();
     this.sentBytes.clear();
     this.unsent = [];
-    this.scan(leader, leader.open());
+    this.scan(leader, this.shortestFirst(leader.open()).values());
   }
 
-  /** Transactions that start during the round come last, and wait for the next. */
-  private scan(leader: TransactionLeader, halves: IterableIterator<Half>, logEnd = leader.log.end): void {
+  /** Orders by the size of the backlog of each sender, or else topic, so that a long one delays only itself. */
+  private shortestFirst(halves: Iterable<Half>): Half[] {
+    const backlogs = new Map<string, Half[]>();
+    for (const half of halves) {
+      const key = this.transactions.senderOf(half.offset) ?? half.realTopic;
+      const backlog = backlogs.get(key) ?? [];
+      if (backlog.push(half) === 1) backlogs.set(key, backlog);
+    }
+    return [...backlogs.values()].sort((a, b) => a.length - b.length).flat();
+  }
+
+  private scan(leader: TransactionLeader, halves: IterableIterator<Half>): void {
     let checked = 0;
     this.tickBytes = 0;
     for (
@@ -93,7 +103,7 @@ export class TransactionCheck {
       looked++
     ) {
       const next = halves.next();
-      if (next.done === true || next.value.physicalOffset >= logEnd) return this.resendLater(leader);
+      if (next.done === true) return this.resendLater(leader);
       if (leader.hasEnded(next.value)) continue;
       try {
         checked += this.examine(next.value, leader.checksOf(next.value), leader.log.now());
@@ -101,7 +111,7 @@ export class TransactionCheck {
         this.deps.host.log.error({ error: textOf(error) }, 'transaction check failed; retrying next round');
       }
     }
-    this.cancelTick = leader.log.scope.timers.after(1, () => this.scan(leader, halves, logEnd));
+    this.cancelTick = leader.log.scope.timers.after(1, () => this.scan(leader, halves));
   }
 
   private resendLater(leader: TransactionLeader): void {

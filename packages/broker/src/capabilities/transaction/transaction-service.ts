@@ -70,6 +70,11 @@ export class TransactionService {
     this.charged.add(reservation.user, 1);
   }
 
+  /** Who sent the half message at this queue offset; undefined if it is inherited, or without access control. */
+  senderOf(offset: number): string | undefined {
+    return this.reservations.get(offset)?.user;
+  }
+
   /** See `TransactionLeader.end`. */
   ended(offset: number): number | undefined {
     this.release(offset);

@@ -22,7 +22,7 @@ export function routeQueryRequests(
     }),
   );
 
-  router.handle(Requests.QueryMessage, ({ header, reply }) => {
+  router.handle(Requests.QueryMessage, ({ header, peer, reply }) => {
     const { topic, key, maxNum, beginTimestamp: beginMs, endTimestamp: endMs, byUniqueKey, indexType } = header;
     const limit = byUniqueKey ? config.defaultQueryMaxNum : maxNum;
     const kind = indexType === 'T' ? 'tag' : 'key';
@@ -34,6 +34,7 @@ export function routeQueryRequests(
       maxNum: limit,
       beginMs,
       endMs,
+      user: peer.user,
     });
     const responseOf = (found: KeyQueryResult): Response => {
       const { indexLastUpdateTimestamp, indexLastUpdatePhyoffset } = found;

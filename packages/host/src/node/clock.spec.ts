@@ -1,3 +1,5 @@
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { nodeTimers, nodeScheduler } from './clock';
 import { silentLog } from './log';
 
@@ -24,6 +26,15 @@ describe('nodeScheduler', () => {
 });
 
 describe('nodeTimers', () => {
+  it('keeps nothing of cancelled timers with distinct delays', () => {
+    setFlagsFromString('--expose-gc');
+    const collect = runInNewContext('gc') as () => void;
+    const usedBytes = (): number => (collect(), process.memoryUsage().heapUsed);
+    const [timers, before] = [nodeTimers(silentLog), usedBytes()];
+    for (let count = 0; count < 100_000; count++) timers.after(1e9 + count, () => {})();
+    expect(usedBytes() - before).toBeLessThan(5e6);
+  });
+
   it('logs what a periodic task throws, and waits for a delay longer than setTimeout takes', async () => {
     const lines: string[] = [];
     const timers = nodeTimers({

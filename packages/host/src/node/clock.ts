@@ -21,7 +21,8 @@ export function nodeTimers(log: Logger): Timers {
   const after = (delayMs: number, task: () => void): Cancel => {
     const timer = setTimeout(task, Math.min(Math.max(delayMs, 0), MAX_DELAY_MS));
     timer.unref();
-    return () => clearTimeout(timer);
+    // Otherwise Node.js keeps an empty list for this delay until it has passed, and clients choose delays.
+    return () => clearTimeout(timer.ref());
   };
   return {
     after,

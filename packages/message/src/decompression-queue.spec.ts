@@ -33,8 +33,14 @@ function setUp() {
 it('limits the work per tick, and lets topics take turns', async () => {
   const { run, ticks } = setUp();
   const results = Promise.all([run('busy', 'aaaa'), run('busy', 'bb'), run('busy', 'c'), run('quiet', 'q')]);
-  expect(ticks()).toEqual(['aaa', 'aqb', 'bc']);
+  expect(ticks()).toEqual(['aaa', 'qab', 'bc']);
   expect(await results).toEqual(['aaaa', 'bb', 'c', 'q']);
+});
+
+it('pauses only four tasks, because each holds its output', () => {
+  const { run, ticks } = setUp();
+  for (const topic of 'abcdef') void run(topic, topic.repeat(5));
+  expect(ticks().join('')).toMatch(/^aaabbbcccdddeeeeefffff[a-d]{8}$/);
 });
 
 it('rejects the tasks of a topic while its backlog is full', async () => {

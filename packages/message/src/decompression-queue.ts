@@ -6,6 +6,8 @@ import { MessageError } from './errors';
 const SLICE_MS = 5;
 /** Compressed bytes that may wait per topic. */
 const MAX_WAITING_BYTES = 128 * 1024 * 1024;
+/** Unfinished tasks that may wait for their next turn. Each holds its output. */
+const MAX_PAUSED = 4;
 
 interface Task {
   readonly bytes: number;
@@ -20,11 +22,12 @@ interface Backlog {
 
 /**
  * Runs the decompression of a server, whose cost producers choose. It gets a few milliseconds per event-loop tick, and
- * topics take turns, task by task. Only one task is in progress, which bounds the memory for unfinished output.
+ * topics take turns, also within a task, which can take seconds.
  */
 export class DecompressionQueue {
   /** By topic, in the order of their turns. Work is scheduled unless it is empty. */
   private readonly backlogs = new Map<string, Backlog>();
+  private readonly paused = new Set<Task>();
 
   constructor(
     private readonly host: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly timers: Pick<Timers, 'endOfTick'> },
@@ -62,15 +65,30 @@ export class DecompressionQueue {
   private runSlice(): void {
     const { clock, timers } = this.host;
     const untilMs = clock.monotonicMs() + SLICE_MS;
-    // The iteration also visits the topics that it moves to the end.
     for (const [topic, backlog] of this.backlogs) {
+      const isTurnOver = this.runTurn(backlog, untilMs);
+      if (isTurnOver) this.backlogs.delete(topic);
+      if (backlog.tasks.length > 0) this.backlogs.set(topic, backlog);
+      if (clock.monotonicMs() >= untilMs) break;
+    }
+    if (this.backlogs.size > 0) timers.endOfTick(() => this.runSlice());
+  }
+
+  /** @returns false if its task cannot be paused, and so must continue in the next slice */
+  private runTurn(backlog: Backlog, untilMs: number): boolean {
+    const { paused } = this;
+    const isLate = (): boolean => this.host.clock.monotonicMs() >= untilMs;
+    do {
       const task = backlog.tasks[0] as Task;
-      do if (clock.monotonicMs() >= untilMs) return timers.endOfTick(() => this.runSlice());
-      while (!task.runStep());
+      paused.delete(task);
+      while (!task.runStep()) {
+        if (!isLate()) continue;
+        if (paused.size < MAX_PAUSED) paused.add(task);
+        return paused.has(task);
+      }
       backlog.tasks.shift();
       backlog.bytes -= task.bytes;
-      this.backlogs.delete(topic);
-      if (backlog.tasks.length > 0) this.backlogs.set(topic, backlog);
-    }
+    } while (backlog.tasks.length > 0 && paused.size < MAX_PAUSED && !isLate());
+    return true;
   }
 }

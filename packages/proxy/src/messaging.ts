@@ -132,6 +132,7 @@ export class Messaging implements Lifecycle {
     const poppers = { topic: topicPopper(host, brokers), lite: litePopper(deps) };
     this.receiving = new ReceiveMessage({
       ...deps,
+      access,
       // The client counts too: if its group is deleted, an ordinary pop would give it the messages of all lite topics.
       popperFor: (call, group, { lite }) =>
         lite ||

@@ -30,6 +30,15 @@ export interface ProxyOptions {
 /** Limits on concurrent unary calls and concurrent long polls. */
 const MAX_CALLS = 10_000;
 const MAX_WAITING = 100_000;
+/** These end or extend what a client holds, so its other calls must not displace them. */
+const SETTLING = new Set([
+  'AckMessage',
+  'ChangeInvisibleDuration',
+  'ForwardMessageToDeadLetterQueue',
+  'UpdateOffset',
+  'EndTransaction',
+  'Heartbeat',
+]);
 
 /**
  * Serves RocketMQ's 5.x gRPC clients in front of BatonMQ or RocketMQ brokers.
@@ -40,6 +49,7 @@ const MAX_WAITING = 100_000;
  */
 export class Proxy implements Lifecycle {
   private readonly messaging: Messaging;
+  private readonly admissions: readonly AdmissionControl[];
   private readonly grpc: GrpcTransport;
   private readonly forRemoting: RemotingPort | undefined;
 
@@ -50,10 +60,12 @@ export class Proxy implements Lifecycle {
   ) {
     const messaging = (this.messaging = new Messaging(host, config, () => this.port, local, catalog));
     const calls = new AdmissionControl(host, messaging.identity, MAX_CALLS);
+    const settling = new AdmissionControl(host, messaging.identity, MAX_CALLS);
     const waiting = new AdmissionControl(host, messaging.identity, MAX_WAITING);
+    this.admissions = [calls, settling, waiting];
     const methods = new Map([[pathOf('Telemetry'), telemetry(waiting, messaging.telemetry)]]);
     for (const [name, handler] of Object.entries(messaging.unaryHandlers))
-      methods.set(pathOf(name), unary(name, calls, handler, latencies));
+      methods.set(pathOf(name), unary(name, SETTLING.has(name) ? settling : calls, handler, latencies));
     for (const [name, handler] of Object.entries(messaging.streamingHandlers))
       methods.set(pathOf(name), streaming(name, waiting, handler));
     this.grpc = transport(methods);
@@ -83,8 +95,9 @@ export class Proxy implements Lifecycle {
    * @internal
    */
   get memory(): Pick<Messaging['memory'], 'usedBytes' | 'rejections'> {
-    const { usedBytes, rejections } = this.messaging.memory;
-    return { usedBytes, rejections: rejections + (this.forRemoting?.inFlight.rejections ?? 0) };
+    const { memory } = this.messaging;
+    const limits = [memory, this.forRemoting?.inFlight, ...this.admissions];
+    return { usedBytes: memory.usedBytes, rejections: limits.reduce((sum, one) => sum + (one?.rejections ?? 0), 0) };
   }
 
   /** Number of registered 5.x clients. */

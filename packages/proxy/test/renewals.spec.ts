@@ -47,6 +47,17 @@ describe('auto-renewal of a message', () => {
     expect(renewals.size).toBe(0);
   });
 
+  it('stops when its user may no longer receive it', async () => {
+    const { world, renewals, given } = setUp();
+    let isAllowed = true;
+    renewals.add('client', given, { group: 'g', topic: 't', handle: readHandle(given) }, 1, 'u', () => isAllowed);
+    await world.run(2 * MINUTE, () => false);
+    expect(renewals.size).toBe(1);
+    isAllowed = false;
+    await world.run(MINUTE, () => false);
+    expect(renewals.size).toBe(0);
+  });
+
   it('stops after three hours', async () => {
     const { world, renewals } = setUp();
     await world.run(180 * MINUTE, () => false);

@@ -22,6 +22,9 @@ const command = <T extends RequestType>(
 
 export const sendTo = (topic: string): RemotingCommand => command(Requests.SendMessageV2, { topic });
 
+export const receiveFrom = (topic: string, consumerGroup: string): RemotingCommand =>
+  command(Requests.PopMessage, { topic, consumerGroup });
+
 /** Each costs a permission check. */
 const MAX_DESTINATIONS = 10_000;
 

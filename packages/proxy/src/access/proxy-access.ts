@@ -17,7 +17,7 @@ import type { Session } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import { StatusError } from '../errors';
 import type { ProxySettings } from '../settings';
-import { ofSettings, sendTo } from './call-permissions';
+import { ofSettings, receiveFrom, sendTo } from './call-permissions';
 import { ClientAuthenticator } from './client-authenticator';
 import { authKeysOf } from './own-credentials';
 
@@ -110,6 +110,14 @@ export class ProxyAccess implements Lifecycle {
   mayPublish(session: Session, topic: string): boolean {
     const account = this.holderOf(session.credentials);
     return account !== undefined && this.node.authorizer.allows(account, sendTo(topic), session);
+  }
+
+  /** Returns a test of whether the caller may still receive. It does not keep the call in memory. */
+  receiveCheck({ credentials, remote }: Call, { topic, group }: { topic: string; group: string }): () => boolean {
+    return () => {
+      const account = this.holderOf(credentials);
+      return account !== undefined && this.node.authorizer.allows(account, receiveFrom(topic, group), { remote });
+    };
   }
 
   /** Whether the session's credentials are still valid, and its settings would be accepted now. */

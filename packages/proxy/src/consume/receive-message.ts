@@ -2,6 +2,7 @@ import { canRead } from '@batonmq/cluster-client/internals';
 import type { Host } from '@batonmq/host';
 import { ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import { withDeadline, type CallContext } from '../access/call-context';
+import type { ProxyAccess } from '../access/proxy-access';
 import { clientKeyOf, userOf, type Call } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { MetadataCache } from '../cluster/metadata-cache';
@@ -39,6 +40,7 @@ export interface ReceiveDeps {
   readonly metadataCache: Pick<MetadataCache, 'group'>;
   readonly deliveries: Deliveries;
   readonly renewals: Renewals;
+  readonly access?: Pick<ProxyAccess, 'receiveCheck'> | undefined;
 }
 
 /** Validated parameters of a receive. */
@@ -106,11 +108,12 @@ export class ReceiveMessage {
     if (popped.length === 0) throw noMessageError(params);
     void release(popped.splice(bodies.length), 0);
     write({ status: OK });
+    const isAllowed = this.deps.access?.receiveCheck(call, params);
     for (const [index, one] of popped.entries()) {
       const given = writeHandle(one.handle);
       const attempt = one.reconsumeTimes + 1;
       if (params.isRenewed)
-        this.deps.renewals.add(clientKeyOf(call), given, deliveryOf(one, params), attempt, userOf(call));
+        this.deps.renewals.add(clientKeyOf(call), given, deliveryOf(one, params), attempt, userOf(call), isAllowed);
       const topic = request.messageQueue?.topic;
       write({
         message: receivedMessage(this.deps.host, one.message, topic, given, attempt, bodies[index] as ClientBody),

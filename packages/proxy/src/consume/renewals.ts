@@ -25,6 +25,7 @@ export const maxRenewAheadMs = (config: ProxySettings): number =>
 interface Renewal {
   readonly clientKey: string;
   readonly user: string | undefined;
+  readonly isAllowed: (() => boolean) | undefined;
   /** The handle that the client has. */
   readonly given: string;
   delivery: Delivery;
@@ -93,8 +94,19 @@ export class Renewals {
     return this.count.total - this.releasing;
   }
 
-  /** Call right after the pop. @param given the handle that the client receives */
-  add(clientKey: string, given: string, delivery: Delivery, attempt: number, user?: string): void {
+  /**
+   * Call right after the pop.
+   * @param given the handle that the client receives
+   * @param isAllowed whether the user may still receive the message. The proxy renews it with its own credentials
+   */
+  add(
+    clientKey: string,
+    given: string,
+    delivery: Delivery,
+    attempt: number,
+    user?: string,
+    isAllowed?: () => boolean,
+  ): void {
     this.forget(clientKey, given);
     if (!this.count.allows(user, MAX_MESSAGES))
       return this.drop({ clientKey, given }, `a proxy renews ${MAX_MESSAGES} messages, and of one user at most half`);
@@ -107,6 +119,7 @@ export class Renewals {
     ofClient.set(given, {
       clientKey,
       user,
+      isAllowed,
       given,
       delivery,
       attempt,
@@ -231,6 +244,7 @@ export class Renewals {
   private async renew(held: Renewal, nowMs: number): Promise<void> {
     const { defaultInvisibleTimeMills, maxRenewRetryTimes } = this.config;
     try {
+      if (held.isAllowed?.() === false) return this.drop(held, 'access was revoked');
       const handle = await this.changeInvisibleTime(held, defaultInvisibleTimeMills, nowMs + CALL_MS);
       if (handle === undefined) return this.forget(held.clientKey, held.given);
       held.delivery = { ...held.delivery, handle };

@@ -13,6 +13,7 @@ const SMALL_REQUEST_BYTES = 40 * 1024;
 
 /** Authenticates calls, limits their concurrency and runs them in their user's turn. No user may run more calls than remain free. */
 export class AdmissionControl {
+  rejections = 0;
   private readonly running = new SharedCount();
   private readonly decodedBytes = new SharedCount();
 
@@ -33,6 +34,7 @@ export class AdmissionControl {
     const caller = this.identity === undefined ? new Caller(call, this.host.clock) : await this.authenticate(call);
     const user = caller.credentials?.accessKey;
     if (!this.running.allows(user, this.maxRunning)) {
+      this.rejections++;
       throw new StatusError('TOO_MANY_REQUESTS', `${this.running.total} calls are already in progress`, {
         hint: 'add another proxy',
       });
@@ -60,6 +62,7 @@ export class AdmissionControl {
   private async holding<T>({ credentials }: Call, bytes: number, serve: () => Promise<T>): Promise<T> {
     const user = credentials?.accessKey;
     if (!this.decodedBytes.allows(user, MAX_DECODED_BYTES, bytes)) {
+      this.rejections++;
       throw new StatusError('TOO_MANY_REQUESTS', `there is no room for a request that decodes to ${bytes} B`, {
         hint: 'send fewer or smaller batches at once',
       });

@@ -1,3 +1,4 @@
+import { MemoryBudget } from '@batonmq/remoting/internals';
 import { QueueLocks } from './queue-locks';
 
 describe('QueueLocks', () => {
@@ -15,6 +16,14 @@ describe('QueueLocks', () => {
     expect(held(locks, 'two', 1, 2)).toEqual([2]);
     expect(held(locks, 'one', 0, 1)).toEqual([0, 1]);
     expect(locks.lock('others', 'two', [queue(0)])).toHaveLength(1);
+  });
+
+  it("counts inherited locks in their user's share, and those with long names several times", () => {
+    const [locks, budget] = [new QueueLocks(clock), new MemoryBudget(1 << 30)];
+    const clientId = 'c'.repeat(128 * 24);
+    for (let id = 0; id < 10_000; id++) locks.inherit('g', queue(id), { clientId, user: 'a' }, 1000);
+    const granted = (user: string, id: number) => locks.lock('g', clientId, [queue(id)], budget.payer(user, 0)).length;
+    expect([granted('a', 0), granted('a', 10_000), granted('b', 10_000)]).toEqual([1, 0, 1]);
   });
 
   it('removes many expired locks in steps, and treats the rest as free', () => {

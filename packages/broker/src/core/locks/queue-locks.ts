@@ -10,16 +10,25 @@ const MAX_LOCKS = 500_000;
 /** Each removal writes a record, and all locks of a user can expire together. */
 const REMOVALS_PER_REQUEST = 1000;
 const REMOVALS_PER_ROUND = 25_000;
+/** Snapshots have the names of all locks, so a user's lock counts once more for each so many bytes of them. */
+const BYTES_PER_LOCK = 128;
 
-interface Lock {
-  readonly group: string;
-  readonly queue: MessageQueue;
+/** Who has a lock. */
+export interface LockHolder {
   readonly clientId: string;
-  readonly renewedMs: number;
-  readonly reservation: Reservation | undefined;
+  readonly user: string | undefined;
 }
 
-/** By queue, in the order of their renewal. */
+interface Lock extends LockHolder {
+  readonly group: string;
+  readonly queue: MessageQueue;
+  /** Monotonic. */
+  expiresMs: number;
+  readonly weight: number;
+  reservation?: Reservation | undefined;
+}
+
+/** By queue. Not ordered by renewal: deleting and setting keys of a large Map many times takes quadratic time. */
 type GroupLocks = Map<string, Lock>;
 
 /**
@@ -27,70 +36,71 @@ type GroupLocks = Map<string, Lock>;
  * @source RebalanceLockManager
  */
 export class QueueLocks {
-  /** Least recently used first. */
   private readonly groups = new Map<string, GroupLocks>();
   private count = new SharedCount();
   /** Called when a lock gets a holder or loses it; not for renewals. */
-  onChange: (group: string, queue: MessageQueue, clientId: string | undefined) => void = () => {};
+  onChange: (group: string, queue: MessageQueue, holder: LockHolder | undefined) => void = () => {};
 
   constructor(private readonly clock: Clock) {}
 
   /**
-   * @param payer is charged for new locks, never for renewals. Undefined for the locks of an earlier master
+   * @param payer is charged for new locks, never for renewals
    * @returns those of `queues` that the client holds now
    */
-  lock(
-    group: string,
-    clientId: string,
-    queues: readonly MessageQueue[],
-    payer?: Payer,
-    livesMs = LOCK_LIVES_MS,
-  ): MessageQueue[] {
-    this.forgetGroups();
-    const locks = this.groups.get(group) ?? new Map<string, Lock>();
-    this.forgetOld(locks);
-    this.groups.delete(group);
-    const renewedMs = this.clock.monotonicMs() - (LOCK_LIVES_MS - livesMs);
+  lock(group: string, clientId: string, queues: readonly MessageQueue[], payer?: Payer): MessageQueue[] {
+    if (!this.count.allows(payer?.user, MAX_LOCKS)) this.expire(REMOVALS_PER_REQUEST);
+    const locks = this.locksOf(group);
+    const nowMs = this.clock.monotonicMs();
+    const expiresMs = nowMs + LOCK_LIVES_MS;
     const granted = queues.filter((queue) => {
       const key = keyOf(queue);
-      if (this.isExpired(locks.get(key))) this.drop(locks, key);
+      if (isExpired(locks.get(key), nowMs)) this.drop(locks, key);
       const held = locks.get(key);
-      if (held === undefined ? !this.count.allows(payer?.user, MAX_LOCKS) : held.clientId !== clientId) return false;
       if (held !== undefined) {
-        locks.delete(key);
-        locks.set(key, { ...held, renewedMs });
-        return true;
+        if (held.clientId === clientId) held.expiresMs = expiresMs;
+        return held.clientId === clientId;
       }
-      const reservation = payer?.tryReserve(retainedBytes([key, group, queue, clientId]));
-      if (payer !== undefined && reservation === undefined) return false;
-      locks.set(key, { group, queue, clientId, renewedMs, reservation });
-      this.count.add(reservation?.user, 1);
-      this.onChange(group, queue, clientId);
+      const lock = newLock(group, queue, { clientId, user: payer?.user }, expiresMs);
+      if (!this.count.allows(lock.user, MAX_LOCKS, lock.weight)) return false;
+      lock.reservation = payer?.tryReserve(retainedBytes([key, group, queue, clientId]));
+      if (payer !== undefined && lock.reservation === undefined) return false;
+      locks.set(key, lock);
+      this.count.add(lock.user, lock.weight);
+      this.onChange(group, queue, lock);
       return true;
     });
-    if (locks.size > 0) this.groups.set(group, locks);
+    if (locks.size === 0) this.groups.delete(group);
     return granted;
+  }
+
+  /** Takes over a lock of an earlier master, even beyond the limits. Call it before any `lock`. */
+  inherit(group: string, queue: MessageQueue, holder: LockHolder, livesMs: number): void {
+    const lock = newLock(group, queue, holder, this.clock.monotonicMs() + livesMs);
+    this.locksOf(group).set(keyOf(queue), lock);
+    this.count.add(lock.user, lock.weight);
   }
 
   unlock(group: string, clientId: string, queues: readonly MessageQueue[]): void {
     const locks = this.groups.get(group);
     if (locks === undefined) return;
     for (const queue of queues) if (locks.get(keyOf(queue))?.clientId === clientId) this.drop(locks, keyOf(queue));
+    if (locks.size === 0) this.groups.delete(group);
   }
 
   /** Whether the group holds any unexpired lock. */
   anyHeld(group: string): boolean {
-    const locks = this.groups.get(group);
-    if (locks === undefined) return false;
-    this.forgetOld(locks);
-    for (const lock of locks.values()) if (!this.isExpired(lock)) return true;
+    const nowMs = this.clock.monotonicMs();
+    for (const lock of this.groups.get(group)?.values() ?? []) if (!isExpired(lock, nowMs)) return true;
     return false;
   }
 
   /** Removes a bounded number of expired locks. */
-  expire(): void {
-    let left = REMOVALS_PER_ROUND;
-    for (const locks of this.groups.values()) left = this.forgetOld(locks, left);
+  expire(left = REMOVALS_PER_ROUND): void {
+    const nowMs = this.clock.monotonicMs();
+    for (const [group, locks] of this.groups) {
+      for (const [key, lock] of locks) if (isExpired(lock, nowMs) && left-- > 0) this.drop(locks, key);
+      if (locks.size === 0) this.groups.delete(group);
+    }
   }
 
   removeTopic(topic: string): void {
@@ -109,33 +119,22 @@ export class QueueLocks {
     if (lock === undefined) return;
     locks.delete(key);
     lock.reservation?.release();
-    this.count.add(lock.reservation?.user, -1);
+    this.count.add(lock.user, -lock.weight);
     this.onChange(lock.group, lock.queue, undefined);
   }
 
-  private isExpired(lock: Lock | undefined): boolean {
-    return lock !== undefined && this.clock.monotonicMs() - lock.renewedMs > LOCK_LIVES_MS;
-  }
-
-  /** @returns how many more locks may be removed */
-  private forgetOld(locks: GroupLocks, left = REMOVALS_PER_REQUEST): number {
-    for (const [key, lock] of locks) {
-      if (left === 0 || !this.isExpired(lock)) break;
-      this.drop(locks, key);
-      left--;
-    }
-    return left;
-  }
-
-  /** Evicts groups without locks, stopping at the first group that has one. */
-  private forgetGroups(): void {
-    let left = REMOVALS_PER_REQUEST;
-    for (const [group, locks] of this.groups) {
-      left = this.forgetOld(locks, left);
-      if (locks.size > 0) return;
-      this.groups.delete(group);
-    }
+  private locksOf(group: string): GroupLocks {
+    const locks = this.groups.get(group) ?? new Map<string, Lock>();
+    this.groups.set(group, locks);
+    return locks;
   }
 }
+
+function newLock(group: string, queue: MessageQueue, { clientId, user }: LockHolder, expiresMs: number): Lock {
+  const bytes = user === undefined ? 0 : Buffer.byteLength(JSON.stringify(group + queue.topic + clientId));
+  return { group, queue, clientId, user, expiresMs, weight: 1 + Math.floor(bytes / BYTES_PER_LOCK) };
+}
+
+const isExpired = (lock: Lock | undefined, nowMs: number): boolean => lock !== undefined && nowMs > lock.expiresMs;
 
 const keyOf = (queue: MessageQueue): string => `${queue.topic}@${queue.brokerName}@${queue.queueId}`;

@@ -4,6 +4,7 @@ import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { Payer } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../core';
 import { LockJournal } from './lock-journal';
+import type { LockHolder } from './queue-locks';
 
 const TOPIC = `${SYSTEM_PREFIX}QUEUE_LOCKS`;
 /** Clients trust a lock for 30 s after its last renewal (rocketmq.client.rebalance.lockMaxLiveTime). */
@@ -15,9 +16,8 @@ const isTooLong = (name: string): boolean => JSON.stringify(name).length - 2 > M
 const STATIC_BROKER = '__syslo__global__';
 const MAX_STATIC_QUEUES = 4096;
 
-interface Row extends MessageQueue {
+interface Row extends MessageQueue, LockHolder {
   readonly group: string;
-  readonly clientId: string;
 }
 
 /** Carries the queue locks of ordered pull consumers across restarts and failovers. */
@@ -31,7 +31,7 @@ export class ReplicatedLocks {
   constructor(private readonly core: BrokerCore) {
     const maintain = (): void => void (this.restore() && core.locks.expire());
     this.journal = new LockJournal(core, { name: 'queue-locks', topic: TOPIC, maintain });
-    core.locks.onChange = (group, queue, clientId) => this.log(group, queue, clientId);
+    core.locks.onChange = (group, queue, holder) => this.log(group, queue, holder);
     // Deferred, because a release is logged and deletion listeners must not write.
     core.topics.onDeleted((topic) => void core.host.timers.after(0, () => core.locks.removeTopic(topic)));
   }
@@ -59,7 +59,7 @@ export class ReplicatedLocks {
     const held = locks.lock(group, clientId, queues, payer);
     // A renewal needs one replicated record too, or an isolated master would renew locks that its successor gives away.
     if (config.enableControllerMode)
-      for (const queue of held) if (this.logEnd === endBefore) this.log(group, queue, clientId);
+      for (const queue of held) if (this.logEnd === endBefore) this.log(group, queue, { clientId, user: payer.user });
     if (this.logEnd <= store.dispatchedOffset()) return held;
     // Consumers keep running while there are too few replicas for writes.
     const awaitsReplicas = config.enableControllerMode && acks.rejection() === undefined;
@@ -80,16 +80,16 @@ export class ReplicatedLocks {
     if (this.isRestored) return true;
     if (!this.journal.isLeading) return false;
     for (const [key, row] of this.journal.rows) {
-      this.core.locks.lock(row.group, row.clientId, [row], undefined, INHERITED_LIVES_MS);
+      this.core.locks.inherit(row.group, row, row, INHERITED_LIVES_MS);
       this.logged.add(key);
     }
     return (this.isRestored = true);
   }
 
-  private log(group: string, { topic, brokerName, queueId }: MessageQueue, clientId: string | undefined): void {
+  private log(group: string, { topic, brokerName, queueId }: MessageQueue, holder: LockHolder | undefined): void {
     if (!this.isRestored || isTooLong(group)) return;
     const key = `${topic}@${brokerName}@${queueId}@${group}`;
-    if (clientId === undefined) {
+    if (holder === undefined) {
       if (this.logged.delete(key)) this.journal.append(key, null);
       return;
     }
@@ -102,8 +102,9 @@ export class ReplicatedLocks {
         : brokerName === STATIC_BROKER && localQueues > 0
           ? MAX_STATIC_QUEUES
           : 0;
+    const { clientId, user } = holder;
     if (queueId < 0 || queueId >= queueCount || isTooLong(clientId)) return;
-    const end = this.journal.append(key, { topic, brokerName, queueId, group, clientId });
+    const end = this.journal.append(key, { topic, brokerName, queueId, group, clientId, user });
     // On a full disk the lock is held in memory only, so that consumers keep running.
     if (typeof end === 'string') return;
     this.logged.add(key);

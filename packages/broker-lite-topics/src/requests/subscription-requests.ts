@@ -18,6 +18,8 @@ interface Subscriber {
 
 /** In one request, unless a broker may hold more subscriptions. They can all be applied in one event-loop tick. */
 const MAX_NAMES = 200_000;
+/** Clients send one. Entries that add and remove the same name take time in proportion to all subscriptions. */
+const MAX_ENTRIES = 256;
 const NAME_BYTES = 100;
 /** Each can write a cursor. The quotas limit additions. */
 const REMOVALS_PER_TURN = 10_000;
@@ -45,8 +47,13 @@ export class SubscriptionRequests {
     reply,
   }: Incoming<typeof Requests.LiteSubscriptionCtl>): Promise<Response> => {
     if (body.subscriptionSet.length === 0) throw illegal('the request has no subscriptions');
+    if (body.subscriptionSet.length > MAX_ENTRIES)
+      throw illegal(`the request has ${body.subscriptionSet.length} entries, at most ${MAX_ENTRIES} are allowed`);
     const { core, settings } = this.service;
-    const count = body.subscriptionSet.reduce((sum, one) => sum + one.liteTopicSet.length, 0);
+    const count = body.subscriptionSet.reduce(
+      (sum, one) => sum + Math.max(one.liteTopicSet.length, one.batonForeignSet?.length ?? 0),
+      0,
+    );
     const max = Math.max(MAX_NAMES, 2 * settings.maxLiteSubscriptionCount);
     if (count > max) throw overQuota(`the request names ${count} lite topics, at most ${max} are allowed`);
     const payer = core.tenants.payerOf(request, peer);

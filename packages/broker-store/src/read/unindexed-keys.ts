@@ -13,7 +13,7 @@ const MAX_KEY_LENGTH = 1024;
  * It reads that part on demand, each record once, so appends cost nothing extra.
  */
 export class UnindexedKeys {
-  /** Physical offsets by topic and UNIQ_KEY, ordered by the last offset of each key. */
+  /** Physical offsets by topic and UNIQ_KEY, oldest first. */
   private readonly offsets = new Map<string, number[]>();
   private readonly header = new RecordHeader();
   private readonly cursor: LogCursor;
@@ -47,8 +47,11 @@ export class UnindexedKeys {
 
   private forgetBelow(from: number): void {
     for (const [key, offsets] of this.offsets) {
-      if (offsets.some((offset) => offset >= from)) return;
+      if ((offsets[0] as number) >= from) return;
+      // Not moved for each record: deleting and setting one key of a large Map many times takes quadratic time.
       this.offsets.delete(key);
+      const rest = offsets.filter((offset) => offset >= from);
+      if (rest.length > 0) this.offsets.set(key, rest);
     }
   }
 
@@ -69,7 +72,6 @@ export class UnindexedKeys {
       const key = this.keyOf(cursor.buffer.toString('utf8', header.topicStart, header.topicEnd), uniqueKey);
       const earlier = offsets.get(key) ?? [];
       earlier.push(at);
-      offsets.delete(key);
       offsets.set(key, earlier);
     }
   }

@@ -40,3 +40,10 @@ it('counts uncharged rows also next to charges whose rows do not exist yet, unti
   clock.nowMs = 1000;
   expect(fill('a')).toBe(4);
 });
+
+it('charges for growth beyond the charge, whatever size the table reports', () => {
+  const { rows, put } = tableOf(16);
+  put('a', 'x');
+  rows.set('x', 12);
+  expect(put('a', 'x', 12)).toBe(false);
+});

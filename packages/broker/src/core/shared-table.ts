@@ -55,7 +55,10 @@ export class SharedTable {
    */
   tryCharge(user = '', rows: readonly (readonly [key: string, entries: number])[], dueInMs = 0): boolean {
     if (!this.isEnabled()) return true;
-    const grown = rows.filter(([key, entries]) => entries > this.table.entriesOf(key));
+    // A row that is replaced while its deletion is unconfirmed can appear larger than its charge.
+    const grown = rows.filter(
+      ([key, entries]) => entries > Math.min(this.table.entriesOf(key), this.charges.get(key)?.entries ?? Infinity),
+    );
     if (grown.length === 0) return true;
     const nowMs = this.clock.monotonicMs();
     if (!this.hasRoom(user, grown) && !(this.checkMany(nowMs) && this.hasRoom(user, grown))) {

@@ -249,12 +249,16 @@ describe('on the wire', () => {
     expect(await pop('x')).toHaveLength(2);
   });
 
-  it('a request with more names than a broker can hold is rejected', async () => {
+  it('a request with too many names or entries is rejected', async () => {
     const { invoke, who } = await wire();
     const liteTopicSet = Array<string>(70_000).fill('a');
     const change = { action: 'PARTIAL_ADD', ...who, group: 'gateway', liteTopicSet } as const;
     const request = Requests.LiteSubscriptionCtl.request({}, { subscriptionSet: [change, change, change] });
     expect((await invoke(request)).remark).toContain('at most 200000');
+    const subscriptionSet = Array.from({ length: 257 }, () => ({ ...change, liteTopicSet: [] }));
+    expect((await invoke(Requests.LiteSubscriptionCtl.request({}, { subscriptionSet }))).remark).toContain(
+      'at most 256',
+    );
   });
 
   it('invalid requests get the codes of RocketMQ', async () => {

@@ -10,10 +10,10 @@ const QUICK_MS = 100;
 const MAX_PAUSE_MS = 1000;
 /** Tools give up after 5 s. A later deletion could hit a topic that was created again. */
 const MAX_WAIT_MS = 3000;
-const UNFINISHED = "system busy: this user's earlier deletions, resets or mappings are not finished; try again";
+const UNFINISHED = "system busy: this user's earlier administrative changes are not finished; try again";
 
 /**
- * Paces the deletions, offset resets and static topic mappings of each user.
+ * Paces the deletions, offset resets, forbidden topics and static topic mappings of each user.
  * Every replica applies their records between messages, outside any
  * user's share of CPU time. Without access control, changes run at once and in one piece.
  */

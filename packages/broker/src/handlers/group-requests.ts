@@ -89,20 +89,25 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     remove({ request, peer }, [...new Set(body.groupNameList)], body.cleanOffset),
   );
 
-  router.handle(Requests.UpdateAndGetGroupForbidden, async ({ header: { group, topic, readable }, request, reply }) => {
-    if (readable !== undefined) {
-      masterOnly(role);
-      if (!readable) requireValidName(group);
-      const problem = readable || topics.get(topic) ? undefined : topicNameProblem(topic);
-      if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
-      if (!readable && groups.forbidden.isReadable(group, topic)) {
-        const count = Object.keys(groups.forbidden.table.get(group) ?? {}).length;
-        limits.forbidden.charge(limits.of(request).user, [[group, count + 1]]);
-      }
-      await metadataLog.commit([groups.forbidden.change(group, topic, readable)]);
-    }
-    return reply({}, { group, topic, readable: groups.forbidden.isReadable(group, topic) });
-  });
+  router.handle(
+    Requests.UpdateAndGetGroupForbidden,
+    async ({ header: { group, topic, readable }, request, peer, reply }) => {
+      // Each record has the group's whole row.
+      if (readable !== undefined)
+        await limits.changes.run({ request, peer }, async () => {
+          masterOnly(role);
+          if (!readable) requireValidName(group);
+          const problem = readable || topics.get(topic) ? undefined : topicNameProblem(topic);
+          if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
+          if (!readable && groups.forbidden.isReadable(group, topic)) {
+            const count = Object.keys(groups.forbidden.table.get(group) ?? {}).length;
+            limits.forbidden.charge(limits.of(request).user, [[group, count + 1]]);
+          }
+          await metadataLog.commit([groups.forbidden.change(group, topic, readable)]);
+        });
+      return reply({}, { group, topic, readable: groups.forbidden.isReadable(group, topic) });
+    },
+  );
 
   router.handle(
     Requests.GetAllSubscriptionGroupConfig,

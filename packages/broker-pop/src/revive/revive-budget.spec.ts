@@ -22,8 +22,11 @@ function fixture(popTime: number, { bytes = 1 << 20, storedBytes = bytes, ms = 0
   const { body, properties } = pointMessage('R', 0, { ...id, invisibleTime: 0, offsets: [1, 2, 3], rePutTimes: 0 }, 0);
   const checkpoints = [recordOf(Buffer.from(body), properties + pair('REAL_TOPIC', 'R'))];
   const store = {
-    scan: (_topic: string, _id: number, from: number) => ({ messages: checkpoints.slice(from), nextBeginOffset: 1 }),
-    maxOffsetInQueue: () => 1,
+    scan: (_topic: string, _id: number, from: number) => ({
+      messages: checkpoints.slice(from, from + 1),
+      nextBeginOffset: from + 1,
+    }),
+    maxOffsetInQueue: () => checkpoints.length,
     offsetByTime: () => 0,
     queryByKey: () => ({ records: [] }),
   };
@@ -49,7 +52,7 @@ function fixture(popTime: number, { bytes = 1 << 20, storedBytes = bytes, ms = 0
     for (let hasMore = true; hasMore; reads.push(getMessages.mock.calls.splice(0).length)) hasMore = run();
     return reads.filter((count) => count > 0);
   };
-  return { deps: deps as never, readsPerTick };
+  return { deps: deps as never, readsPerTick, checkpoints, getMessages };
 }
 
 const NOW = { wallMs: 1000, monotonicMs: 0 };
@@ -67,4 +70,15 @@ it('does so for the checkpoints of a clock that was ahead', () => {
   const { deps, readsPerTick } = fixture(1_000_000);
   const future = new FutureCheckpoints(deps, 'R');
   expect(readsPerTick(() => future.run(NOW))).toEqual([1, 1, 1]);
+});
+
+it('revives a message once the earlier records are read, although the queue is never empty', () => {
+  const { deps, checkpoints, getMessages } = fixture(0, { bytes: 1 });
+  const reviver = new Reviver(deps, 'R', 0, 0);
+  const reads = [NOW.wallMs, -Infinity, -Infinity].map((ackedUntilMs) => {
+    checkpoints.push(...Array<Buffer>(10).fill(recordOf(Buffer.alloc(0), '')));
+    reviver.run(ackedUntilMs);
+    return getMessages.mock.calls.length;
+  });
+  expect(reads).toEqual([0, 0, 3]);
 });

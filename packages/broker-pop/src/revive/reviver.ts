@@ -23,6 +23,8 @@ const recordsPerTick = (unread: number): number => Math.min(512, Math.max(4, Mat
 /** Consumes one revive queue on the master and copies unacked messages to their retry topic. */
 export class Reviver {
   private readonly tracker: ReviveTracker;
+  /** Applies once the queue is read up to `end`. Under a flood of acks it is never read completely. */
+  private acked: { readonly untilMs: number; readonly end: number } | undefined;
 
   /** @param from the queue offset below which all checkpoints are processed */
   constructor(
@@ -61,10 +63,15 @@ export class Reviver {
   run(ackedUntilMs: number): boolean {
     const { tracker } = this;
     this.deps.redelivery.beginTurn(this.deps.log);
+    if (ackedUntilMs > -Infinity) this.acked ??= { untilMs: ackedUntilMs, end: tracker.next + this.unread };
     const read = this.read();
     // The timer delivers a checkpoint just before it expires, so a later time comes from a wrong clock or a bad record.
     tracker.expireBy(this.deps.log.now().wallMs + MAX_CLOCK_SKEW_MS);
-    if (read === 'all') this.reviveDue(ackedUntilMs);
+    const { acked } = this;
+    if (read !== 'stuck' && acked !== undefined && tracker.next >= acked.end) {
+      this.acked = undefined;
+      this.reviveDue(read === 'all' ? Math.max(acked.untilMs, ackedUntilMs) : acked.untilMs);
+    }
     return read === 'more' || !this.hasBudget;
   }
 

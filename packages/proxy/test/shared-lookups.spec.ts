@@ -41,6 +41,7 @@ it('does not list the product of members and their topics', () => {
 it("continues in the user's turn after a name server's response", async () => {
   const steps: string[] = [];
   const routes = new AdvertisedRoutes({
+    clock: { monotonicMs: () => 0 },
     nameServers: { invoke: async () => (steps.push('lookup'), commandOf({ code: ResponseCode.TOPIC_NOT_EXIST })) },
     turnOf: async (user: string) => void steps.push(user),
     hasConsumers: async () => void steps.push('consumers'),
@@ -48,6 +49,24 @@ it("continues in the user's turn after a name server's response", async () => {
   await routes.route(commandOf(Requests.GetRouteInfoByTopic.request({ topic: '%RETRY%g' })), 'user');
   await routes.clusterInfo('user');
   expect(steps).toEqual(['lookup', 'user', 'consumers', 'lookup', 'user']);
+});
+
+it('passes on four queries of a user at a time, and none that has waited too long', async () => {
+  let nowMs = 0;
+  const invoke = jest.fn(async () => commandOf({ code: ResponseCode.SYSTEM_ERROR }));
+  const routes = new AdvertisedRoutes({
+    clock: { monotonicMs: () => nowMs },
+    nameServers: { invoke },
+    turnOf() {},
+  } as never);
+  const query = (users: string) => Promise.allSettled([...users].map((user) => routes.clusterInfo(user)));
+  const timely = query('aaaaaab');
+  expect(invoke).toHaveBeenCalledTimes(5);
+  await timely;
+  expect(invoke).toHaveBeenCalledTimes(7);
+  const late = query('aaaaa');
+  nowMs = 3001;
+  expect((await late).findIndex(({ status }) => status === 'rejected')).toBe(4);
 });
 
 it('does not list megabytes of filters', () => {

@@ -15,6 +15,8 @@ interface SiblingQuery {
 
 /** The other proxies behind the same ports. Each responds with undefined if a request is not about its clients. */
 export interface SiblingProxies {
+  /** The number of workers, including this one. They divide the local ports between them. Default 1. */
+  readonly workerCount?: number;
   /** Sets the handler for their requests, which they have already authorized. */
   serve(handler: (query: SiblingQuery) => Promise<Response | undefined>): void;
   /** Sends a request to all of them. Rejects if one fails. */

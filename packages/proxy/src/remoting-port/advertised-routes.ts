@@ -1,12 +1,25 @@
 import type { NameServers } from '@batonmq/cluster-client';
+import type { Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { BrokerData } from '@batonmq/protocol/internals';
-import { ResponseCode, writeJson, type RemotingCommand, type Response } from '@batonmq/remoting';
+import {
+  RequestRejected,
+  ResponseCode,
+  writeJson,
+  type OutgoingRequest,
+  type RemotingCommand,
+  type Response,
+} from '@batonmq/remoting';
 import { relayedResponse } from '@batonmq/remoting/internals';
 
 const RETRY_PREFIX = '%RETRY%';
+/** A user's concurrent queries. More would delay all others on the shared connection, including those that find a new master. */
+const LANES = 4;
+/** Clients have given up by then. */
+const MAX_WAIT_MS = 3000;
 
 interface AdvertisedRoutesDeps {
+  readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly nameServers: Pick<NameServers, 'invoke'>;
   readonly clusterName: string;
   /** The `host:port` at which clients reach the proxy. */
@@ -23,13 +36,16 @@ interface AdvertisedRoutesDeps {
  * broker ids: producers avoid a group that has no id 0.
  */
 export class AdvertisedRoutes {
+  /** By user: the end of the last query in each lane. */
+  private readonly lanes = new Map<string, Promise<void>[]>();
+
   constructor(private readonly deps: AdvertisedRoutesDeps) {}
 
-  /** @throws ClientError NO_NAME_SERVER */
+  /** @throws ClientError NO_NAME_SERVER; RequestRejected SYSTEM_BUSY */
   async route(request: RemotingCommand, user: string | undefined): Promise<Response> {
     const type = Requests.GetRouteInfoByTopic;
     const header = type.header.of(request);
-    const response = await this.deps.nameServers.invoke(type.request({ ...header, acceptStandardJsonOnly: true }));
+    const response = await this.query(user, type.request({ ...header, acceptStandardJsonOnly: true }));
     await this.deps.turnOf(user);
     if (response.code === ResponseCode.SUCCESS && response.body !== undefined) {
       const route = type.response.body.of(response);
@@ -44,15 +60,40 @@ export class AdvertisedRoutes {
     return success({ brokerDatas, queueDatas: [] });
   }
 
-  /** @throws ClientError NO_NAME_SERVER */
+  /** @throws ClientError NO_NAME_SERVER; RequestRejected SYSTEM_BUSY */
   async clusterInfo(user: string | undefined): Promise<Response> {
     const type = Requests.GetBrokerClusterInfo;
-    const response = await this.deps.nameServers.invoke(type.request({}));
+    const response = await this.query(user, type.request({}));
     await this.deps.turnOf(user);
     if (response.code !== ResponseCode.SUCCESS) return relayedResponse(response);
     const { brokerAddrTable, clusterAddrTable } = type.response.body.of(response);
     const groups = Object.entries(brokerAddrTable).map(([name, one]) => [name, this.here(one)] as const);
     return success({ brokerAddrTable: Object.fromEntries(groups), clusterAddrTable });
+  }
+
+  private query(user: string | undefined, request: OutgoingRequest): Promise<RemotingCommand> {
+    const { clock, nameServers } = this.deps;
+    if (user === undefined) return nameServers.invoke(request);
+    const lanes = this.lanes.get(user) ?? [];
+    const deadlineMs = clock.monotonicMs() + MAX_WAIT_MS;
+    const resume = async (): Promise<RemotingCommand> => {
+      await this.deps.turnOf(user);
+      if (clock.monotonicMs() <= deadlineMs) return nameServers.invoke(request);
+      throw new RequestRejected(
+        ResponseCode.SYSTEM_BUSY,
+        'system busy: too many route queries of this user; try again',
+      );
+    };
+    const earlier = lanes.length < LANES ? undefined : lanes.shift();
+    const response = earlier?.then(resume) ?? nameServers.invoke(request);
+    const free = (): void => {
+      if (lanes.includes(end)) void lanes.splice(lanes.indexOf(end), 1);
+      if (lanes.length === 0) this.lanes.delete(user);
+    };
+    const end = response.then(free, free);
+    lanes.push(end);
+    this.lanes.set(user, lanes);
+    return response;
   }
 
   private here(broker: BrokerData): BrokerData {

@@ -14,6 +14,7 @@ import { AdvertisedRoutes } from './advertised-routes';
 import { ClientConnection } from './client-connection';
 import { grpcDetector } from './grpc-detector';
 import { Relay, type RelayDeps } from './relay';
+import { RelayPorts } from './relay-ports';
 import { ReplicaGroups } from './replica-groups';
 import { RequestsInFlight } from './requests-in-flight';
 
@@ -51,6 +52,7 @@ export class RemotingPort implements Lifecycle {
   private readonly siblings: SiblingRequests | undefined;
   private readonly groups: ReplicaGroups;
   private readonly routes: AdvertisedRoutes;
+  private readonly ports: RelayPorts;
   private stopping: Promise<void> | undefined;
   private onDrained = (): void => {};
 
@@ -61,10 +63,12 @@ export class RemotingPort implements Lifecycle {
     serveGrpc: (connection: Connection) => void,
   ) {
     this.inFlight = new RequestsInFlight(config.maxClientStateBytes);
+    this.ports = new RelayPorts(host.timers, deps.siblings?.workerCount ?? 1);
     this.siblings = deps.siblings && new SiblingRequests(host, deps.sessions, deps.operators, deps.siblings);
     this.groups = new ReplicaGroups(host, deps.brokers, () => this.restoreRegistrations());
     const { remotingAccessAddr = host.machine.address, remotingAccessPort } = config;
     this.routes = new AdvertisedRoutes({
+      clock: host.clock,
       nameServers: deps.nameServers,
       clusterName: config.rocketMQClusterName,
       address: () => `${remotingAccessAddr}:${remotingAccessPort || this.port}`,
@@ -134,7 +138,10 @@ export class RemotingPort implements Lifecycle {
       const reservation = this.inFlight.reserve(request, peer);
       try {
         const own = this.answerLocally(request, peer);
-        return (own && (await own)) ?? (await relay.forward(request, isAbandoned));
+        const response = own && (await own);
+        if (response !== undefined) return response;
+        this.ports.take(peer.id, peer.user);
+        return await relay.forward(request, isAbandoned);
       } finally {
         reservation.release();
       }
@@ -153,6 +160,7 @@ export class RemotingPort implements Lifecycle {
     const relay = new Relay({ ...this.deps, host: this.host, groups: this.groups, sendTimeoutMs }, peer);
     const connection = new ClientConnection(peer, () => {
       relay.stop();
+      this.ports.release(peer.id);
       if (this.clients.get(peer.id) === client) this.clients.delete(peer.id);
       if (this.clients.size === 0) this.onDrained();
     });

@@ -1,0 +1,13 @@
+import { RelayPorts } from './relay-ports';
+
+it("gives a user half of a worker's ports, and counts closed ones until they can be reused", () => {
+  const due: (() => void)[] = [];
+  const ports = new RelayPorts({ after: (_ms, task) => (due.push(task), () => {}) }, 2);
+  for (let id = 1; id <= 6500; id++) ports.take(id, 'hostile');
+  ports.take(1, 'hostile');
+  ports.release(1);
+  expect(() => ports.take(7000, 'hostile')).toThrow('too many connections');
+  for (const task of due) task();
+  ports.take(7000, 'hostile');
+  ports.take(7001, 'honest');
+});

@@ -23,7 +23,7 @@ export const proxyMetrics = (times: CallLatencies, proxy: () => Proxy | undefine
     ...{
       name: 'batonmq_proxy_client_state_rejections_total',
       kind: 'counter',
-      help: 'rejections by maxClientStateBytes',
+      help: 'rejections by maxClientStateBytes and the limits on gRPC calls',
     },
     read: () => proxy()?.memory.rejections ?? 0,
   },

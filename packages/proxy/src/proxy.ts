@@ -91,7 +91,7 @@ export class Proxy implements Lifecycle {
   }
 
   /**
-   * The use of `maxClientStateBytes`.
+   * The use of `maxClientStateBytes`. The rejections include those by the limits on gRPC calls.
    * @internal
    */
   get memory(): Pick<Messaging['memory'], 'usedBytes' | 'rejections'> {

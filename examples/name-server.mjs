@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { Admin } from '@batonmq/admin';
 import { Producer, PullConsumer } from '@batonmq/client';
-import { freePorts, nodeHost } from '@batonmq/host';
+import { freePorts } from '@batonmq/host';
 import { startBroker, startNameServer } from 'batonmq';
 
 const directory = process.argv[2] ?? mkdtempSync(join(tmpdir(), 'name-server-'));
-const controllers = `127.0.0.1:${await freePorts(nodeHost(), 1)}`;
+const controllers = `127.0.0.1:${await freePorts(1)}`;
 const nameServer = await startNameServer({ directory, port: 0, controller: { id: 'n0', peers: { n0: controllers } } });
 const { nameServers } = nameServer;
 

@@ -28,7 +28,7 @@ class KeyValueStore {
 
 const directory = process.argv[2] ?? mkdtempSync(join(tmpdir(), 'raft-kv-'));
 const host = nodeHost(consoleLog('error'));
-const ports = await freePorts(host, 3);
+const ports = await freePorts(3);
 const peers = ports.map((port, index) => ({ id: `n${index}`, address: `127.0.0.1:${port}` }));
 const members = new Map();
 for (const [index, { id }] of peers.entries()) {

@@ -22,7 +22,7 @@ function fileOf(project: string): string {
 it('name server, controllers and broker start with the files of their READMEs, and the broker becomes master', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'readmes-'));
   const host = nodeHost(silentLog);
-  const free = await freePorts(host, PORTS_OF_READMES.length, [-2, 0, 1]);
+  const free = await freePorts(PORTS_OF_READMES.length, [-2, 0, 1]);
   const here = (text: string): string =>
     PORTS_OF_READMES.reduce((all, port, at) => all.replaceAll(port, String(free[at])), text);
   /** Each in a directory of its own, as on machines of their own. */

@@ -1,9 +1,8 @@
 import { join, dirname } from 'node:path';
 import { Admin, type ReplicaGroup } from '@batonmq/admin';
-import { textOf } from '@batonmq/host';
+import { freePorts, textOf } from '@batonmq/host';
 import { bindKeys } from './bind-keys';
 import { ClusterError } from './errors';
-import { freePorts } from './free-ports';
 import { NodeProcess, type Machine } from './node-process';
 
 /** Options of {@link LocalCluster}. */

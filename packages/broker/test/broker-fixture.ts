@@ -30,7 +30,7 @@ export class BrokerFixture {
   ) {}
 
   async start(): Promise<void> {
-    if (this.listenPort === 0) [this.listenPort = 0] = await freePorts(this.host, 1, [-2, 0, 1]);
+    if (this.listenPort === 0) [this.listenPort = 0] = await freePorts(1, [-2, 0, 1]);
     const properties = new Map([
       ['listenPort', String(this.listenPort)],
       ['bindAddress', '127.0.0.1'],

@@ -1,8 +1,7 @@
 import * as fs from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { codeOf, nodeHost, silentLog } from '@batonmq/host';
+import { freePorts, codeOf, nodeHost, silentLog } from '@batonmq/host';
 import { Controller, raftConsensus } from '../src';
 import type { RaftConsensus } from '../src/raft/raft-consensus';
 
@@ -55,14 +54,6 @@ async function until(what: string, condition: () => boolean | Promise<boolean>):
     if (Date.now() > endMs) throw new Error(`not in time: ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
-}
-
-async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer());
-  await Promise.all(servers.map((server) => new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
 }
 
 /** A controller on a real disk, whose replicated state is the list of the proposed texts. */

@@ -1,9 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { controllerConfig, readConfig, remotingServerConfig } from '@batonmq/config';
-import { nodeHost, silentLog, type Host } from '@batonmq/host';
+import { freePorts, nodeHost, silentLog, type Host } from '@batonmq/host';
 import { prometheusText } from '@batonmq/metrics';
 import { Requests } from '@batonmq/protocol';
 import { RemotingClient, RequestCode, ResponseCode, readJson, type RemotingCommand } from '@batonmq/remoting';
@@ -11,18 +10,6 @@ import { Controller, raftConsensus } from '../src';
 import { FakeBroker, eventually, type ElectBody } from './fake-broker';
 
 const host: Host = { ...nodeHost(), log: silentLog };
-
-async function freePorts(count: number): Promise<number[]> {
-  const servers = await Promise.all(
-    Array.from({ length: count }, () => {
-      const server = createServer();
-      return new Promise<typeof server>((resolve) => server.listen(0, '127.0.0.1', () => resolve(server)));
-    }),
-  );
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
-}
 
 describe('three controllers in one process', () => {
   const root = mkdtempSync(join(tmpdir(), 'controllers-'));

@@ -10,7 +10,7 @@ const host = nodeHost(silentLog);
 const inner = { accessKey: 'inner', secretKey: 'cluster-secret' };
 
 it('with access control, accepts only requests from the cluster', async () => {
-  const [port] = (await freePorts(host, 1)) as [number];
+  const [port] = (await freePorts(1)) as [number];
   const directory = mkdtempSync(join(tmpdir(), 'controller-access-'));
   const keys = `
     controllerDLegerGroup=group1

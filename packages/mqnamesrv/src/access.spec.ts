@@ -9,7 +9,7 @@ const host = nodeHost(silentLog);
 const inner = { accessKey: 'inner', secretKey: 'cluster-secret' };
 
 it('admits only cluster nodes and users known to the brokers', async () => {
-  const [port, brokerPort] = (await freePorts(host, 2)) as [number, number];
+  const [port, brokerPort] = (await freePorts(2)) as [number, number];
   const keys = `
     listenPort=${port}
     bindAddress=127.0.0.1

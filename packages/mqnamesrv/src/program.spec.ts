@@ -52,7 +52,7 @@ describe('mqnamesrv', () => {
   it('shows the keys of its controller with its own (319)', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'mqnamesrv-'));
     const host = nodeHost(silentLog);
-    const [port, peer] = await freePorts(host, 2);
+    const [port, peer] = await freePorts(2);
     const text = `listenPort=${port}\nbindAddress=127.0.0.1\nenableControllerInNamesrv=true\ncontrollerDLegerSelfId=n0
       controllerDLegerPeers=n0-127.0.0.1:${peer}\ncontrollerStorePath=${directory}\nkvConfigPath=${directory}/kv.json`;
     const { components } = program.compose(host, { map: parseProperties(text), source: 'test', machine: anyMachine });

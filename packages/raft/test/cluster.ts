@@ -1,5 +1,4 @@
-import { createServer, type AddressInfo } from 'node:net';
-import { nodeHost, silentLog, type Host } from '@batonmq/host';
+import { freePorts, nodeHost, silentLog, type Host } from '@batonmq/host';
 import { RaftNode, type Peer, type RaftNodeOptions, type RaftStorage, type RaftTransport } from '../src/index';
 import { Journal } from './journal';
 
@@ -12,20 +11,6 @@ export async function eventually(what: string, condition: () => boolean, limitMs
     if (host.clock.monotonicMs() > end) throw new Error(`not within ${limitMs} ms: ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
-}
-
-export async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer());
-  const ports = await Promise.all(
-    servers.map(
-      (server) =>
-        new Promise<number>((resolve) =>
-          server.listen(0, '127.0.0.1', () => resolve((server.address() as AddressInfo).port)),
-        ),
-    ),
-  );
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
 }
 
 export interface Member {

@@ -1,9 +1,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePorts } from '@batonmq/host';
 import { FramedTransport, LevelStorage, MemoryDisk, MemoryStorage, RSocketTransport, RaftNode } from '../src/index';
 import type { Peer, RaftStorage, RaftTransport } from '../src/index';
-import { eventually, freePorts, host } from './cluster';
+import { eventually, host } from './cluster';
 import { Journal } from './journal';
 
 const localhost = '127.0.0.1';

@@ -1,4 +1,4 @@
-import { parseAddress } from '@batonmq/host';
+import { freePorts, parseAddress } from '@batonmq/host';
 import {
   FramedTransport,
   MemoryStorage,
@@ -7,7 +7,7 @@ import {
   writeSnapshotFile,
   type RaftNodeOptions,
 } from '../src';
-import { freePorts, host } from './cluster';
+import { host } from './cluster';
 
 const nodes: RaftNode[] = [];
 afterEach(() => Promise.all(nodes.splice(0).map((node) => node.stop())));

@@ -1,10 +1,10 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePorts } from '@batonmq/host';
 import * as hostModule from '@batonmq/host';
 import * as ts from 'typescript';
 import * as raft from '../src/index';
-import { freePorts } from './cluster';
 
 it('the example of the README runs unmodified', async () => {
   const readme = readFileSync(join(__dirname, '../README.md'), 'utf8');

@@ -19,7 +19,7 @@ const TIMEOUT_MS = 60_000;
 export async function open(side, count) {
   const longestHold = watchStalls(join(side.directory, 'holds'));
   const host = nodeHost(silentLog);
-  const [port] = await freePorts(host, 1);
+  const [port] = await freePorts(1);
   const cluster = await side.cluster({
     ...{ brokers: 1, nameServers: 1 },
     brokerProperties: { metricsExporterType: 'PROM', metricsPromExporterPort: String(port) },

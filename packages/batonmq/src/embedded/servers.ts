@@ -43,7 +43,7 @@ const REGISTER_TIMEOUT_MS = 10_000;
 export async function startNameServer(options: NameServerOptions): Promise<EmbeddedServer> {
   validate(nameServerOptions, options);
   const host = hostOf(options);
-  const { address, components } = await composeNameServer(host, options, new Set());
+  const { address, components } = await composeNameServer(host, options);
   return start(host, components, address, address);
 }
 
@@ -60,24 +60,19 @@ export async function startBroker(options: BrokerOptions): Promise<EmbeddedServe
   validate(brokerOptions, options);
   const { directory, address = LOOPBACK, port = 10911, brokerName = 'broker-a', controllers, config = {} } = options;
   const host = hostOf(options);
-  const taken = new Set<number>();
-  const [listenPort] = port === 0 ? await freePorts(host, 1, [-2, 0, 1], taken) : [port];
+  const [listenPort] = port === 0 ? await freePorts(1, [-2, 0, 1]) : [port];
   const nameServer =
     options.nameServers !== undefined
       ? { address: options.nameServers, components: [] }
-      : await composeNameServer(
-          host,
-          {
-            directory,
-            address,
-            port: options.nameServerPort ?? (port === 0 ? 0 : undefined),
-            // Clients use one address and TLS setting for both servers.
-            config: Object.fromEntries(
-              Object.entries(config).filter(([key]) => key in networkConfig.keys || key === 'bindAddress'),
-            ),
-          },
-          taken,
-        );
+      : await composeNameServer(host, {
+          directory,
+          address,
+          port: options.nameServerPort ?? (port === 0 ? 0 : undefined),
+          // Clients use one address and TLS setting for both servers.
+          config: Object.fromEntries(
+            Object.entries(config).filter(([key]) => key in networkConfig.keys || key === 'bindAddress'),
+          ),
+        });
   const replica = controllers === undefined ? {} : { allAckInSyncStateSet: true };
   const broker = embedProgram(brokerProgram([...capabilities, ...(options.capabilities ?? [])]), host, {
     defaults: { ...bindKeys(address), brokerIP1: address, brokerIP2: address, flushDiskType: 'SYNC_FLUSH', ...replica },
@@ -95,10 +90,10 @@ export async function startBroker(options: BrokerOptions): Promise<EmbeddedServe
   return start(host, components, joinAddress(config.brokerIP1 ?? address, listenPort), nameServer.address);
 }
 
-async function composeNameServer(host: Host, options: NameServerOptions, taken: Set<number>) {
+async function composeNameServer(host: Host, options: NameServerOptions) {
   const { address = LOOPBACK, port = 9876, controller, config } = options;
   const directory = resolve(options.directory, 'namesrv');
-  const [listenPort] = port === 0 ? await freePorts(host, 1, [0], taken) : [port];
+  const [listenPort] = port === 0 ? await freePorts(1) : [port];
   const { components } = embedProgram(nameServerProgram, host, {
     defaults: {
       ...bindKeys(address),

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
-import { nodeHost, freePorts, silentLog } from '@batonmq/host';
+import { freePorts, silentLog } from '@batonmq/host';
 import { PassedSockets } from '@batonmq/host/internals';
 import { Supervisor } from './supervisor';
 
@@ -25,7 +25,7 @@ describe('the supervisor', () => {
   afterAll(() => rmSync(directory, { recursive: true }));
 
   async function started(served: (byChild: boolean) => void = () => {}): Promise<[Supervisor, () => Promise<Caller>]> {
-    const [port = 0] = await freePorts(nodeHost(silentLog), 1);
+    const [port = 0] = await freePorts(1);
     const options = { host: '127.0.0.1', ports: [port], program, args: [] };
     const supervisor = new Supervisor(silentLog, options, new PassedSockets([port]), served);
     await supervisor.start();
@@ -54,7 +54,7 @@ describe('the supervisor', () => {
   });
 
   it('tries again if a restart fails to create a process', async () => {
-    const [port = 0] = await freePorts(nodeHost(silentLog), 1);
+    const [port = 0] = await freePorts(1);
     const args: string[] = [];
     const log = { ...silentLog, error: (fields: object) => void ('error' in fields && args.pop()) };
     let onServing = (): void => {};

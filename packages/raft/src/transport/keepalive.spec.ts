@@ -1,7 +1,7 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import { nodeHost, silentLog, type Logger } from '@batonmq/host';
+import { freePorts, nodeHost, silentLog, type Logger } from '@batonmq/host';
 import type { Message } from '../core/message';
-import { eventually, freePorts } from '../../test/cluster';
+import { eventually } from '../../test/cluster';
 import { RSocketTransport } from './rsocket';
 import type { Peer } from './transport';
 

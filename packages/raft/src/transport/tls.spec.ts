@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { nodeHost, silentLog, type Logger } from '@batonmq/host';
+import { freePorts, nodeHost, silentLog, type Logger } from '@batonmq/host';
 import type { Message } from '../core/message';
-import { eventually, freePorts } from '../../test/cluster';
+import { eventually } from '../../test/cluster';
 import { RSocketTransport } from './rsocket';
 
 const local = '127.0.0.1';

@@ -1,7 +1,7 @@
 import { connect } from 'node:net';
-import { nodeHost, silentLog, type Connection, type Host, type Listener, type Logger } from '@batonmq/host';
+import { freePorts, nodeHost, silentLog, type Connection, type Host, type Listener, type Logger } from '@batonmq/host';
 import type { Message } from '../core/message';
-import { eventually, freePorts } from '../../test/cluster';
+import { eventually } from '../../test/cluster';
 import { FramedTransport } from './framed';
 import { looksLikeRSocket } from './looks-like-rsocket';
 import { RSocketTransport } from './rsocket';

@@ -60,12 +60,11 @@ export class LiveCluster {
   /** See `startCluster`. */
   static async start(options: LiveClusterOptions): Promise<LiveCluster> {
     const machine = nodeHost(silentLog);
-    const taken = new Set<number>();
     const cluster = new LiveCluster(options, machine, {
-      names: await freePorts(machine, options.nameServers ?? 1, [0], taken),
+      names: await freePorts(options.nameServers ?? 1),
       // Raft uses port + 1.
-      controllers: await freePorts(machine, options.controllers ?? 1, [0, 1], taken),
-      brokers: await freePorts(machine, options.brokers ?? 2, [-2, 0, 1], taken),
+      controllers: await freePorts(options.controllers ?? 1, [0, 1]),
+      brokers: await freePorts(options.brokers ?? 2, [-2, 0, 1]),
     });
     try {
       await Promise.all(cluster.nodes.map((node) => node.start()));

@@ -13,9 +13,20 @@ describe('freePorts', () => {
   });
 
   it('does not return a port twice before it is bound', async () => {
-    const calls: number[][] = [];
-    for (let i = 0; i < 10; i++) calls.push(await freePorts(60));
-    const all = calls.flat();
+    const all = (await Promise.all([1, 2, 3, 4].map(() => freePorts(60)))).flat();
     expect(new Set(all).size).toBe(all.length);
+  });
+
+  it('skips a port that is reserved by a caller with which it shares no memory', async () => {
+    let other = freePorts;
+    jest.isolateModules(() => (other = jest.requireActual<{ freePorts: typeof freePorts }>('./free-ports').freePorts));
+    const random = jest.spyOn(Math, 'random');
+    try {
+      const [port] = await freePorts(1);
+      random.mockReturnValueOnce(random.mock.results.at(-1)?.value as number);
+      expect(await other(1)).not.toEqual([port]);
+    } finally {
+      random.mockRestore();
+    }
   });
 });

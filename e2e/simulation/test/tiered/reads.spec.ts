@@ -112,7 +112,7 @@ describe('messages that only the object store has', () => {
     await tiered.cluster.world.run(10_000);
     expect(await pop(tiered)).toMatchObject({ code: ResponseCode.SYSTEM_ERROR });
     tiered.bucket.fault = undefined;
-    // Up to three backoffs, of 10, 20 and 30 s, pass before the object store is tried again.
+    // Several backoffs pass before the object store is tried again.
     await tiered.cluster.world.run(70_000);
     const again: string[] = [];
     for (let round = 0; round < 30; round++) again.push(...bodiesOf(await pop(tiered, { invisibleTime: '60000' })));
@@ -137,9 +137,9 @@ describe('messages that only the object store has', () => {
     };
     for (let offset = 59; offset >= 0; offset--)
       await group.invoke(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, { ...forged, offset });
-    const other = { consumerGroup: 'others', topic: 'Local' };
+    const other = { consumerGroup: 'others', topic: 'Local', invisibleTime: '1000' };
     expect(bodiesOf(await pop(tiered, other))).toEqual(['m']);
-    await tiered.cluster.world.run(15_000);
+    await tiered.cluster.world.run(2500);
     expect(bodiesOf(await pop(tiered, other))).toEqual(['m']);
   });
 

@@ -53,7 +53,7 @@ const BACKOFF_SECONDS = [10, 20, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540,
 /** For this long after a failed load, archived messages are postponed, so that they do not block local ones. */
 const ARCHIVE_BACKOFF_MS = 30_000;
 /** So are those that are this late: all groups share a revive queue, and one can fill it with messages that need a load each. */
-const MAX_ARCHIVE_DELAY_MS = 10_000;
+const MAX_ARCHIVE_DELAY_MS = 1000;
 
 /** Small checkpoints can refer to large messages, which are read even if they are not copied. */
 const BYTES_PER_TICK = 1 << 20;
@@ -110,7 +110,7 @@ export class Redelivery {
       if (this.waitsFor(error, expired.point, time)) return undefined;
       // Never the last attempt: another group's backlog can be the cause.
       const rePutTimes = Math.min(expired.point.rePutTimes, BACKOFF_SECONDS.length - 1);
-      return this.postpone({ ...expired.point, rePutTimes }, offset, reviveQueueId, textOf(error), time);
+      return this.postpone({ ...expired.point, rePutTimes }, offset, reviveQueueId, error, time);
     } finally {
       if (time.now().monotonicMs >= this.turnEndsMs) this.spend(BYTES_PER_TICK);
     }
@@ -202,14 +202,18 @@ export class Redelivery {
     point: CheckPoint,
     offset: number,
     reviveQueueId: number,
-    reason: string,
+    cause: string | NotLoaded,
     time: Time,
   ): number | undefined {
     const { host, points } = this.deps;
     const { topic, queueId, group, rePutTimes } = point;
-    host.log.warn({ topic, queueId, offset, group, reason }, 'failed to revive popped message');
+    const isLoading = cause instanceof NotLoaded;
+    if (!isLoading || rePutTimes > 0)
+      host.log.warn({ topic, queueId, offset, group, reason: textOf(cause) }, 'failed to revive popped message');
     if (rePutTimes >= BACKOFF_SECONDS.length && this.settings().skipWhenCKRePutReachMaxTimes) return 0;
-    const invisibleTime = (BACKOFF_SECONDS[Math.min(rePutTimes, BACKOFF_SECONDS.length - 1)] as number) * 1000;
+    const backoff = BACKOFF_SECONDS[Math.min(rePutTimes, BACKOFF_SECONDS.length - 1)] as number;
+    // The load continues, and usually ends within a second.
+    const invisibleTime = (isLoading ? Math.min(2 ** rePutTimes, backoff) : backoff) * 1000;
     const times = { popTime: time.now().wallMs, invisibleTime, rePutTimes: rePutTimes + 1 };
     const end = points.putPoint({ ...point, ...times, startOffset: offset, offsets: [offset] }, reviveQueueId);
     return typeof end === 'string' ? undefined : end;

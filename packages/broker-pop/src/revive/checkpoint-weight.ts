@@ -8,10 +8,6 @@ const READ_BYTES_PER_MESSAGE = 32 << 10;
 /** What a checkpoint takes of its user's timer share: itself, and an ack or a retry of each of its stored records. */
 export function checkpointWeight(records: readonly Buffer[], rereadBytes = 0): number {
   let weight = 1 + Math.floor(rereadBytes / READ_BYTES_PER_MESSAGE);
-  for (const bytes of records)
-    for (const { at } of recordsOf(bytes)) {
-      const { body, properties } = decodeMessage(bytes, at);
-      weight += timerWeightOf(body.length, properties.length);
-    }
+  for (const bytes of records) for (const { at } of recordsOf(bytes)) weight += timerWeightOf(decodeMessage(bytes, at));
   return weight;
 }

@@ -17,14 +17,19 @@ interface TimerShareSettings {
   readonly timerMaxDelaySec: number;
 }
 
+type Content = Pick<MessageInput, 'body' | 'properties'>;
+
 interface Usage {
   scheduled: number;
   completed: number;
 }
 
-/** As how many small messages these bytes count in {@link TimerShares}; at least one. */
-export const timerWeightOf = (bodyBytes: number, propertyBytes: number): number =>
-  Math.max(1, Math.floor(bodyBytes / BODY_BYTES_PER_MESSAGE + propertyBytes / PROPERTY_BYTES_PER_MESSAGE));
+/** As how many small messages a message counts in {@link TimerShares}; at least one. */
+export const timerWeightOf = ({ body, properties }: Content): number =>
+  Math.max(
+    1,
+    Math.floor(body.length / BODY_BYTES_PER_MESSAGE + Buffer.byteLength(properties) / PROPERTY_BYTES_PER_MESSAGE),
+  );
 
 /**
  * Applies `timerCongestNumEachSlot` to each user. Slots are delivered in order, so a user who could direct days of requests at
@@ -54,13 +59,9 @@ export class TimerShares {
   }
 
   /** `requireRoom` and `add` for one message. */
-  schedule(
-    user: string | undefined,
-    dueMs: number,
-    { body, properties }: Pick<MessageInput, 'body' | 'properties'>,
-  ): void {
+  schedule(user: string | undefined, dueMs: number, message: Content): void {
     this.requireRoom(user, dueMs);
-    this.add(user, dueMs, () => timerWeightOf(body.length, properties.length));
+    this.add(user, dueMs, () => timerWeightOf(message));
   }
 
   /** Counts what was scheduled. @param weight in messages; called only if there is a limit */

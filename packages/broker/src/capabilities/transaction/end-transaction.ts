@@ -154,7 +154,7 @@ export class EndTransaction {
     const { tenants, putHooks } = this.deps;
     const dueMs = putHooks.dueMsOf(placed);
     if (dueMs === undefined) return undefined;
-    const weight = timerWeightOf(half.body.length, half.properties.length);
+    const weight = timerWeightOf(half);
     const error = tenants.timers.complete(tenants.userOf(request), dueMs, weight);
     return error && { code: error.responseCode, remark: error.message };
   }

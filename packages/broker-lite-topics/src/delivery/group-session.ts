@@ -65,6 +65,8 @@ const NOBODY: ReadonlySet<LiteClient> = new Set();
  */
 export class GroupSession {
   readonly clients = new Map<string, LiteClient>();
+  /** The user of the newest client, whose turns the group's timers take. */
+  user: string | undefined;
   private readonly subscribers = new Map<string, Set<LiteClient>>();
   /** Lite topics with a batch in flight. Each becomes a candidate again when its timer fires. */
   private readonly blocked = new Map<string, { readonly cancel: Cancel; readonly attemptId: string | undefined }>();
@@ -104,6 +106,7 @@ export class GroupSession {
       reservation: payer.reserve(CLIENT_BYTES),
     };
     this.clients.set(id, client);
+    this.user = payer.user;
     this.totals.clients.add(payer.user, 1);
     return client;
   }

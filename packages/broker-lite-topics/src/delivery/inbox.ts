@@ -1,5 +1,8 @@
 import type { Cancel, Timers } from '@batonmq/host';
 
+/** A notification takes nothing, so one message can answer any number of them, and each reads it. */
+const RETRIES_PER_WAKE = 8;
+
 /** A suspended request. */
 export interface Waiter {
   /** Runs the request again. @returns whether it was answered */
@@ -30,7 +33,11 @@ export class Inbox {
     if (this.waiters.size === 0) return;
     this.cancelWake ??= this.timers.after(0, () => {
       this.cancelWake = undefined;
-      for (const waiter of [...this.waiters.values()]) if (!waiter.retry()) break;
+      let left = RETRIES_PER_WAKE;
+      for (const waiter of this.waiters.values()) {
+        if (left-- === 0) return this.wake();
+        if (!waiter.retry()) return;
+      }
     });
   }
 

@@ -1,4 +1,6 @@
 import { liteQueueName } from '@batonmq/message/internals';
+import { Requests } from '@batonmq/protocol';
+import { routeAdminRequests } from '../requests/admin-requests';
 import { MasterState } from './master-state';
 
 function subscribed(count: number) {
@@ -14,7 +16,7 @@ function subscribed(count: number) {
     client.inbox.waiters.set(id, { retry: () => ++work.ms > 0, end() {} });
   }
   const tick = (): number => (due.splice(0).forEach((task) => task()), work.ms);
-  return { session, work, tick, arrive: () => state.arrived(liteQueueName('P', 'l')) };
+  return { state, session, work, tick, arrive: () => state.arrived(liteQueueName('P', 'l')) };
 }
 
 it('wakes many subscribers over several ticks', () => {
@@ -28,4 +30,26 @@ it('merges the arrivals that do not fit in a tick', () => {
   session.arrived = () => void work.ms++;
   for (let i = 0; i < 1000; i++) arrive();
   expect([work.ms, tick(), tick()]).toEqual([20, 21, 21]);
+});
+
+it('answers many requests of one client over several ticks', () => {
+  const { session, work, tick, arrive } = subscribed(1);
+  const { waiters } = session.clients.get('c0')!.inbox;
+  for (let id = 0; id < 20; id++) waiters.set(id, { retry: () => (work.ms++, waiters.delete(id)), end() {} });
+  arrive();
+  expect([tick(), tick(), tick()]).toEqual([8, 16, 20]);
+});
+
+it('rechecks a lite topic once when dispatch is triggered for all its subscribers', () => {
+  const { state, session } = subscribed(50);
+  const handlers = new Map<unknown, (incoming: object) => void>();
+  routeAdminRequests({
+    core: { requests: { handle: handlers.set.bind(handlers) } },
+    settings: {},
+    catalog: { requireGroup() {} },
+    requireMaster: () => ({ state }),
+  } as never);
+  const recheck = jest.spyOn(session, 'recheck');
+  handlers.get(Requests.TriggerLiteDispatch)!({ header: { group: 'g' }, reply() {} });
+  expect(recheck.mock.calls).toEqual([['l']]);
 });

@@ -1,4 +1,5 @@
 import { TimeSlices, type BrokerCore } from '@batonmq/broker/internals';
+import type { Timers } from '@batonmq/host';
 import { parseLiteQueueName } from '@batonmq/message/internals';
 import { RequestRejected, ResponseCode, type Peer } from '@batonmq/remoting';
 import { SharedCount, type Payer } from '@batonmq/remoting/internals';
@@ -24,7 +25,7 @@ export class MasterState {
   private readonly sessions = new Map<string, GroupSession>();
   private readonly byParent = new Map<string, Set<GroupSession>>();
   private readonly inheritedEnd: number;
-  /** One message can wake any number of groups and clients. Parent topics take turns. */
+  /** One message can wake any number of groups and clients. Users take turns, or parent topics if there is no user. */
   private readonly slices: TimeSlices;
 
   constructor(
@@ -69,8 +70,10 @@ export class MasterState {
     if (known !== undefined) this.closeSession(known);
     checkNameLengths(group);
     const scan = group.isWildcard ? new WildcardScan(this.core, this.records, group) : undefined;
-    const timers = { after: this.slices.after.bind(this.slices, group.parent) };
-    const session = new GroupSession({ clock: this.core.host.clock, timers }, this.totals, group, scan);
+    const timers: Pick<Timers, 'after'> = {
+      after: (ms, task) => this.slices.after(session.user ?? group.parent, ms, task),
+    };
+    const session: GroupSession = new GroupSession({ clock: this.core.host.clock, timers }, this.totals, group, scan);
     this.sessions.set(group.name, session);
     this.byParent.set(group.parent, (this.byParent.get(group.parent) ?? new Set<GroupSession>()).add(session));
     return session;

@@ -138,11 +138,14 @@ function routeGroupRequests(service: LiteService): void {
   requests.handle(Requests.TriggerLiteDispatch, ({ header: { group, clientId }, reply }) => {
     catalog.requireGroup(group);
     const session = service.requireMaster().state.sessionOf(group);
+    const names = new Set<string>();
     for (const { id, liteTopics, inbox } of session?.clients.values() ?? []) {
       if (clientId && id !== clientId) continue;
-      for (const liteTopic of liteTopics) session?.recheck(liteTopic);
+      for (const liteTopic of liteTopics) names.add(liteTopic);
       inbox.wake();
     }
+    // Once each, because a recheck visits all subscribers.
+    for (const liteTopic of names) session?.recheck(liteTopic);
     return reply({});
   });
 }

@@ -111,8 +111,6 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
     return transferCompacted({ store, copier, marks }, copies, master);
   });
 
-  /** @returns whether a backlog remains */
-  const copyAll = (): boolean => queueIds().filter((id) => copier.catchUp(...id)).length > 0;
   let cancelCopy = (): void => {};
   let hasBacklog = false;
   const endPass = (hasMore: boolean): void => {
@@ -141,7 +139,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
       marks.load();
       trash.empty();
       // At once, because a truncation reaches only the open queues.
-      endPass(copyAll());
+      endPass(queueIds().filter((id) => copier.catchUpBriefly(...id)).length > 0);
       stops.push(
         () => cancelCopy(),
         host.timers.every(settings.compactionScheduleInternal, () => void compactor.run()),
@@ -151,7 +149,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
       for (const stop of stops.splice(0)) stop();
       repair.stop();
       await compactor.stop();
-      copyAll();
+      for (const id of queueIds()) copier.catchUp(...id);
       await marks.prepare(store.dispatchedOffset(), copier.all());
       files.close();
       trash.stop();

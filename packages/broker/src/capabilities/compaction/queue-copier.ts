@@ -4,6 +4,7 @@ import type { CompactedQueues } from './files/compacted-queues';
 import { textOf, type Host } from '@batonmq/host';
 import type { Admission } from '../../core/admission/admission';
 import type { QueueSource } from '../../core/queues';
+import { TimeSlices } from '../../core/time-slices';
 import type { CompactionCheckpoint, CopiedQueue } from './compaction-checkpoint';
 
 const READ_BYTES = 1 << 20;
@@ -12,7 +13,7 @@ const READ_MESSAGES = 800;
 const MAX_READS = 8;
 
 export interface QueueCopierDeps {
-  readonly host: Pick<Host, 'log' | 'checksums'>;
+  readonly host: Pick<Host, 'log' | 'checksums' | 'clock' | 'timers'>;
   readonly store: Pick<
     MessageStore,
     'scan' | 'getMessages' | 'queueOffsetAt' | 'minOffsetInQueue' | 'maxOffsetInQueue' | 'logOffsetOf' | 'log'
@@ -35,8 +36,11 @@ export class QueueCopier {
   private readonly copies = new Map<string, QueueCopy>();
   /** By topic: one more than the highest id of its open queues. */
   readonly widths = new Map<string, number>();
+  private readonly slices: TimeSlices;
 
-  constructor(private readonly deps: QueueCopierDeps) {}
+  constructor(private readonly deps: QueueCopierDeps) {
+    this.slices = new TimeSlices(deps.host);
+  }
 
   get openCount(): number {
     return this.copies.size;
@@ -115,42 +119,55 @@ export class QueueCopier {
    */
   caughtUpQueue(topic: string, queueId: number): QueueSource {
     const { store } = this.deps;
-    this.catchUp(topic, queueId);
+    this.catchUpBriefly(topic, queueId);
     const { queue, position } = this.open(topic, queueId);
     // Also if copying waits at a damaged record.
     const hasBacklog =
       position < store.maxOffsetInQueue(topic, queueId) && position >= store.minOffsetInQueue(topic, queueId);
+    // Below `position` if the messages in between have expired.
+    const copiedEnd = queue.isDamaged ? position : Math.min(position, queue.maxOffset);
     return {
       minOffset: queue.isDamaged ? 0 : queue.minOffset,
       get: (offset, ...limits) => {
-        const copied = hasBacklog && offset >= position ? undefined : queue.get(offset, ...limits);
-        if (copied !== undefined && copied.status !== 'DAMAGED') return copied;
+        if (hasBacklog && offset >= copiedEnd)
+          return store.getMessages(topic, queueId, Math.max(offset, position), ...limits);
+        const copied = queue.get(offset, ...limits);
+        if (copied.status !== 'DAMAGED') return copied;
         const logged = store.getMessages(topic, queueId, offset, ...limits);
-        if (copied === undefined) return logged;
         const isExpired = offset < store.minOffsetInQueue(topic, queueId);
         return { ...(isExpired ? copied : logged), minOffset: 0, maxOffset: logged.maxOffset };
       },
     };
   }
 
+  /** Like `catchUp`, for callers that visit many queues in one tick. Once its time is used up, it only opens the queue. */
+  catchUpBriefly(topic: string, queueId: number): boolean {
+    if (this.slices.isSpent) return this.catchUp(topic, queueId, 0);
+    let hasMore = false;
+    this.slices.charge(() => (hasMore = this.catchUp(topic, queueId)));
+    return hasMore;
+  }
+
   /** Copies new messages to a queue. Logs failures. @returns whether another call can copy more right away */
-  catchUp(topic: string, queueId: number): boolean {
+  catchUp(topic: string, queueId: number, maxReads = MAX_READS): boolean {
     try {
-      return this.copy(this.open(topic, queueId));
+      return this.copy(this.open(topic, queueId), maxReads);
     } catch (error) {
       this.deps.host.log.error({ topic, queueId, error: textOf(error) }, 'failed to copy messages to compacted queue');
       return false;
     }
   }
 
-  private copy(copy: QueueCopy): boolean {
+  private copy(copy: QueueCopy, maxReads: number): boolean {
     const { store, admission } = this.deps;
     const { topic, queueId, queue } = copy;
     if (queue.isDamaged) return false;
+    const first = store.minOffsetInQueue(topic, queueId);
     // Queues are append-only, so older messages must come from the master first.
-    if (admission.needsTransfer && copy.position < store.minOffsetInQueue(topic, queueId)) return false;
+    if (admission.needsTransfer && copy.position < first) return false;
+    copy.position = Math.max(copy.position, first);
     const end = store.maxOffsetInQueue(topic, queueId);
-    for (let reads = 0; reads < MAX_READS && copy.position < end; reads++) {
+    for (let reads = 0; reads < maxReads && copy.position < end; reads++) {
       const { messages, nextBeginOffset } = store.scan(topic, queueId, copy.position, READ_MESSAGES, READ_BYTES);
       for (const records of messages) queue.append(records);
       if (nextBeginOffset <= copy.position) return false;

@@ -88,7 +88,7 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
 
   // Relayed by the master.
   requests.handle(Push, async ({ header, body }) => {
-    const remark = await delivery.push(requesterOf(header.properties), Push.request(header, body), false);
+    const remark = await delivery.push(requesterOf(header.properties), Push.request(header, body));
     return remark === undefined ? { code: ResponseCode.SUCCESS } : { code: ResponseCode.SYSTEM_ERROR, remark };
   });
 
@@ -109,7 +109,8 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
       storeHost: peer.remote,
       storeTimestamp: nowMs,
     };
-    return delivery.push(requesterOf(reply.properties), Push.request(header, body), true);
+    const cost = { sender: core.tenants.userOf(request), bytes: entryBytes(reply) + body.length };
+    return delivery.push(requesterOf(reply.properties), Push.request(header, body), cost);
   };
 
   const decompression = new DecompressionQueue(host);
@@ -155,7 +156,7 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
     if (unready !== undefined) return unready;
 
     // The reply stays in memory until the requester responds, which it may never do.
-    const bytes = entryBytes(reply.properties) + (request.body?.length ?? 0);
+    const bytes = entryBytes(reply) + (request.body?.length ?? 0);
     const reservation = core.tenants.payerOf(request, peer).reserve(bytes);
     const problem = await pushSafely(request, peer, reply, reservation.user).finally(() => reservation.release());
     const { regionId, traceOn } = core.config;

@@ -2,6 +2,7 @@ import { textOf } from '@batonmq/host';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { InSyncPeers } from '../../core/in-sync-peers';
+import { ReplyWindow, type ReplyCost } from './reply-window';
 import type { Requesters } from './requesters';
 
 const PUSH_TIMEOUT_MS = 10_000;
@@ -13,6 +14,7 @@ const PEERS_CACHE_MS = 1000;
  */
 export class ReplyDelivery {
   private readonly peers: InSyncPeers;
+  private readonly window = new ReplyWindow();
   private cached = { atMs: -Infinity, addresses: Promise.resolve<string[]>([]) };
   private previousMaster = '';
 
@@ -29,15 +31,16 @@ export class ReplyDelivery {
   }
 
   /**
-   * @param mayRelay false for a reply that another replica has relayed
+   * @param cost undefined for a reply that another replica has counted and relayed
    * @returns why the reply was not delivered; undefined on success
    */
-  async push(replyAddress: string, push: OutgoingRequest, mayRelay: boolean): Promise<string | undefined> {
+  async push(replyAddress: string, push: OutgoingRequest, cost?: ReplyCost): Promise<string | undefined> {
     const registered = this.requesters.registered(replyAddress);
     const peer = registered ?? this.requesters.sender(replyAddress);
     // In parallel, because a replica may be unreachable. Clients ignore a second reply.
-    const attempts = peer === undefined ? [] : [accepted(peer.invoke(push, PUSH_TIMEOUT_MS))];
-    if (registered === undefined && mayRelay) attempts.push(this.relay(push));
+    const attempts =
+      peer === undefined ? [] : [accepted(this.window.run(cost, peer.user, () => peer.invoke(push, PUSH_TIMEOUT_MS)))];
+    if (registered === undefined && cost !== undefined) attempts.push(this.relay(push, cost));
     try {
       await Promise.any(attempts);
       return undefined;
@@ -47,13 +50,15 @@ export class ReplyDelivery {
     }
   }
 
-  private async relay(push: OutgoingRequest): Promise<void> {
+  private async relay(push: OutgoingRequest, cost: ReplyCost): Promise<void> {
     const { host, remoting } = this.core;
     const nowMs = host.clock.monotonicMs();
     if (nowMs - this.cached.atMs > PEERS_CACHE_MS) this.cached = { atMs: nowMs, addresses: this.peers.addresses() };
     const addresses = new Set([this.previousMaster, ...(await this.cached.addresses)]);
     addresses.delete('');
-    await Promise.any([...addresses].map((address) => accepted(remoting.invoke(address, push, PUSH_TIMEOUT_MS))));
+    const relayTo = (address: string): Promise<void> =>
+      accepted(this.window.run(cost, address, () => remoting.invoke(address, push, PUSH_TIMEOUT_MS)));
+    await Promise.any([...addresses].map(relayTo));
   }
 }
 

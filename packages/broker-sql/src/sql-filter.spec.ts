@@ -93,6 +93,7 @@ describe('a bad expression', () => {
     ['a between 5 and 3', 'MEANING', 11],
     ["'a' in ('a')", 'MEANING', 1],
     ['('.repeat(101) + 'a=1' + ')'.repeat(101), 'TOO_LARGE', 102],
+    ['a' + '=a'.repeat(8000), 'TOO_LARGE', 1],
     [`a = '${'x'.repeat(20_000)}'`, 'TOO_LARGE', 16_385],
   ])('%j: %s at character %i', (expression, code, character) => {
     let error: unknown;

@@ -1,3 +1,4 @@
+import { SqlError } from './errors';
 import { Compiler, type Properties } from './compile';
 import { PropertyText } from './property-text';
 import { scansOf } from './scans';
@@ -17,8 +18,14 @@ export class SqlFilter {
   /** @throws SqlError SYNTAX, MEANING, TOO_LARGE */
   constructor(readonly expression: string) {
     const tree = parse(expression);
-    this.scans = scansOf(tree, expression);
-    this.evaluate = new Compiler(expression).condition(tree);
+    try {
+      this.scans = scansOf(tree, expression);
+      this.evaluate = new Compiler(expression).condition(tree);
+    } catch (error) {
+      // Each operator of `a = b = c` adds a level that the parser does not count.
+      if ((error as Error).name !== 'RangeError') throw error;
+      throw new SqlError('TOO_LARGE', 'too many chained comparisons', expression, 0);
+    }
   }
 
   /** True only if the expression evaluates to TRUE. Unknown (NULL) does not match. */

@@ -29,7 +29,7 @@ export interface AccessInterceptorOptions {
   readonly enableLmq?: boolean | undefined;
   /** On a broker, tells which groups share a retry topic. Default: none. */
   readonly mayHavePopped?: MayHavePopped | undefined;
-  /** Told the user of each connection (`ip:port`) with an authenticated request; empty for a trusted address. */
+  /** Told the user of each connection (`ip:port`) with an authenticated request; empty for a trusted address without a known user. */
   readonly onUser?: ((remote: string, user: string) => void) | undefined;
   /** Log every granted request. */
   readonly auditGrants?: boolean;
@@ -97,7 +97,7 @@ export class AccessInterceptor implements Publishers {
     const { code } = request;
     const requiresAuthorization = this.requiresAuthorization(code);
     if (!requiresAuthorization && options.authenticationWhitelist.has(code)) return undefined;
-    if (this.trusted?.trusts(accessKeyOf(request), peer.remote)) return void this.setUser(peer, '');
+    if (this.admitsByAddress(request, peer)) return undefined;
     const account = this.signerOf(request);
     if (typeof account !== 'string') return this.authorize(request, peer, account, requiresAuthorization);
     const refreshed = accessKeyOf(request) ? this.accounts.refresh?.() : undefined;
@@ -112,14 +112,15 @@ export class AccessInterceptor implements Publishers {
 
   /** Sets `peer.user` if the request is authentic, whether or not it is permitted. */
   readonly identify = (request: RemotingCommand, peer: Sender): void => {
-    if (this.trusted?.trusts(accessKeyOf(request), peer.remote)) return this.setUser(peer, '');
+    if (this.admitsByAddress(request, peer)) return;
     const account = this.signerOf(request);
     if (typeof account !== 'string') this.setUser(peer, account.user.username, request);
   };
 
   /** Like `check`, for a user that was authenticated by other means. */
   checkAs(account: Account, request: RemotingCommand, peer: Sender): Response | undefined {
-    if (this.trusted?.trusts(account.user.username, peer.remote)) return void this.setUser(peer, '');
+    const { username } = account.user;
+    if (this.trusted?.trusts(username, peer.remote)) return void this.setUser(peer, username);
     return this.authorize(request, peer, account, this.requiresAuthorization(request.code));
   }
 
@@ -150,7 +151,8 @@ export class AccessInterceptor implements Publishers {
   }
 
   /** @param admitted a request that passed `check`. It is not retained */
-  principalOf(admitted: RemotingCommand, remote: string): Principal {
+  principalOf(admitted: RemotingCommand, sender: string): Principal {
+    const remote = this.sourceOf(admitted, sender);
     const { code } = admitted;
     const claimed = accessKeyOf(admitted);
     const signer = this.signerOf(admitted);
@@ -190,6 +192,24 @@ export class AccessInterceptor implements Publishers {
     if (account.user.userStatus === 'disable') return 'the user is disabled';
     const verdict = this.signer.verify(account.secret, request, this.options.isOwnAddress ?? anyAddress);
     return verdict === 'valid' ? account : verdict === 'wrong' ? 'wrong signature' : MISDIRECTED;
+  }
+
+  /** Users behind one whitelisted address still get their own turns and shares. */
+  private admitsByAddress(request: RemotingCommand, peer: Sender): boolean {
+    if (!this.trusted?.trusts(accessKeyOf(request), this.sourceOf(request, peer.remote))) return false;
+    this.setUser(peer, this.accounts.account(accessKeyOf(request) ?? '')?.user.username ?? '', request);
+    return true;
+  }
+
+  /**
+   * The address that whitelists are matched against. For a known user behind a whitelisted proxy it is the user's own,
+   * because the proxy cannot make all of a broker's checks.
+   */
+  private sourceOf(request: RemotingCommand, remote: string): string {
+    const username = accessKeyOf(request);
+    if (!username || ForwardingHeader.field(request, 'sentBy') !== username) return remote;
+    const isRelayed = this.trusted?.trusts(username, remote) && this.accounts.account(username) !== undefined;
+    return (isRelayed && ForwardingHeader.field(request, 'bornAt')) || remote;
   }
 
   /** Whether the account needs no policy for this request code. */

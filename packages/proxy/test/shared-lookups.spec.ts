@@ -48,7 +48,8 @@ it("continues in the user's turn after a name server's response", async () => {
   } as never);
   await routes.route(commandOf(Requests.GetRouteInfoByTopic.request({ topic: '%RETRY%g' })), 'user');
   await routes.clusterInfo('user');
-  expect(steps).toEqual(['lookup', 'user', 'consumers', 'lookup', 'user']);
+  for (const topic of ['t', 't'.repeat(256)]) await routes.groupsOf(topic, 'user');
+  expect(steps).toEqual(['lookup', 'user', 'consumers', 'lookup', 'user', 'lookup', 'user']);
 });
 
 it('passes on four queries of a user at a time, and none that has waited too long', async () => {

@@ -46,15 +46,49 @@ async function startTenants(keys: Record<string, string>) {
   return { at, world: at.cluster.world, connect };
 }
 
-it("hides others' transactions from the clients of a proxy whose address is whitelisted", async () => {
-  const { at, world, connect } = await startTenants({ aclEnable: 'true', rocketmqHome: '/home' });
+async function behindWhitelistedProxy() {
+  const { at, world, connect } = await startTenants({
+    aclEnable: 'true',
+    rocketmqHome: '/home',
+    enableLmq: 'true',
+    enableMultiDispatch: 'true',
+  });
   for (const { service } of at.cluster.brokers) {
     const { files } = service!.core.host;
     files.makeDirs('/home/conf');
     files.replace('/home/conf/plain_acl.yml', `globalWhiteRemoteAddresses: [${at.proxy.host.machine.address}]`);
   }
   await world.run(2000);
-  const [honest, hostile] = [connect('honest', at.proxy.nameServer), connect('hostile', at.proxy.nameServer)];
+  return {
+    at,
+    world,
+    honest: connect('honest', at.proxy.nameServer),
+    hostile: connect('hostile', at.proxy.nameServer),
+  };
+}
+
+it('authorizes the clients of a whitelisted proxy again at the broker, and tells their connections apart', async () => {
+  const { at, hostile } = await behindWhitelistedProxy();
+  const send = async (i: string) => {
+    const request = half('hostile', 'shop');
+    return (await hostile.invoke({ ...request, header: { ...request.header, f: 0, i } })).code;
+  };
+  expect([await send(''), await send(pair('INNER_MULTI_DISPATCH', '%LMQ%honest'))]).toEqual([
+    ResponseCode.SUCCESS,
+    ResponseCode.NO_PERMISSION,
+  ]);
+  await at.client('honest').tell(publishing(TOPIC.name));
+  await hostile.join('shop');
+  await at.cluster.world.run(1000);
+  const members = [...at.cluster.master!.service!.core.clients.producerGroups()].flatMap(([, group]) => [
+    ...group.values(),
+  ]);
+  expect(members.map(({ peer }) => peer.user)).toEqual(expect.arrayContaining(['hostile']));
+  expect(members.map(({ peer }) => peer.user)).not.toContain('');
+});
+
+it("hides others' transactions from the clients of a proxy whose address is whitelisted", async () => {
+  const { world, honest, hostile } = await behindWhitelistedProxy();
   for (const one of [honest, hostile]) await one.join('shop');
   const { extFields } = await honest.invoke(half(TOPIC.name, 'shop'));
   await world.run(5000);

@@ -145,7 +145,7 @@ export class ProxyAccess implements Lifecycle {
    * The credentials that a request was signed with; undefined unless the signature is valid. Admission does not prove
    * that: a whitelist admits requests whatever user they name.
    */
-  verifiedSignerOf(request: RemotingCommand): Credentials | undefined {
+  private verifiedSignerOf(request: RemotingCommand): Credentials | undefined {
     const signer = this.node.authorizer.signerOf(request);
     if (typeof signer === 'string' || !signer.user.password) return undefined;
     return { accessKey: signer.user.username, secretKey: signer.user.password };
@@ -154,16 +154,18 @@ export class ProxyAccess implements Lifecycle {
   /**
    * Adds the client's address to a signed request, and signs it again as the same user. For permissions that only a broker
    * can check: it would otherwise see just the proxy's address, which may be whitelisted.
+   * @returns that user's credentials; undefined unless the signature was valid
    */
-  addClientAddress(request: RemotingCommand, remote: string): void {
+  addClientAddress(request: RemotingCommand, remote: string): Credentials | undefined {
     const credentials = this.verifiedSignerOf(request);
-    if (credentials === undefined) return;
+    if (credentials === undefined) return undefined;
     const origin = ForwardingHeader.encodeSome({ bornAt: remote, sentBy: credentials.accessKey });
     const outgoing = relayedRequest(request, origin);
     const { header } = this.signer.sign(credentials, outgoing);
     // Signing leaves some fields out.
     setFields(request, Object.fromEntries(Object.keys(outgoing.header ?? {}).map((name) => [name, undefined])));
     setFields(request, header);
+    return credentials;
   }
 
   private callerOf({ credentials }: Call): Account {

@@ -13,6 +13,8 @@ import {
 import { relayedResponse } from '@batonmq/remoting/internals';
 
 const RETRY_PREFIX = '%RETRY%';
+/** No topic has a longer name. */
+const MAX_ROUTED_LENGTH = 255;
 /** A user's concurrent queries. More would delay all others on the shared connection, including those that find a new master. */
 const LANES = 4;
 /** Clients have given up by then. */
@@ -69,6 +71,16 @@ export class AdvertisedRoutes {
     const { brokerAddrTable, clusterAddrTable } = type.response.body.of(response);
     const groups = Object.entries(brokerAddrTable).map(([name, one]) => [name, this.here(one)] as const);
     return success({ brokerAddrTable: Object.fromEntries(groups), clusterAddrTable });
+  }
+
+  /** The groups that a direct client would ask. Undefined without a topic or a route, as for an LMQ. */
+  async groupsOf(topic: string | undefined, user: string | undefined): Promise<string[] | undefined> {
+    if (!topic || topic.length > MAX_ROUTED_LENGTH) return undefined;
+    const type = Requests.GetRouteInfoByTopic;
+    const response = await this.query(user, type.request({ topic, acceptStandardJsonOnly: true })).catch(() => {});
+    await this.deps.turnOf(user);
+    if (response?.code !== ResponseCode.SUCCESS) return undefined;
+    return type.response.body.of(response).brokerDatas.map(({ brokerName }) => brokerName);
   }
 
   private query(user: string | undefined, request: OutgoingRequest): Promise<RemotingCommand> {

@@ -31,7 +31,7 @@ it('passes only declared fields between a broker and a client', async () => {
     catalog: standardRequests,
     brokers,
     groups,
-    nameServers: { route: jest.fn() },
+    routes: { groupsOf: jest.fn() },
     access: undefined,
     sendTimeoutMs: 3000,
     payerOf: jest.fn(),

@@ -1,12 +1,11 @@
-import type { NameServers } from '@batonmq/cluster-client';
 import { isNotMaster } from '@batonmq/cluster-client/internals';
 import { codeOf, textOf, type Host } from '@batonmq/host';
 import { defineRequest, sendRequests, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
 import { variantOf } from '@batonmq/protocol/internals';
 import {
   RemotingClient,
-  RequestCode,
   ResponseCode,
+  type Credentials,
   type Peer,
   type RemotingCommand,
   type Response,
@@ -25,6 +24,7 @@ import {
 import type { ProxyAccess } from '../access/proxy-access';
 import { turnOf } from '../call';
 import type { Brokers } from '../cluster/brokers';
+import type { AdvertisedRoutes } from './advertised-routes';
 import { firstSuccess } from './first-success';
 import { mergeResponses, mergeRuleOf } from './merged-requests';
 import { Registration } from './registration';
@@ -43,9 +43,6 @@ const STAGGER_MS = 200;
 /** For requests from a broker to the client. */
 const TO_CLIENT_MS = 10_000;
 
-/** These give access to transactions, whose topics only the broker knows. */
-const NEED_CLIENT_ADDRESS = new Set<number>([RequestCode.HEART_BEAT, RequestCode.END_TRANSACTION]);
-
 /** Requests of newer releases go to the broker that they name. */
 const UNDECLARED = defineRequest({ code: -1, servedBy: 'broker', retry: 'never', permissions: 'super' });
 
@@ -55,9 +52,9 @@ export interface RelayDeps {
   readonly requestBudget?: BufferBudget | undefined;
   readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network'>;
   readonly brokers: Pick<Brokers, 'invoke' | 'nameOf'>;
-  readonly nameServers: Pick<NameServers, 'route'>;
+  readonly routes: Pick<AdvertisedRoutes, 'groupsOf'>;
   readonly groups: Pick<ReplicaGroups, 'names' | 'substitute' | 'failed' | 'served'>;
-  readonly access: Pick<ProxyAccess, 'verifiedSignerOf' | 'addClientAddress'> | undefined;
+  readonly access: Pick<ProxyAccess, 'addClientAddress'> | undefined;
   /** How long clients wait for the response to a send. */
   readonly sendTimeoutMs: number;
   readonly payerOf: (request: RemotingCommand, peer: Peer) => Payer;
@@ -67,6 +64,8 @@ export interface RelayDeps {
 interface RelayedCall {
   readonly request: RemotingCommand;
   readonly type: RequestDeclaration;
+  /** Undefined unless its signature is valid. */
+  readonly signer: Credentials | undefined;
   readonly deadlineMs: number;
   readonly isAbandoned: () => boolean;
 }
@@ -108,8 +107,8 @@ export class Relay {
     const timeoutMs = variantOf(sendRequests, request.code) ? this.deps.sendTimeoutMs : type.clientTimeoutMs;
     const waitMs = TIMEOUT_SHARE * (timeoutMs ?? CLIENT_TIMEOUT_MS) + pollMs;
     const deadlineMs = this.deps.host.clock.monotonicMs() + waitMs;
-    const call = { request, type, deadlineMs, isAbandoned: () => this.isStopped || isAbandoned() };
-    if (NEED_CLIENT_ADDRESS.has(request.code)) this.deps.access?.addClientAddress(request, this.peer.remote);
+    const signer = this.deps.access?.addClientAddress(request, this.peer.remote);
+    const call = { request, type, signer, deadlineMs, isAbandoned: () => this.isStopped || isAbandoned() };
     this.registration.record(request);
     const brokerName = type.servedBy === 'all-brokers' ? undefined : type.brokerNameOf(request);
     try {
@@ -143,19 +142,14 @@ export class Relay {
         'connect this client or tool to the name servers, or use a client that sends the broker name (Java since 4.9.5)';
       return { code: ResponseCode.VERSION_NOT_SUPPORTED, remark };
     }
-    const responses = ((await this.groupsOfTopic(type.topicOf(request))) ?? names).map((name) =>
+    const routed = await this.deps.routes.groupsOf(type.topicOf(request), this.peer.user);
+    const responses = (routed ?? names).map((name) =>
       this.toGroup(name, call).catch((error: unknown) => {
         const { code, remark } = unreachable(name, error);
         return { ...commandOf({ code }), remark };
       }),
     );
     return mergeResponses(rule, await Promise.all(responses));
-  }
-
-  /** The groups that a direct client would ask. Undefined without a topic or a route, as for an LMQ. */
-  private async groupsOfTopic(topic: string | undefined): Promise<string[] | undefined> {
-    const route = topic ? await this.deps.nameServers.route(topic).catch(() => undefined) : undefined;
-    return route && [...route.brokers.keys()];
   }
 
   private async toGroup(name: string, call: RelayedCall): Promise<RemotingCommand> {
@@ -173,11 +167,11 @@ export class Relay {
   }
 
   private async toMaster(name: string, call: RelayedCall): Promise<RemotingCommand> {
-    const { brokers, groups, access } = this.deps;
+    const { brokers, groups } = this.deps;
     const { request, type, deadlineMs, isAbandoned } = call;
     // A retry needs a send id or a shorter poll time, which the signature covers: sign again as the same user.
     const changesOnRetry = type.retry === 'deduplicate' || type.longPollField !== undefined;
-    const credentials = changesOnRetry ? access?.verifiedSignerOf(request) : undefined;
+    const credentials = changesOnRetry ? call.signer : undefined;
     const outgoing = relayedRequest(request, credentials && { [SIGNATURE]: undefined });
     const mayRetry = (): boolean => !isAbandoned() && groups.failed(name, type.code, this.peer.user);
     const context = { deadlineMs, via: this.via(call), credentials, user: this.peer.user, isAbandoned, mayRetry };

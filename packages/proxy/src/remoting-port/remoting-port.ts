@@ -32,7 +32,7 @@ export interface RemotingPortDeps {
   readonly payerOf: RelayDeps['payerOf'];
   readonly siblings?: SiblingProxies | undefined;
   /** Undefined without access control. */
-  readonly access: Pick<ProxyAccess, 'interceptor' | 'verifiedSignerOf' | 'addClientAddress'> | undefined;
+  readonly access: Pick<ProxyAccess, 'interceptor' | 'addClientAddress'> | undefined;
 }
 
 interface Client {
@@ -157,7 +157,10 @@ export class RemotingPort implements Lifecycle {
 
   private addClient(peer: Peer): Client {
     const sendTimeoutMs = this.config.remotingSendTimeoutMillis;
-    const relay = new Relay({ ...this.deps, host: this.host, groups: this.groups, sendTimeoutMs }, peer);
+    const relay = new Relay(
+      { ...this.deps, host: this.host, groups: this.groups, routes: this.routes, sendTimeoutMs },
+      peer,
+    );
     const connection = new ClientConnection(peer, () => {
       relay.stop();
       this.ports.release(peer.id);

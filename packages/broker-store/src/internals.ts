@@ -18,7 +18,7 @@ export { isImplicitLmq, isLmqTopic } from './lmq/lmq-name';
 export { OpenFiles } from './open-files';
 export { DYNAMIC_STORE_OPTIONS } from './options';
 export type { QueueEnd } from './queue/queue-ends';
-export { hasKey, keyPrefixHash, type KeyKind, type KeyQueryResult } from './read/query-by-key';
+export { KeyQueryBudget, hasKey, keyPrefixHash, type KeyKind, type KeyQueryResult } from './read/query-by-key';
 export { wasLastUsedByJava, wasLastUsedByUs } from './store/directory-lock';
 export { MAX_FILTER_WORK, filterBudget } from './read/filter-budget';
 export { Trash } from './store/trash';

@@ -1,5 +1,6 @@
 import type { MetadataChange } from '@batonmq/broker';
 import type { BrokerCore, MetadataTable } from '@batonmq/broker/internals';
+import { firstIndex } from './first-index';
 import type { Extent } from './object-store';
 
 const FILE = 'tieredStore.json';
@@ -137,12 +138,6 @@ export class Catalog {
   /** The index of the first segment that ends after a commit log offset. */
   private indexAfter(logOffset: number): number {
     const { segments } = this;
-    let [low, high] = [0, segments.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((segments[middle] as RemoteSegment).end > logOffset) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    return firstIndex(segments.length, (at) => (segments[at] as RemoteSegment).end > logOffset);
   }
 }

@@ -10,7 +10,6 @@ import { tieredKeys, type TieredSettings } from './keys';
 import { monitor } from './monitoring';
 import type { OpenObjectStore } from './object-store';
 import { ReadCache } from './read/read-cache';
-import { RunFinder } from './read/run-finder';
 import { SegmentReader } from './read/segment-reader';
 import { TieredArchive } from './read/tiered-archive';
 import { restoreMarker } from './snapshot/restore';
@@ -51,7 +50,6 @@ function enable(core: Core, settings: TieredSettings, openObjectStore: OpenObjec
   const cache = new ReadCache(settings.tieredReadCacheSize);
   const bucket = new Bucket(host, settings, config);
   const reader = new SegmentReader(bucket, cache);
-  const finder = new RunFinder(catalog, reader);
   const expiryClock = new ExpiryClock(host.clock);
   // Not even a full disk overrides this hold: sends are rejected instead.
   core.store.retention.hold({ name: 'tiered storage', offset: () => catalog.end });
@@ -76,7 +74,7 @@ function enable(core: Core, settings: TieredSettings, openObjectStore: OpenObjec
       cancelProbe = host.timers.every(PROBE_MS, probe, 0);
     },
     lead(epoch, scope) {
-      new Uploader({ core, settings, bucket, catalog, finder, health, expiryClock }, epoch, scope).start();
+      new Uploader({ core, settings, bucket, catalog, reader, health, expiryClock }, epoch, scope).start();
     },
     stop() {
       cancelProbe();

@@ -1,3 +1,4 @@
+import { PROPERTY } from '@batonmq/message';
 import { RequestCode } from '@batonmq/remoting';
 import { COMPACTED, type BrokerNode } from '../in-sync/group';
 import { settle } from '../raw-client';
@@ -85,7 +86,7 @@ describe('a group that lost all its disks', () => {
 
   it('restores a file that was uploaded in parts because of its many keys', async () => {
     const keys = {
-      mappedFileSizeCommitLog: '1200000',
+      mappedFileSizeCommitLog: '2400000',
       messageIndexEnable: 'false',
       tieredStoreGroupCommitSize: '50000',
     };
@@ -96,17 +97,29 @@ describe('a group that lost all its disks', () => {
     const { group } = tiered;
     const node = group.master;
     await group.createTopic('Orders');
-    for (const body of numbered(45)) await group.send('Orders', 1, { KEYS: 'k '.repeat(15_000) }, { body });
+    const KEYS = Array.from({ length: 7500 }, (_, at) => String.fromCharCode(0x4e00 + at)).join(' ');
+    for (const body of numbered(85)) await group.send('Orders', 1, { KEYS }, { body });
     await tiered.uploaded();
     expect(tiered.segments()).toHaveLength(2);
-    const log = group.store.log.read(0, 1_200_000);
+    const log = group.store.log.read(0, 2_400_000);
     await tiered.loseDisks(node)();
     await startFrom(tiered, node);
     expect(group.store.log.read(0, log!.length)?.equals(log!)).toBe(true);
     await tiered.cluster.world.run(6000);
     await settle(tiered.cluster, group.store.deleteExpired());
-    expect(group.store.log.minOffset()).toBe(1_200_000);
-    expect(bodies(await tiered.readAll('Orders'))).toEqual(numbered(39));
+    expect(group.store.log.minOffset()).toBe(2_400_000);
+    expect(bodies(await tiered.readAll('Orders'))).toEqual(numbered(79));
+  });
+
+  it('continues the offsets of lite topics', async () => {
+    const { tiered, group, node } = await archived();
+    await group.createTopic('Chats', '+message.type=LITE');
+    await group.send('Chats', 3, { [PROPERTY.liteTopic]: 'room' });
+    for (let round = 0; round < 2; round++) await group.expireLog();
+    await tiered.uploaded();
+    await tiered.loseDisks(node)();
+    await startFrom(tiered, node);
+    expect(group.store.minOffsetInQueue('%LMQ%$Chats$room', 0)).toBe(3);
   });
 
   it('does not bring back a topic that was deleted after the last upload', async () => {

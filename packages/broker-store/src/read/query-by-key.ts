@@ -24,6 +24,29 @@ export interface KeyQueryResult {
   readonly indexLastUpdatePhyoffset: number;
 }
 
+/** The bytes that one query by key may return, and may spend on hash collisions. */
+export class KeyQueryBudget {
+  private found = 0;
+  private wasted = 0;
+
+  constructor(private readonly topic: string) {}
+
+  /** Whether the query must end, and omit older matches. */
+  get isSpent(): boolean {
+    return this.found >= MAX_FOUND_BYTES || this.wasted >= MAX_WASTED_BYTES;
+  }
+
+  /** Charges a record that has the key. */
+  match(record: Buffer): void {
+    this.found += record.length;
+  }
+
+  /** Charges a read in vain. @param record undefined if it was not parsed */
+  miss(record?: Buffer): void {
+    this.wasted += READ_COST + (record === undefined ? 0 : costOf(record, this.topic));
+  }
+}
+
 /**
  * Queries the index and verifies each hit against its record, since the index stores only hashes. This excludes hash
  * collisions, stale entries after a truncation (store-format.md B7) and rolled-back messages. Records at or above
@@ -44,8 +67,9 @@ export function queryByKey(
   const hash = indexHash(javaHash(key, keyPrefixHash(topic, kind)));
   const records: Buffer[] = [];
   const seen = new Set<number>();
-  let [found, wasted, steps] = [0, 0, 0];
-  const isSpent = (): boolean => found >= MAX_FOUND_BYTES || wasted >= MAX_WASTED_BYTES || steps > MAX_STEPS;
+  const budget = new KeyQueryBudget(topic);
+  let steps = 0;
+  const isSpent = (): boolean => budget.isSpent || steps > MAX_STEPS;
   const visit = (phy: number): boolean => {
     if (seen.has(phy)) return true;
     seen.add(phy);
@@ -53,8 +77,8 @@ export function queryByKey(
     const record = reader.isOfOtherTopic?.(phy) ? undefined : reader.recordAt(phy);
     if (record !== undefined && hasKey(record, topic, key, kind)) {
       records.push(record);
-      found += record.length;
-    } else wasted += READ_COST + (record === undefined ? 0 : costOf(record, topic));
+      budget.match(record);
+    } else budget.miss(record);
     return records.length < maxNum && !isSpent();
   };
   if (maxNum > 0) index?.query(hash, begin, end, visit, () => ++steps <= MAX_STEPS);

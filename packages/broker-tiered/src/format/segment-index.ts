@@ -32,36 +32,69 @@ export interface Run extends BlockLocation {
   readonly lastMs: number;
 }
 
-/** The runs of each queue of a page, by {@link queueName}, as {@link encodeRun} writes them. */
-export type RunPage = Readonly<Record<string, readonly (readonly number[])[]>>;
+/** The runs of each queue of a page, by {@link queueName}. */
+export type RunPage = ReadonlyMap<string, readonly Run[]>;
 
-const RUN_FIELDS = ['queueOffset', 'count', 'logOffset', 'firstMs', 'lastMs', 'chunk', 'position', 'bytes'] as const;
+const encodeRun = ({ queueOffset, count, logOffset, firstMs, lastMs, chunk, position, bytes }: Run) =>
+  [queueOffset, count, logOffset, firstMs, lastMs, chunk, position, bytes] as const;
 
-export const encodeRun = (run: Run): number[] => RUN_FIELDS.map((field) => run[field]);
+type EncodedRun = ReturnType<typeof encodeRun>;
 
-export const decodeRun = (values: readonly number[]): Run =>
-  Object.fromEntries(RUN_FIELDS.map((field, at) => [field, values[at]])) as unknown as Run;
+function decodeRun([queueOffset, count, logOffset, firstMs, lastMs, chunk, position, bytes]: EncodedRun): Run {
+  return { queueOffset, count, logOffset, firstMs, lastMs, chunk, position, bytes };
+}
+
+export const encodeRunPage = (page: RunPage): string =>
+  JSON.stringify([...page].map(([name, runs]) => [name, runs.map(encodeRun)]));
+
+export const decodeRunPage = (text: string): RunPage =>
+  new Map((JSON.parse(text) as [string, EncodedRun[]][]).map(([name, runs]) => [name, runs.map(decodeRun)]));
 
 /** The queue offset after a run. */
 export const endOf = (run: Run): number => run.queueOffset + run.count;
 
 export const queueName = (topic: string, queueId: number): string => `${topic}/${queueId}`;
 
-/** The page of a key's hash. The multiplication spreads the hashes of similar keys. */
-export const pageOf = (hash: number, pages: number): number => (Math.imul(hash, 0x9e3779b1) >>> 8) % pages;
+function mix(value: number): number {
+  const product = Math.imul(value, 0x9e3779b1);
+  return product ^ (product >>> 15);
+}
 
-export const pageOfQueue = (name: string, pages: number): number => pageOf(javaHash(name), pages);
+/**
+ * Assigns keys and queues to pages. It depends on the random name of the index, so that a client cannot crowd its own
+ * into the page of another's, until that is too large for the cache.
+ */
+export class Paging {
+  private readonly seed: number;
+
+  constructor(
+    indexPath: string,
+    private readonly pages: number,
+  ) {
+    this.seed = javaHash(indexPath);
+  }
+
+  ofKey(hash: number): number {
+    return (mix(mix(hash ^ this.seed)) >>> 8) % this.pages;
+  }
+
+  ofQueue(name: string): number {
+    let hash = this.seed;
+    for (let at = 0; at < name.length; at++) hash = mix(hash ^ name.charCodeAt(at));
+    return this.ofKey(hash);
+  }
+}
 
 /** An entry of a key page: hash, chunk, position and bytes, each an i32. Entries are in the order of their chunks. */
 export const KEY_ENTRY_BYTES = 16;
 
-/** The distinct blocks that have a key with this hash. */
+/** The blocks that have a key with this hash. Each has one entry for it. */
 export function blocksWithKey(page: Buffer, hash: number): BlockLocation[] {
-  const blocks = new Map<string, BlockLocation>();
+  const blocks: BlockLocation[] = [];
   for (let at = 0; at < page.length; at += KEY_ENTRY_BYTES) {
     if (page.readInt32BE(at) !== hash) continue;
     const [chunk, position] = [page.readInt32BE(at + 4), page.readInt32BE(at + 8)];
-    blocks.set(`${chunk}@${position}`, { chunk, position, bytes: page.readInt32BE(at + 12) });
+    blocks.push({ chunk, position, bytes: page.readInt32BE(at + 12) });
   }
-  return [...blocks.values()];
+  return blocks;
 }

@@ -35,7 +35,7 @@ export function buildChunk(checksums: Checksums, { bytes, start, limit, fileEnd,
   for (;;) {
     const size = check.size(header, bytes, at, bytes.length - at, start + at);
     if (size === FOUND.blank && bytes.readInt32BE(at) === fileEnd - start - at) at = fileEnd - start;
-    if (size <= 0 || (at > 0 && start + at + size > limit)) break;
+    if (size <= 0 || builder.isFull || (at > 0 && start + at + size > limit)) break;
     builder.add(bytes, at, header);
     crcs.push(at, check.recordCrc(header, bytes, at));
     firstMs = Math.min(firstMs, header.storeTimestamp);

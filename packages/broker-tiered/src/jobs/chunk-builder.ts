@@ -1,13 +1,18 @@
 import { isLmqTopic, keyPrefixHash, messagesIn } from '@batonmq/broker-store/internals';
 import type { Checksums } from '@batonmq/host';
 import type { RecordHeader } from '@batonmq/message';
-import { PropertyOffsets, javaHashOfBytes, takesQueueOffset } from '@batonmq/message/internals';
+import { PropertyOffsets, javaHashOfBytes, parseLiteQueueName, takesQueueOffset } from '@batonmq/message/internals';
 import { FRAME_HEADER_BYTES, sealFrame } from '../format/frame';
 import type { Run } from '../format/segment-index';
 
 /** The unit of downloads and of the read cache. A larger record gets a block of its own. */
 const BLOCK_BYTES = 1 << 20;
+/** The event loop indexes the runs of a chunk in one step, and a record can be in thousands of LMQs. */
+const MAX_LMQ_ENTRIES = 10_000;
 const SPACE = 0x20;
+
+/** Lite topics and their cursors are never read from the bucket, and leave no tombstone that would remove their rows. */
+const isLocalOnly = (name: string): boolean => parseLiteQueueName(name) !== undefined;
 
 interface OpenBlock {
   readonly topic: string;
@@ -17,13 +22,11 @@ interface OpenBlock {
   readonly logOffset: number;
   readonly firstMs: number;
   readonly records: Buffer[];
-  readonly keyHashes: number[];
+  readonly keyHashes: Set<number>;
   lastMs: number;
   count: number;
   bytes: number;
   position: number;
-  /** Most messages of a queue repeat a few tags. */
-  lastTagHash: number | undefined;
 }
 
 interface TopicBlocks {
@@ -62,6 +65,7 @@ export interface EncodedChunk {
 export class ChunkBuilder {
   /** The size of the records so far. */
   private bytes = 0;
+  private lmqEntries = 0;
   private readonly topics = new Map<string, TopicBlocks>();
   private readonly byHash = new Map<number, TopicBlocks>();
   private readonly blocks: OpenBlock[] = [];
@@ -70,6 +74,11 @@ export class ChunkBuilder {
 
   /** @param deletions the commit log offset of each topic's last deletion */
   constructor(private readonly deletions: ReadonlyMap<string, number>) {}
+
+  /** Depends only on the records, not on the deletions, so that a repeated upload ends the chunk at the same one. */
+  get isFull(): boolean {
+    return this.lmqEntries >= MAX_LMQ_ENTRIES;
+  }
 
   /** @param window contains the record that `header` describes, at `at`; must not change until `finish` */
   add(window: Buffer, at: number, header: RecordHeader): void {
@@ -134,16 +143,15 @@ export class ChunkBuilder {
       logOffset,
       firstMs,
       records: [],
-      keyHashes: [],
+      keyHashes: new Set(),
       lastMs: firstMs,
       count: 0,
       bytes: FRAME_HEADER_BYTES,
       position: 0,
-      lastTagHash: undefined,
     };
     topic.open.set(queueId, block);
     this.blocks.push(block);
-    if (isQueued) this.entries.push({ block });
+    if (isQueued && !isLocalOnly(topic.name)) this.entries.push({ block });
     return block;
   }
 
@@ -151,16 +159,14 @@ export class ChunkBuilder {
   private addKeys(window: Buffer, topic: TopicBlocks, block: OpenBlock): void {
     const { uniqueKeyStart, uniqueKeyEnd, keysStart, keysEnd, tagsStart, tagsEnd } = this.properties;
     const { keyHashes } = block;
-    if (uniqueKeyStart > 0) keyHashes.push(javaHashOfBytes(window, uniqueKeyStart, uniqueKeyEnd, topic.keyHash));
+    if (uniqueKeyStart > 0) keyHashes.add(javaHashOfBytes(window, uniqueKeyStart, uniqueKeyEnd, topic.keyHash));
     for (let start = keysStart; start > 0 && start < keysEnd;) {
       let end = start;
       while (end < keysEnd && window[end] !== SPACE) end++;
-      if (end > start) keyHashes.push(javaHashOfBytes(window, start, end, topic.keyHash));
+      if (end > start) keyHashes.add(javaHashOfBytes(window, start, end, topic.keyHash));
       start = end + 1;
     }
-    if (tagsStart === 0) return;
-    const tagHash = javaHashOfBytes(window, tagsStart, tagsEnd, topic.tagHash);
-    if (tagHash !== block.lastTagHash) keyHashes.push((block.lastTagHash = tagHash));
+    if (tagsStart > 0) keyHashes.add(javaHashOfBytes(window, tagsStart, tagsEnd, topic.tagHash));
   }
 
   /** Ignores malformed lists, as dispatch does. */
@@ -173,8 +179,9 @@ export class ChunkBuilder {
     const { physicalOffset: logOffset, storeTimestamp: storeMs } = header;
     for (const [at, lmq] of names.entries()) {
       const offset = offsets[at] as string;
-      if (isLmqTopic(lmq) && /^\d{1,15}$/.test(offset))
-        this.entries.push({ block, lmq, queueOffset: Number(offset), logOffset, storeMs });
+      if (!isLmqTopic(lmq) || isLocalOnly(lmq) || !/^\d{1,15}$/.test(offset)) continue;
+      this.lmqEntries++;
+      this.entries.push({ block, lmq, queueOffset: Number(offset), logOffset, storeMs });
     }
   }
 }

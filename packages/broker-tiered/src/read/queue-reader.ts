@@ -3,6 +3,7 @@ import type { GetResult, MessageFilter, MessageStore } from '@batonmq/broker-sto
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Catalog, RemoteQueue } from '../catalog';
 import { TieredError } from '../errors';
+import { firstIndex } from '../first-index';
 import { storeTimestampOf } from '../format/block';
 import { endOf, queueName, type Run } from '../format/segment-index';
 import { BlockRead } from './block-read';
@@ -61,7 +62,7 @@ export class QueueReader implements ArchivedQueue {
     if (offset >= this.queue.endOffset) return this.skipTo(read, Infinity);
     const span = this.spanAt(offset);
     if (span === undefined) throw this.notLoaded((charged) => this.loadSpan(charged, offset));
-    const first = indexOfRun(span.runs, offset);
+    const first = firstIndex(span.runs.length, (index) => endOf(span.runs[index] as Run) > offset);
     let at = first;
     for (let run = span.runs[at]; run !== undefined; run = span.runs[++at]) {
       if (run.queueOffset > read.next && at === first) return this.skipTo(read, run.queueOffset);
@@ -92,11 +93,11 @@ export class QueueReader implements ArchivedQueue {
     if (timestampMs <= this.earliestMs) return this.minOffset;
     const isReached = ({ lastMs }: { readonly lastMs: number }): boolean => lastMs >= timestampMs;
     const found = await finder.find(this.topic, this.queueId, this.queue, isReached, isReached);
-    const run = found?.runs.find(isReached);
+    const run = found?.runs[firstIndex(found.runs.length, (at) => isReached(found.runs[at] as Run))];
     if (found === undefined || run === undefined) return Infinity;
     if (run.firstMs >= timestampMs) return run.queueOffset;
     const block = await reader.block(found.segment, run);
-    return block.queueOffsetOf(block.records().findIndex((record) => storeTimestampOf(record) >= timestampMs));
+    return block.queueOffsetOf(firstIndex(block.length, (at) => storeTimestampOf(block.record(at)) >= timestampMs));
   }
 
   /** Passes over offsets that were never uploaded, because they were deleted while tiered storage was disabled. */
@@ -159,15 +160,4 @@ export class QueueReader implements ArchivedQueue {
     const spans = [span, ...others].slice(0, MAX_SPANS);
     reader.cache.set(this.spansKey, spans, RUN_BYTES * spans.reduce((sum, one) => sum + one.runs.length, 0));
   }
-}
-
-/** The index of the first run that ends after a queue offset. */
-function indexOfRun(runs: readonly Run[], offset: number): number {
-  let [low, high] = [0, runs.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (endOf(runs[middle] as Run) > offset) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }

@@ -1,4 +1,5 @@
 import type { Catalog, RemoteQueue, RemoteSegment } from '../catalog';
+import { firstIndex } from '../first-index';
 import { queueName, type Run } from '../format/segment-index';
 import type { SegmentReader } from './segment-reader';
 
@@ -33,10 +34,11 @@ export class RunFinder {
     let found: SegmentRuns | undefined;
     for (let [low, high] = [0, segments.length]; low < high;) {
       const middle = low === 0 && found === undefined ? 0 : (low + high) >> 1;
-      let [at, runs]: [number, Run[]] = [middle - 1, []];
+      let [at, runs]: [number, readonly Run[]] = [middle - 1, []];
       while (runs.length === 0 && ++at < high) {
         const all = await this.reader.runs(segments[at] as RemoteSegment, name);
-        runs = all.filter(({ logOffset }) => logOffset >= firstRun);
+        const from = firstIndex(all.length, (index) => (all[index] as Run).logOffset >= firstRun);
+        runs = from === 0 ? all : all.slice(from);
       }
       if (at < high && !isReached(runs.at(-1) as Run)) low = at + 1;
       else {

@@ -1,3 +1,4 @@
+import type { Host } from '@batonmq/host';
 import type { Bucket } from '../bucket';
 import type { RemoteSegment } from '../catalog';
 import { corruptObject } from '../errors';
@@ -6,9 +7,8 @@ import { FRAME_HEADER_BYTES, payloadOf } from '../format/frame';
 import { chunkName } from '../format/paths';
 import {
   blocksWithKey,
-  decodeRun,
-  pageOf,
-  pageOfQueue,
+  decodeRunPage,
+  Paging,
   type BlockLocation,
   type IndexHeader,
   type Run,
@@ -16,6 +16,8 @@ import {
 } from '../format/segment-index';
 import type { Extent } from '../object-store';
 import type { ReadCache } from './read-cache';
+
+type TimeShares = Host['network']['timeShares'];
 
 /** Parsed JSON takes about this many times the size of its text. */
 const JSON_FACTOR = 4;
@@ -34,30 +36,44 @@ export class SegmentReader {
     private readonly bucket: Bucket,
     readonly cache: ReadCache,
     private readonly account?: string,
+    private readonly shares?: TimeShares,
   ) {}
 
-  /** A reader whose downloads take the share of a user or topic. */
-  chargedTo(account: string): SegmentReader {
-    return new SegmentReader(this.bucket, this.cache, account);
+  /** A reader whose downloads and CPU time take the share of a user or topic. */
+  chargedTo(account: string, shares: TimeShares): SegmentReader {
+    return new SegmentReader(this.bucket, this.cache, account, shares);
+  }
+
+  /** Work that follows a download is otherwise charged to nobody, and runs at once for all who waited for it. */
+  nextTurn(): Promise<void> | undefined {
+    return this.account === undefined ? undefined : this.shares?.turn(this.account);
   }
 
   header(segment: RemoteSegment): Promise<IndexHeader> {
-    return this.json(segment, segment.header);
+    return this.json(segment, segment.header, (text) => JSON.parse(text) as IndexHeader);
   }
 
-  /** The runs of a queue, in order. */
-  async runs(segment: RemoteSegment, queueName: string): Promise<Run[]> {
+  /** The runs of a queue, in order. All callers share them. */
+  async runs(segment: RemoteSegment, queueName: string): Promise<readonly Run[]> {
+    // Before the download, because thousands of waiting reads must not each hold a page outside the cache.
+    await this.nextTurn();
     const { runPages } = await this.header(segment);
-    const page = await this.json<RunPage>(segment, runPages[pageOfQueue(queueName, runPages.length)] as Extent);
-    return page[queueName]?.map(decodeRun) ?? [];
+    const number = new Paging(segment.folder + segment.index, runPages.length).ofQueue(queueName);
+    return (await this.runPage(segment, runPages[number] as Extent)).get(queueName) ?? [];
+  }
+
+  runPage(segment: RemoteSegment, extent: Extent): Promise<RunPage> {
+    return this.json(segment, extent, decodeRunPage);
   }
 
   /** The blocks that may have a key, in the order of their chunks. */
   async blocksWithKey(segment: RemoteSegment, hash: number): Promise<BlockLocation[]> {
     const { keyPages } = await this.header(segment);
     const path = segment.folder + segment.index;
-    const extent = keyPages[pageOf(hash, keyPages.length)] as Extent;
-    return blocksWithKey(await this.load(pageKey(segment, extent), extent[1], () => this.frame(path, extent)), hash);
+    const extent = keyPages[new Paging(path, keyPages.length).ofKey(hash)] as Extent;
+    const page = await this.load(pageKey(segment, extent), extent[1], () => this.frame(path, extent));
+    await this.nextTurn();
+    return blocksWithKey(page, hash);
   }
 
   cachedBlock(segment: RemoteSegment, location: BlockLocation): Block | undefined {
@@ -108,9 +124,9 @@ export class SegmentReader {
     return this.cache.load(key, bytes, fetch, this.account);
   }
 
-  private json<T>(segment: RemoteSegment, extent: Extent): Promise<T> {
+  private json<T>(segment: RemoteSegment, extent: Extent, parse: (text: string) => T): Promise<T> {
     const path = segment.folder + segment.index;
-    const fetch = async () => JSON.parse(String(await this.frame(path, extent))) as T;
+    const fetch = async () => parse(String(await this.frame(path, extent)));
     return this.load(pageKey(segment, extent), JSON_FACTOR * extent[1], fetch);
   }
 

@@ -1,24 +1,20 @@
 import { NotLoaded, type Archive, type ArchivedQueue, type BrokerCore, type KeyQuery } from '@batonmq/broker/internals';
-import { hasKey, keyPrefixHash } from '@batonmq/broker-store/internals';
-import { javaHash } from '@batonmq/message/internals';
+import type { KeyQueryBudget } from '@batonmq/broker-store/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { SharedCount } from '@batonmq/remoting/internals';
-import type { Catalog, RemoteSegment } from '../catalog';
-import { logOffsetOf, storeTimestampOf } from '../format/block';
+import type { Catalog } from '../catalog';
+import { logOffsetOf } from '../format/block';
 import type { Health } from '../health';
+import { findByKey } from './key-search';
 import { QueueReader, type QueueReaderDeps } from './queue-reader';
 import type { SegmentReader } from './segment-reader';
 
-/** Segments whose indexes a query by key downloads concurrently. */
-const SEGMENTS_AT_ONCE = 8;
 /** Each holds its matches outside the cache. */
 const MAX_KEY_QUERIES = 32;
 /** Reads that share a download still hold their requests, until an unresponsive object store times out. */
 const MAX_WAITING = 4096;
 /** The limits are shared among users, or else topics. Reads by log offset, whose topic is unknown, then count as one. */
 const BY_OFFSET = '';
-/** The local index has a resolution of one second, and callers rely on that margin. */
-const TIME_MARGIN_MS = 1000;
 
 /** Serves the messages that the local log no longer has from the object store. */
 export class TieredArchive implements Archive {
@@ -27,7 +23,7 @@ export class TieredArchive implements Archive {
   private readonly waiting = new SharedCount();
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'store' | 'topics'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics'>,
     { catalog, reader, health }: { catalog: Catalog; reader: SegmentReader; health: Health },
   ) {
     const watched = async <T>(account: string, read: (reader: SegmentReader) => Promise<T>): Promise<T> => {
@@ -38,7 +34,7 @@ export class TieredArchive implements Archive {
         );
       this.waiting.add(account, 1);
       try {
-        return await read(reader.chargedTo(account));
+        return await read(reader.chargedTo(account, core.host.network.timeShares));
       } catch (error) {
         health.failed('read', error);
         throw error;
@@ -65,49 +61,19 @@ export class TieredArchive implements Archive {
     return records.find((record) => logOffsetOf(record) === logOffset);
   }
 
-  async queryByKey(query: KeyQuery, below: number): Promise<Buffer[]> {
+  async queryByKey(query: KeyQuery, below: number, budget: KeyQueryBudget): Promise<Buffer[]> {
+    // What the broker looks up in its own topics is pending, and so in the local log.
+    if (this.core.topics.isClosed(query.topic)) return [];
     const account = query.user ?? query.topic;
     if (!this.keyQueries.allows(account, MAX_KEY_QUERIES))
       throw new RequestRejected(
         ResponseCode.SYSTEM_BUSY,
         `${this.keyQueries.total} queries by key are running; try again`,
       );
+    const segments = this.deps.catalog.segments.filter(({ end }) => end <= below);
     this.keyQueries.add(account, 1);
     return this.deps
-      .watched(account, (reader) => this.findByKey(reader, query, below))
+      .watched(account, (reader) => findByKey(reader, segments, query, budget))
       .finally(() => this.keyQueries.add(account, -1));
-  }
-
-  private async findByKey(reader: SegmentReader, query: KeyQuery, below: number): Promise<Buffer[]> {
-    const { catalog } = this.deps;
-    const { topic, key, kind, maxNum, isUnique } = query;
-    // What the broker looks up in its own topics is pending, and so in the local log.
-    if (this.core.topics.isClosed(topic)) return [];
-    const [beginMs, endMs] = [query.beginMs - TIME_MARGIN_MS, query.endMs + TIME_MARGIN_MS];
-    const inRange = ({ end, firstMs, lastMs }: RemoteSegment) => end <= below && lastMs >= beginMs && firstMs <= endMs;
-    const matches = (record: Buffer): boolean => {
-      const storedMs = storeTimestampOf(record);
-      return storedMs >= beginMs && storedMs <= endMs && record.includes(key) && hasKey(record, topic, key, kind);
-    };
-    const hash = javaHash(key, keyPrefixHash(topic, kind));
-    const segments = catalog.segments.filter(inRange).reverse();
-    let found: Buffer[] = [];
-    for (let at = 0; at < segments.length && found.length < (isUnique ? 1 : maxNum); at += SEGMENTS_AT_ONCE) {
-      const some = segments.slice(at, at + SEGMENTS_AT_ONCE);
-      const candidates = await Promise.all(some.map((segment) => reader.blocksWithKey(segment, hash)));
-      for (const [index, segment] of some.entries()) {
-        let chunk = -1;
-        for (const location of candidates[index]?.reverse() ?? []) {
-          // The blocks of a chunk overlap in the log, so any of them can have the latest match.
-          if (location.chunk !== chunk && found.length >= maxNum) break;
-          chunk = location.chunk;
-          const records = (await reader.block(segment, location)).records().filter(matches).slice(-maxNum);
-          // Copies, so that the result does not retain whole blocks.
-          found = [...found, ...records.map((record) => Buffer.from(record))];
-          found = found.sort((a, b) => logOffsetOf(a) - logOffsetOf(b)).slice(-maxNum);
-        }
-      }
-    }
-    return found;
   }
 }

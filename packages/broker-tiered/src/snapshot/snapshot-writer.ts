@@ -2,6 +2,7 @@ import type { MetadataChange } from '@batonmq/broker';
 import type { BrokerCore } from '@batonmq/broker/internals';
 import type { QueueEnd } from '@batonmq/broker-store/internals';
 import type { Steps } from '@batonmq/host/internals';
+import { LITE_PREFIX } from '@batonmq/message/internals';
 import type { Bucket } from '../bucket';
 import type { Catalog } from '../catalog';
 import { snapshotName, snapshotsFolder } from '../format/paths';
@@ -44,7 +45,8 @@ export class SnapshotWriter {
     const header = { takenMs: host.clock.wallMs(), fileSize: store.log.fileSize, logEnd, heldFrom };
     const { history, epoch } = catalog.state;
     const path = snapshotsFolder(history) + snapshotName(epoch, this.sequence++, logEnd);
-    const object = encodeSnapshot(host, path, [encodePart({ header }), ...lines], settings.tieredSnapshotSecret);
+    lines.unshift(encodePart({ header }));
+    const object = await this.session.run(encodeSnapshot(host, path, lines, settings.tieredSnapshotSecret));
     // A new master deletes the snapshots of one that has not learned of the election yet.
     await bucket.putVerified(path, object, true);
     this.written = `${logEnd} ${crc}`;
@@ -98,6 +100,9 @@ export class SnapshotWriter {
         yield exists ? { topic, queueId: Number(id), maxOffset, isBatch: store.hasBatchQueues(topic) } : undefined;
       }
     }
+    // The catalog lacks lite topics, whose offsets must continue too.
+    for (const { name: topic, maxOffset } of store.lmqs.list(LITE_PREFIX))
+      yield { topic, queueId: 0, maxOffset, isBatch: false };
     const expired = store.queueEndsBelow(catalog.start);
     for (let next = expired.next(); next.done !== true; next = expired.next()) yield next.value;
   }

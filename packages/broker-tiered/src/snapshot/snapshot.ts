@@ -1,12 +1,15 @@
 import type { MetadataChange } from '@batonmq/broker';
 import type { QueueEnd } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
-import { TieredError } from '../errors';
-import { payloadOf, encodeFrame } from '../format/frame';
+import type { Steps } from '@batonmq/host/internals';
+import { TieredError, corruptObject } from '../errors';
+import { FRAME_HEADER_BYTES, payloadOf, sealFrame } from '../format/frame';
 
 const [PLAIN, ENCRYPTED] = [1, 2];
 const NONCE_BYTES = 12;
-const NEWLINE = 0x0a;
+const COUNT_AT = 1 + NONCE_BYTES;
+const TAG_BYTES = 16;
+const BYTES_PER_STEP = 1 << 20;
 
 export interface SnapshotHeader {
   readonly takenMs: number;
@@ -24,7 +27,7 @@ export interface SnapshotPart {
   readonly header?: SnapshotHeader;
   readonly rows?: readonly MetadataChange[];
   readonly offsets?: readonly GroupOffsets[];
-  /** As of the end of the uploaded log. */
+  /** As of the end of the uploaded log; for lite topics, of the whole log. */
   readonly queueEnds?: readonly QueueEnd[];
 }
 
@@ -35,30 +38,62 @@ type SnapshotHost = Pick<Host, 'checksums' | 'cipher' | 'random'>;
 
 export const encodePart = (part: SnapshotPart): Buffer => Buffer.from(`${JSON.stringify(part)}\n`);
 
-/** One frame: the format (1 byte), then the lines, or a nonce and the lines under AES-256-GCM. */
-export function encodeSnapshot(host: SnapshotHost, path: string, lines: Buffer[], secret: string | undefined): Buffer {
-  const frame = (parts: Buffer[]): Buffer => encodeFrame(host.checksums, path, 0, Buffer.concat(parts));
-  if (secret === undefined) return frame([Buffer.of(PLAIN), ...lines]);
-  const nonce = host.random.bytes(NONCE_BYTES);
-  return frame([Buffer.of(ENCRYPTED), nonce, host.cipher.encrypt(keyOf(host, secret), nonce, Buffer.concat(lines))]);
+/**
+ * The first frame has the format (1 byte), a nonce and the number of lines (u32). Each further one has a line, with a
+ * secret under AES-256-GCM.
+ */
+export function* encodeSnapshot(
+  host: SnapshotHost,
+  path: string,
+  lines: readonly Buffer[],
+  secret: string | undefined,
+): Steps<Buffer> {
+  const key = secret === undefined ? undefined : keyOf(host, secret);
+  const head = Buffer.alloc(COUNT_AT + 4);
+  head[0] = key === undefined ? PLAIN : ENCRYPTED;
+  if (key !== undefined) head.set(host.random.bytes(NONCE_BYTES), 1);
+  head.writeUInt32BE(lines.length, COUNT_AT);
+  const overhead = FRAME_HEADER_BYTES + (key === undefined ? 0 : TAG_BYTES);
+  const object = Buffer.allocUnsafeSlow(
+    lines.reduce((sum, line) => sum + overhead + line.length, FRAME_HEADER_BYTES + head.length),
+  );
+  let [at, pausedAt] = [0, 0];
+  const add = (payload: Buffer): void => {
+    object.set(payload, at + FRAME_HEADER_BYTES);
+    sealFrame(host.checksums, path, object, at, FRAME_HEADER_BYTES + payload.length);
+    at += FRAME_HEADER_BYTES + payload.length;
+  };
+  add(head);
+  for (const [index, line] of lines.entries()) {
+    add(key === undefined ? line : host.cipher.encrypt(key, nonceOf(host, head, index), line));
+    if (at - pausedAt < BYTES_PER_STEP) continue;
+    pausedAt = at;
+    yield;
+  }
+  return object;
 }
 
-/** @param object a verified frame @throws TieredError TIERED_RESTORE */
+/** A hash, so that lines cannot be moved or dropped by adjusting the first frame. */
+function nonceOf({ checksums }: SnapshotHost, head: Buffer, index: number): Buffer {
+  return checksums.hmacSha1(head, Buffer.from(String(index))).subarray(0, NONCE_BYTES);
+}
+
+/** @param object verified frames @throws TieredError TIERED_RESTORE, TIERED_CORRUPT */
 export function decodeSnapshot(host: SnapshotHost, path: string, object: Buffer, secret: string | undefined): Snapshot {
-  const payload = payloadOf(object);
-  const [nonce, sealed] = [payload.subarray(1, 1 + NONCE_BYTES), payload.subarray(1 + NONCE_BYTES)];
-  const lines =
-    payload[0] === PLAIN ? payload.subarray(1) : host.cipher.decrypt(keyOf(host, secret ?? ''), nonce, sealed);
-  if (lines === undefined)
-    throw new TieredError('TIERED_RESTORE', `snapshot ${path} cannot be decrypted`, {
-      hint: 'set tieredSnapshotSecret to the value that the group had',
-    });
+  const [head, key] = [payloadOf(object), keyOf(host, secret ?? '')];
   const parts: SnapshotPart[] = [];
-  for (let at = 0; at < lines.length;) {
-    const end = lines.indexOf(NEWLINE, at);
-    parts.push(JSON.parse(lines.toString('utf8', at, end)) as SnapshotPart);
-    at = end + 1;
+  for (let at = FRAME_HEADER_BYTES + head.length; at < object.length;) {
+    const payload = payloadOf(object.subarray(at));
+    const line = head[0] === PLAIN ? payload : host.cipher.decrypt(key, nonceOf(host, head, parts.length), payload);
+    if (line === undefined)
+      throw new TieredError('TIERED_RESTORE', `snapshot ${path} cannot be decrypted`, {
+        hint: 'set tieredSnapshotSecret to the value that the group had',
+      });
+    parts.push(JSON.parse(String(line)) as SnapshotPart);
+    at += FRAME_HEADER_BYTES + payload.length;
   }
+  const count = head.readUInt32BE(COUNT_AT);
+  if (parts.length !== count) throw corruptObject(path, `has ${parts.length} parts, expected ${count}`);
   return {
     header: parts[0]?.header as SnapshotHeader,
     rows: parts.flatMap(({ rows = [] }) => rows),

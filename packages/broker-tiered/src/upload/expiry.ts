@@ -1,6 +1,17 @@
 import type { MetadataChange } from '@batonmq/broker';
-import type { Catalog, RemoteQueue, RemoteSegment } from '../catalog';
-import type { RunFinder } from '../read/run-finder';
+import type { Catalog, RemoteQueue, RemoteQueues, RemoteSegment } from '../catalog';
+import { Paging, queueName, type Run } from '../format/segment-index';
+import type { Extent } from '../object-store';
+import type { SegmentReader } from '../read/segment-reader';
+import type { UploadSession } from './upload-session';
+
+const QUEUES_PER_STEP = 1000;
+
+interface ExpiryDeps {
+  readonly catalog: Catalog;
+  readonly reader: SegmentReader;
+  readonly session: UploadSession;
+}
 
 /**
  * The oldest segments, as far as they have expired. Those that the local log still has are kept, because pending timers
@@ -19,34 +30,62 @@ export function expiredSegments(
 
 /**
  * Finds where each queue begins after the expired segments.
- * @returns a function that computes the catalog changes; call it in the tick of the commit
+ * @returns the catalog changes, for `UploadSession.commitInParts`
  * @throws TieredError
  */
 export async function planExpiry(
-  catalog: Catalog,
-  finder: RunFinder,
+  deps: ExpiryDeps,
   expired: readonly RemoteSegment[],
-): Promise<() => MetadataChange[]> {
+): Promise<Iterable<MetadataChange>> {
+  const { catalog, session } = deps;
   const keptFrom = expired.at(-1)?.end ?? 0;
-  const updates = new Map<string, Record<string, RemoteQueue>>();
-  for (const [topic, queues] of [...catalog.queueTable.confirmed]) {
-    if (Object.values(queues).every(({ firstRun }) => firstRun >= keptFrom)) continue;
+  const [topics, continued] = [new Set<string>(), new Set<string>()];
+  let seen = 0;
+  for (const [topic, queues] of catalog.queueTable.confirmed) {
+    for (const [queueId, { firstRun, lastRun }] of Object.entries(queues)) {
+      if (++seen % QUEUES_PER_STEP === 0) await session.pause();
+      if (firstRun >= keptFrom) continue;
+      topics.add(topic);
+      if (lastRun >= keptFrom) continued.add(queueName(topic, Number(queueId)));
+    }
+  }
+  const runs = await firstRuns(deps, continued, keptFrom);
+  const keptOf = (topic: string, queues: RemoteQueues): RemoteQueues => {
     const kept: Record<string, RemoteQueue> = {};
     for (const [queueId, queue] of Object.entries(queues)) {
+      const run = runs.get(queueName(topic, Number(queueId)));
       if (queue.firstRun >= keptFrom) kept[queueId] = queue;
-      else {
-        const [run] =
-          (await finder.find(topic, Number(queueId), { ...queue, firstRun: keptFrom }, () => true))?.runs ?? [];
-        if (run !== undefined)
-          kept[queueId] = { ...queue, minOffset: run.queueOffset, earliestMs: run.firstMs, firstRun: run.logOffset };
-      }
+      else if (run !== undefined)
+        kept[queueId] = { ...queue, minOffset: run.queueOffset, earliestMs: run.firstMs, firstRun: run.logOffset };
     }
-    updates.set(topic, kept);
+    return kept;
+  };
+  // The queues stop referring to a segment before it is removed.
+  function* changes(): Generator<MetadataChange> {
+    for (const topic of topics) yield catalog.changeQueues(topic, (queues) => keptOf(topic, queues));
+    for (const { start } of expired) yield catalog.segmentTable.change(String(start), undefined);
+    yield catalog.stateTable.change('', { ...catalog.state, expiredBelow: keptFrom });
   }
-  // A long list is split into several records, so the queues stop referring to a segment before it is removed.
-  return () => [
-    ...[...updates].map(([topic, kept]) => catalog.changeQueues(topic, () => kept)),
-    ...expired.map(({ start }) => catalog.segmentTable.change(String(start), undefined)),
-    catalog.stateTable.change('', { ...catalog.state, expiredBelow: keptFrom }),
-  ];
+  return changes();
+}
+
+/**
+ * The first run of each queue from a segment on. Uploads wait for this, so it reads no page twice.
+ * @param wanted queue names; those that are found are removed
+ */
+async function firstRuns({ catalog, reader, session }: ExpiryDeps, wanted: Set<string>, from: number) {
+  const found = new Map<string, Run>();
+  for (const segment of catalog.between(from, Infinity)) {
+    if (wanted.size === 0) break;
+    const { runPages } = await reader.header(segment);
+    const paging = new Paging(segment.folder + segment.index, runPages.length);
+    const extents =
+      wanted.size > QUEUES_PER_STEP ? runPages : [...wanted].map((name) => runPages[paging.ofQueue(name)] as Extent);
+    for (const extent of new Set(extents)) {
+      for (const [name, [run]] of await reader.runPage(segment, extent))
+        if (wanted.delete(name)) found.set(name, run as Run);
+      await session.pause();
+    }
+  }
+  return found;
 }

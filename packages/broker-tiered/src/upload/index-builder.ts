@@ -5,14 +5,14 @@ import type { RemoteQueue } from '../catalog';
 import { encodeFrame } from '../format/frame';
 import {
   KEY_ENTRY_BYTES,
-  encodeRun,
+  Paging,
+  encodeRunPage,
   endOf,
-  pageOf,
-  pageOfQueue,
   queueName,
   type BlockLocation,
   type IndexHeader,
   type Run,
+  type RunPage,
 } from '../format/segment-index';
 import type { EncodedChunk } from '../jobs/chunk-builder';
 import type { Extent } from '../object-store';
@@ -85,38 +85,42 @@ export class IndexBuilder {
       return [(position += frame.length) - frame.length, frame.length];
     };
     const [runPages, keyPages]: [Extent[], Extent[]] = [[], []];
-    for (const page of this.runPages()) {
-      runPages.push(add(jsonOf(Object.fromEntries(page.map(([name, runs]) => [name, runs.map(encodeRun)])))));
+    for (const page of yield* this.runPages(path)) {
+      runPages.push(add(Buffer.from(encodeRunPage(page))));
       yield;
     }
-    for (const page of yield* this.keyPages()) keyPages.push(add(page));
+    for (const page of yield* this.keyPages(path)) keyPages.push(add(page));
     yield;
     const { chunkStarts, chunkBytes } = this;
     const header = add(jsonOf({ chunkStarts, chunkBytes, runPages, keyPages } satisfies IndexHeader));
     return { object: Buffer.concat(frames), header };
   }
 
-  private runPages(): [name: string, runs: Run[]][][] {
+  private *runPages(path: string): Steps<RunPage[]> {
     const length = 1 + Math.floor(this.runCount / RUNS_PER_PAGE);
-    const pages = Array.from({ length }, (): [string, Run[]][] => []);
+    const pages = Array.from({ length }, () => new Map<string, Run[]>());
+    const paging = new Paging(path, length);
+    let done = 0;
     for (const [topic, queues] of this.runs) {
       for (const [queueId, runs] of queues) {
         const name = queueName(topic, queueId);
-        pages[pageOfQueue(name, length)]?.push([name, runs]);
+        pages[paging.ofQueue(name)]?.set(name, runs);
+        if (++done % RUNS_PER_PAGE === 0) yield;
       }
     }
     return pages;
   }
 
-  private *keyPages(): Steps<Buffer[]> {
+  private *keyPages(path: string): Steps<Buffer[]> {
     const length = 1 + Math.floor(this.keyCount / KEYS_PER_PAGE);
+    const paging = new Paging(path, length);
     const left = new Array<number>(length).fill(0);
-    for (const { hashes } of this.keys) for (const hash of hashes) (left[pageOf(hash, length)] as number)++;
+    for (const { hashes } of this.keys) for (const hash of hashes) (left[paging.ofKey(hash)] as number)++;
     const pages = left.map((entries) => Buffer.allocUnsafeSlow(entries * KEY_ENTRY_BYTES));
     let done = 0;
     for (const { hashes, block } of this.keys) {
       for (const hash of hashes) {
-        const number = pageOf(hash, length);
+        const number = paging.ofKey(hash);
         const page = pages[number] as Buffer;
         const at = page.length - (left[number] as number)-- * KEY_ENTRY_BYTES;
         page.writeInt32BE(hash, at);

@@ -36,10 +36,10 @@ export class SegmentUpload {
 
   /**
    * Uploads and verifies the objects. After a failure, another call continues with those that are left.
-   * @returns a function that computes the catalog changes; call it in the tick of the commit
+   * @returns the catalog changes, for `UploadSession.commitInParts`
    * @throws TieredError; HostError
    */
-  async run(): Promise<() => MetadataChange[]> {
+  async run(): Promise<Iterable<MetadataChange>> {
     const { host, topics, bucket, catalog, session } = this.deps;
     const { start, folder } = this;
     const index = new IndexBuilder(topics);
@@ -49,16 +49,7 @@ export class SegmentUpload {
     const { object, header } = await session.run(index.encode(host.checksums, folder + name));
     await bucket.putVerified(folder + name, object);
     const segment: RemoteSegment = { start, end, folder, chunks: index.chunks, index: name, header, firstMs, lastMs };
-    // A long list is split into several records. The segment comes last, and the other changes can be repeated.
-    return () => [
-      ...[...index.queues()].map(([topic, added]) =>
-        catalog.changeQueues(topic, (queues) => ({
-          ...queues,
-          ...Object.fromEntries(added.map(([queueId, queue]) => [queueId, extended(queues[queueId], queue)])),
-        })),
-      ),
-      catalog.segmentTable.change(String(start), segment),
-    ];
+    return changesOf(catalog, index, segment);
   }
 
   private async uploadChunks(index: IndexBuilder): Promise<{ end: number; firstMs: number; lastMs: number }> {
@@ -95,6 +86,16 @@ export class SegmentUpload {
     await this.deps.bucket.putVerified(path, bytes);
     this.verified.set(path, fingerprint);
   }
+}
+
+/** The segment comes last: until then every replica keeps its file, and another upload can repeat the other changes. */
+function* changesOf(catalog: Catalog, index: IndexBuilder, segment: RemoteSegment): Generator<MetadataChange> {
+  for (const [topic, added] of index.queues())
+    yield catalog.changeQueues(topic, (queues) => ({
+      ...queues,
+      ...Object.fromEntries(added.map(([queueId, queue]) => [queueId, extended(queues[queueId], queue)])),
+    }));
+  yield catalog.segmentTable.change(String(segment.start), segment);
 }
 
 /** A queue after the upload of more of its messages. If they start at offset 0, it was deleted and created again. */

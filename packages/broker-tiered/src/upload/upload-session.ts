@@ -2,7 +2,7 @@ import type { MetadataChange } from '@batonmq/broker';
 import type { BrokerCore } from '@batonmq/broker/internals';
 import type { Scope } from '@batonmq/host';
 import type { Steps } from '@batonmq/host/internals';
-import type { Catalog } from '../catalog';
+import { TABLES, type Catalog, type RemoteQueues } from '../catalog';
 import { TieredError } from '../errors';
 import { newHistory } from '../format/paths';
 
@@ -11,6 +11,8 @@ import { newHistory } from '../format/paths';
  * election its successor does not know how often. Its snapshots must still sort last.
  */
 const EPOCHS_PER_MASTER = 10_000;
+/** Every replica applies a commit without a pause, and later messages wait for that. */
+const QUEUES_PER_COMMIT = 1000;
 
 /** The uploads of one master epoch. Its methods throw SCOPE_ENDED once this broker is no longer master in it. */
 export class UploadSession {
@@ -65,8 +67,26 @@ export class UploadSession {
     ]);
   }
 
+  /**
+   * Commits changes in order, each part after the previous one is confirmed. Every prefix must leave a valid catalog.
+   * @param changes each is taken in the tick of its commit, so a generator sees all earlier deletions
+   * @throws RequestRejected; any prefix may still take effect
+   */
+  async commitInParts(changes: Iterable<MetadataChange>): Promise<void> {
+    let [part, queues]: [MetadataChange[], number] = [[], 0];
+    for (const change of changes) {
+      const [table, , row] = change;
+      part.push(change);
+      queues += table === TABLES.queues && row !== null ? Object.keys(row as RemoteQueues).length : 1;
+      if (queues < QUEUES_PER_COMMIT) continue;
+      await this.commit(part);
+      [part, queues] = [[], 0];
+    }
+    if (part.length > 0) await this.commit(part);
+  }
+
   /** Changes the catalog on all replicas. @throws RequestRejected; the change may still take effect */
-  async commit(changes: readonly MetadataChange[]): Promise<void> {
+  private async commit(changes: readonly MetadataChange[]): Promise<void> {
     this.check();
     this.isSettled = false;
     await this.core.metadataLog.commit(changes);

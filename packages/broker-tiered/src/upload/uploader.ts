@@ -5,7 +5,7 @@ import type { Bucket } from '../bucket';
 import type { Catalog } from '../catalog';
 import type { Health } from '../health';
 import type { TieredSettings } from '../keys';
-import type { RunFinder } from '../read/run-finder';
+import type { SegmentReader } from '../read/segment-reader';
 import { SnapshotWriter } from '../snapshot/snapshot-writer';
 import { expiredSegments, planExpiry } from './expiry';
 import { collectGarbage } from './garbage';
@@ -22,7 +22,7 @@ export interface UploaderDeps {
   readonly settings: TieredSettings;
   readonly bucket: Bucket;
   readonly catalog: Catalog;
-  readonly finder: RunFinder;
+  readonly reader: SegmentReader;
   readonly health: Health;
   readonly expiryClock: ExpiryClock;
 }
@@ -109,22 +109,23 @@ export class Uploader {
     const changes = await this.unfinished.run();
     this.unfinished = undefined;
     const from = catalog.end;
-    await session.commit(changes());
+    await session.commitInParts(changes);
     if (from > 0 && from < start)
       core.host.log.error({ from, to: start }, 'part of the commit log was deleted while tiered storage was disabled');
     core.host.log.info({ start, end: catalog.end }, 'commit log segment uploaded');
-    this.snapshotTask.dueMs = 0;
+    // A file with many LMQ entries has hundreds of segments, and a snapshot has the whole catalog.
+    if (catalog.end === fileEnd) this.snapshotTask.dueMs = 0;
     return 0;
   }
 
   private async cleanUp(): Promise<number> {
-    const { core, bucket, catalog, finder, settings, expiryClock } = this.deps;
+    const { core, bucket, catalog, reader, settings, expiryClock } = this.deps;
     const { fileSize } = core.store.log;
     const storedBeforeMs = expiryClock.nowMs() - settings.tieredStoreFileReservedTime * HOUR_MS;
     const localStart = core.store.log.minOffset();
     const expired = expiredSegments(catalog.segments, { storedBeforeMs, localStart, fileSize });
     if (expired.length > 0 && core.host.clock.monotonicMs() >= this.expiresFromMs)
-      await this.session.commit((await planExpiry(catalog, finder, expired))());
+      await this.session.commitInParts(await planExpiry({ catalog, reader, session: this.session }, expired));
     const view = { state: catalog.state, segments: catalog.segments };
     // The newest snapshot must not refer to deleted objects.
     await this.snapshots.write();

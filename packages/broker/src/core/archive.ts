@@ -1,5 +1,5 @@
 import type { GetResult, MessageFilter } from '@batonmq/broker-store';
-import type { KeyKind } from '@batonmq/broker-store/internals';
+import type { KeyKind, KeyQueryBudget } from '@batonmq/broker-store/internals';
 import { BatonError } from '@batonmq/host';
 import { ResponseCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { contentBytesOf, inTurn } from '@batonmq/remoting/internals';
@@ -48,8 +48,8 @@ export interface Archive {
   queue(topic: string, queueId: number): ArchivedQueue | undefined;
   /** The record that the archive's index has at this commit log offset, which comes from a client. @throws NotLoaded */
   messageAt(physicalOffset: number): Buffer | undefined;
-  /** The latest matching records below the commit log offset `below`, oldest first. */
-  queryByKey(query: KeyQuery, below: number): Promise<Buffer[]>;
+  /** The latest matching records below the commit log offset `below`, oldest first, until `budget` is spent. */
+  queryByKey(query: KeyQuery, below: number, budget: KeyQueryBudget): Promise<Buffer[]>;
 }
 
 /**

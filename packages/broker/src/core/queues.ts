@@ -1,5 +1,5 @@
 import type { GetResult, MessageFilter, MessageStore } from '@batonmq/broker-store';
-import type { KeyQueryResult } from '@batonmq/broker-store/internals';
+import { KeyQueryBudget, type KeyQueryResult } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
 import { decodeMessage } from '@batonmq/message';
 import type { UntrustedOffset } from '@batonmq/message/internals';
@@ -179,9 +179,12 @@ export class Queues {
     // The tail cache can still have records of deleted files.
     const logStart = store.log.minOffset();
     const newer = local.records.filter((record) => decodeMessage(record).physicalOffset >= logStart);
-    return archive
-      .queryByKey({ ...query, maxNum: limit - newer.length }, logStart)
-      .then((older) => ({ ...local, records: [...older, ...newer] }));
+    const budget = new KeyQueryBudget(query.topic);
+    for (const record of newer) budget.match(record);
+    return archive.queryByKey({ ...query, maxNum: limit - newer.length }, logStart, budget).then((older) => {
+      const records = [...older, ...newer];
+      return { ...local, records, isTruncated: records.length < limit && (local.isTruncated || budget.isSpent) };
+    });
   }
 
   /** The archived queue, if it begins before the local one. */

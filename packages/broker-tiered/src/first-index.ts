@@ -1,0 +1,10 @@
+/** Bisects [0, `length`) for the first index that satisfies a condition, as all later ones must. `length` if none does. */
+export function firstIndex(length: number, isReached: (index: number) => boolean): number {
+  let [low, high] = [0, length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (isReached(middle)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}

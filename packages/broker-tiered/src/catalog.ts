@@ -108,6 +108,14 @@ export class Catalog {
     return this.segments.at(-1)?.end ?? 0;
   }
 
+  /** Whether a queue has messages in a segment that is not listed yet. */
+  hasQueuesBeyondEnd(): boolean {
+    const { end } = this;
+    for (const queues of this.queueTable.confirmed.values())
+      if (Object.values(queues).some(({ lastRun }) => lastRun >= end)) return true;
+    return false;
+  }
+
   /** The segments that contain any of the commit log offsets from `first` to `last`. */
   between(first: number, last: number): RemoteSegment[] {
     return this.segments.slice(this.indexAfter(first), this.indexAfter(last) + 1).filter(({ start }) => start <= last);

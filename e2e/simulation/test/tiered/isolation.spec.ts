@@ -120,6 +120,25 @@ describe('the catalog', () => {
     for (const name of ['%LMQ%m0', '%LMQ%m2999']) expect(bodies(await tiered.readAll(name))).toEqual(['m']);
   });
 
+  it('gets no snapshot while an upload is partly committed', async () => {
+    const { tiered, group, cluster, bucket, core, fanOut } = await start();
+    const { confirmed } = core.metadata.tables.get(QUEUES)!;
+    const commit = core.metadataLog.commit.bind(core.metadataLog);
+    core.metadataLog.commit = (changes) =>
+      confirmed.size > 0 && changes[0]?.[0] === QUEUES ? Promise.reject(new Error('not confirmed')) : commit(changes);
+    await fanOut('m');
+    await group.fill();
+    await cluster.until('the first part', 20_000, () => confirmed.size > 0);
+    const snapshots = () => [...bucket.objects.keys()].filter((key) => key.includes('snapshots'));
+    const before = snapshots();
+    await cluster.world.run(5000);
+    expect(snapshots()).toEqual(before);
+    core.metadataLog.commit = commit;
+    await tiered.uploaded();
+    await cluster.world.run(2000);
+    expect(snapshots()).not.toEqual(before);
+  });
+
   it('has no rows for lite topics or deleted LMQs', async () => {
     const { group, core } = await start();
     await group.createTopic('Chats', '+message.type=LITE');

@@ -86,6 +86,10 @@ export class Uploader {
     let waitMs = task.retryMs;
     try {
       await this.session.settle();
+      if (task.name !== 'upload' && this.isPartlyCommitted()) {
+        task.dueMs = core.host.clock.monotonicMs() + FIRST_RETRY_MS;
+        return;
+      }
       waitMs = await task.run();
       task.retryMs = FIRST_RETRY_MS;
       health.succeeded(task.name);
@@ -94,6 +98,12 @@ export class Uploader {
       if (!this.scope.hasEnded) health.failed(task.name, error);
     }
     task.dueMs = core.host.clock.monotonicMs() + waitMs;
+  }
+
+  /** A snapshot would then promise messages that a restore cannot find. The next upload completes the catalog. */
+  private isPartlyCommitted(): boolean {
+    const { core, catalog } = this.deps;
+    return nextUpload(core, catalog) !== undefined && catalog.hasQueuesBeyondEnd();
   }
 
   private async upload(): Promise<number> {

@@ -15,8 +15,8 @@ export interface SuspendedPop {
   isOpen(): boolean;
   /** Whether a message with this tag hash may match the request's filter. */
   matchesTags(tagsCode: number): boolean;
-  /** Runs the request again; it may be suspended again. */
-  wake(): void;
+  /** Runs the request again; it may be suspended again. @param isEnding respond without reading, as all others do in this tick */
+  wake(isEnding: boolean): void;
 }
 
 export interface LongPollingLimits {
@@ -55,6 +55,7 @@ export class SuspendedPops {
   private readonly byArrival = new Map<string, Set<WaitList>>();
   private readonly count = new SharedCount();
   private readonly slices: TimeSlices;
+  private isEnding = false;
 
   constructor(
     private readonly host: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly timers: Pick<Timers, 'after'> },
@@ -124,11 +125,14 @@ export class SuspendedPops {
     return waitList !== undefined && this.wakeFirst(waitList, Math.max(queueId, ANY), () => true);
   }
 
+  /** Ends all requests, because this broker stops being master. */
   wakeAll(): void {
+    this.isEnding = true;
     for (const waitList of [...this.waitLists.values()])
       for (const [queueId, waiters] of [...waitList.queues])
-        for (const waiter of [...waiters]) if (this.remove(waitList, queueId, waiter)) this.release(waiter).wake();
+        for (const waiter of [...waiters]) if (this.remove(waitList, queueId, waiter)) this.release(waiter).wake(true);
     this.slices.flush();
+    this.isEnding = false;
   }
 
   private wakeFirst(waitList: WaitList, queueId: number, matches: (pop: SuspendedPop) => boolean): boolean {
@@ -155,7 +159,7 @@ export class SuspendedPops {
   private wake(waiter: Waiter): void {
     this.slices.run(waiter.reservation.user, () => {
       const pop = this.release(waiter);
-      if (pop.isOpen()) pop.wake();
+      if (pop.isOpen()) pop.wake(this.isEnding);
       else this.wakeOne(pop.topic, pop.group, pop.queueId);
     });
   }

@@ -5,7 +5,7 @@ import { ORDERED, markedTopic, type BatchAck } from '@batonmq/protocol/internals
 import { RequestRejected, ResponseCode, type Incoming, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
 import type { OrderedQueues } from '../ordered/ordered-queues';
-import { checkpointWeight } from '../revive/checkpoint-weight';
+import { checkpointWeight, nameWeight } from '../revive/checkpoint-weight';
 import type { RequestValidator } from './request-validator';
 
 export interface AckDeps {
@@ -113,9 +113,11 @@ export class AckRequests {
     const popTime = now <= handle.popTime && handle.popTime - now < MAX_AHEAD_MS ? handle.popTime + 1 : now;
     const user = tenants.userOf(request);
     tenants.timers.requireRoom(user, popTime + invisibleTime, true);
-    this.chargeAck(request, handle, 1);
-    tenants.timers.add(user, popTime + invisibleTime, () =>
-      checkpointWeight(store.scan(topic, queueId, offset, 1, 1).messages),
+    this.chargeAck(request, handle, nameWeight(topic, group));
+    tenants.timers.add(
+      user,
+      popTime + invisibleTime,
+      () => nameWeight(topic, group) * checkpointWeight(store.scan(topic, queueId, offset, 1, 1).messages),
     );
     const id = { topic, group, queueId, startOffset: offset, popTime, brokerName };
     const longer = { ...handle, startOffset: offset, popTime, invisibleTime, queueId, queueOffset: offset };
@@ -186,7 +188,7 @@ export class AckRequests {
     handle: Pick<PopHandle, 'startOffset' | 'popTime' | 'invisibleTime' | 'reviveQueueId'>,
     offsets: readonly number[],
   ): number {
-    this.chargeAck(request, handle, offsets.length);
+    this.chargeAck(request, handle, nameWeight(topic, group) * offsets.length);
     const { startOffset, popTime } = handle;
     const ack = { topic, group, queueId, startOffset, popTime, brokerName: this.deps.brokerName, offsets };
     const end = this.deps.points.ack(ack, handle.reviveQueueId, handle.popTime + handle.invisibleTime);

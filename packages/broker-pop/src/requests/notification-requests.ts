@@ -61,10 +61,10 @@ export class NotificationRequests {
     const hasMsg = this.hasMessage(header);
     const waitMs = deadlineMs - this.deps.clock.monotonicMs();
     if (hasMsg || waitMs <= 0) return notificationResponse(hasMsg, false);
-    const wake = (): void => {
+    const wake = (isEnding: boolean): void => {
       request.wasSuspended = true;
       try {
-        const response = this.handle(request, peer, header, deadlineMs);
+        const response = isEnding ? notificationResponse(false, false) : this.handle(request, peer, header, deadlineMs);
         if (response !== undefined) peer.respond(request, response);
       } catch (error) {
         peer.fail(request, error);

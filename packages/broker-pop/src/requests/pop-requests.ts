@@ -24,7 +24,7 @@ import { keyOf } from '../in-flight/in-flight-batches';
 import type { SuspendedPops } from '../long-polling/suspended-pops';
 import type { PopAccumulator, PopCall } from '../read/pop-accumulator';
 import type { TopicPopper } from '../read/topic-popper';
-import { checkpointWeight } from '../revive/checkpoint-weight';
+import { checkpointWeight, nameWeight } from '../revive/checkpoint-weight';
 import type { RetryTopics } from '../revive/retry-topics';
 import type { RequestValidator } from './request-validator';
 import { lockBytes, type OrderInfo } from '../ordered/order-info';
@@ -163,7 +163,11 @@ export class PopRequests {
     tenants.timers.requireRoom(charges.user, dueMs);
     const popped = topicPopper.pop(call);
     if (popped.count > 0)
-      tenants.timers.add(charges.user, dueMs, () => checkpointWeight(popped.messages, popped.rereadBytes));
+      tenants.timers.add(
+        charges.user,
+        dueMs,
+        () => nameWeight(call.topic, call.group) * checkpointWeight(popped.messages, popped.rereadBytes),
+      );
     charges.expectTopic(retryTopics.of(call.topic, call.group)[0], call.invisibleTime, popped.count > 0);
     return popped;
   }
@@ -181,10 +185,10 @@ export class PopRequests {
     const { clock, suspended } = this.deps;
     const waitMs = deadlineMs - clock.monotonicMs();
     if (waitMs <= 0) return ResponseCode.POLLING_TIMEOUT;
-    const wake = (): void =>
+    const wake = (isEnding: boolean): void =>
       resume({ peer, request }, () => {
         this.deps.validator.requireMaster();
-        if (clock.monotonicMs() > deadlineMs + MAX_OVERDUE_MS)
+        if (isEnding || clock.monotonicMs() > deadlineMs + MAX_OVERDUE_MS)
           throw new RequestRejected(ResponseCode.POLLING_TIMEOUT, 'the request was resumed too late');
         this.deps.validator.validateConsumer(header, this.deps.limits.of(request));
         return this.handle(request, peer, header, filter, deadlineMs);

@@ -1,9 +1,15 @@
 import { timerWeightOf } from '@batonmq/broker/internals';
 import { decodeMessage } from '@batonmq/message';
+import { originalTopic } from '@batonmq/protocol/internals';
 import { recordsOf } from '../read/pop-accumulator';
 
 /** Reading this much takes about as long as copying a small message. */
 const READ_BYTES_PER_MESSAGE = 32 << 10;
+const NAME_BYTES_PER_MESSAGE = 128;
+
+/** A factor for long names, which checkpoints and acks have in their body and key. A retry topic has that of its original. */
+export const nameWeight = (topic: string, group: string): number =>
+  1 + Math.floor((Buffer.byteLength(originalTopic(topic, group)) + Buffer.byteLength(group)) / NAME_BYTES_PER_MESSAGE);
 
 /** What a checkpoint takes of its user's timer share: itself, and an ack or a retry of each of its stored records. */
 export function checkpointWeight(records: readonly Buffer[], rereadBytes = 0): number {

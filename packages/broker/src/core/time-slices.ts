@@ -59,11 +59,12 @@ export class TimeSlices {
     }
   }
 
-  /** Runs the waiting tasks now. */
-  flush(): void {
+  /** Runs the waiting tasks now. Those that are left after `maxMs` are dropped. */
+  flush(maxMs = Infinity): void {
+    const untilMs = this.host.clock.monotonicMs() + maxMs;
     const tasks = [...this.waiting.values()].flatMap((own) => [...own.values()]);
     this.waiting.clear();
-    for (const task of tasks) task();
+    for (const task of tasks) if (this.host.clock.monotonicMs() < untilMs) task();
   }
 
   private schedule(): void {

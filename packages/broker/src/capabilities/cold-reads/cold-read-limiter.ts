@@ -16,6 +16,8 @@ interface Reader {
   bytes: number;
   lastMs: number;
   readonly firstMs: number;
+  /** Known from the group's second cold pull on. */
+  user?: string | undefined;
 }
 
 /**
@@ -29,6 +31,7 @@ export class ColdReadLimiter {
   /** Limits adapted to the total cold-read volume. */
   private readonly adapted = new Map<string, number>();
   private all = 0;
+  private readonly byUser = new Map<string | undefined, number>();
   private readonly room: number[] = [];
 
   constructor(private readonly bounds: () => ColdBounds) {}
@@ -37,6 +40,7 @@ export class ColdReadLimiter {
   add(group: string, bytes: number, nowMs: number): void {
     this.all += bytes;
     const reader = this.readers.get(group);
+    this.byUser.set(reader?.user, (this.byUser.get(reader?.user) ?? 0) + bytes);
     if (reader !== undefined) {
       reader.bytes += bytes;
       reader.lastMs = nowMs;
@@ -45,10 +49,14 @@ export class ColdReadLimiter {
     }
   }
 
-  isThrottled(group: string): boolean {
+  /** @param user is charged for the group's next reads. The global threshold stops it only beyond an equal share */
+  isThrottled(group: string, user?: string): boolean {
     const reader = this.readers.get(group);
     if (reader === undefined) return false;
-    return reader.bytes >= this.boundOf(group) || this.all >= this.bounds().globalColdReadThreshold;
+    reader.user = user;
+    const { globalColdReadThreshold: threshold } = this.bounds();
+    const isOverShare = (this.byUser.get(user) ?? 0) * this.byUser.size >= threshold;
+    return reader.bytes >= this.boundOf(group) || (this.all >= threshold && isOverShare);
   }
 
   private boundOf(group: string): number {
@@ -81,6 +89,7 @@ export class ColdReadLimiter {
     }
     if (tendency < 0) this.lower();
     this.all = 0;
+    this.byUser.clear();
   }
 
   private lower(): void {

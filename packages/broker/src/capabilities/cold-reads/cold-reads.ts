@@ -65,9 +65,10 @@ export const coldReads = standardCapability(declaration, (core: Core, settings) 
     if (cold.size === 0 || !variantOf(pullRequests, request.code)) return undefined;
     const { consumerGroup, topic, queueId } = Requests.PullMessage.header.of(request);
     if (!cold.has(nameOf(consumerGroup, topic, queueId)) || consumerGroup.startsWith('CID_RMQ_SYS_')) return undefined;
-    if (!settings.coldDataFlowControlEnable || !meter.isThrottled(consumerGroup)) return undefined;
+    const user = core.tenants.userOf(request);
+    if (!settings.coldDataFlowControlEnable || !meter.isThrottled(consumerGroup, user)) return undefined;
     // A padded request counts once more per 16 KiB.
-    const [user, weight] = [core.tenants.userOf(request), 1 + (contentBytesOf(request) >> 14)];
+    const weight = 1 + (contentBytesOf(request) >> 14);
     if (!shares.allows(user, MAX_HELD, weight))
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, `the group ${consumerGroup} reads too many old messages`);
     shares.add(user, weight);

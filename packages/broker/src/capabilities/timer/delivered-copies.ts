@@ -63,10 +63,20 @@ export function targetsOf(store: MessageStore, marker: Pick<StoredMessage, 'prop
   );
 }
 
-const rollsOf = ({ properties }: StoredMessage): number => numberOf(properties, 'TIMER_ROLL_TIMES') ?? 0;
+/** Messages are compared in pairs, and a client can make its properties slow to search. */
+const timings = new WeakMap<StoredMessage, { readonly dueMs: number | undefined; readonly rolls: number }>();
+
+function timingOf(message: StoredMessage) {
+  const timing = timings.get(message) ?? {
+    dueMs: numberOf(message.properties, 'TIMER_OUT_MS'),
+    rolls: numberOf(message.properties, 'TIMER_ROLL_TIMES') ?? 0,
+  };
+  timings.set(message, timing);
+  return timing;
+}
 
 const hasSameContent = (message: StoredMessage, original: StoredMessage, extraRolls: number): boolean =>
   message.bornTimestamp === original.bornTimestamp &&
   message.bodyCrc === original.bodyCrc &&
-  numberOf(message.properties, 'TIMER_OUT_MS') === numberOf(original.properties, 'TIMER_OUT_MS') &&
-  rollsOf(message) === rollsOf(original) + extraRolls;
+  timingOf(message).dueMs === timingOf(original).dueMs &&
+  timingOf(message).rolls === timingOf(original).rolls + extraRolls;

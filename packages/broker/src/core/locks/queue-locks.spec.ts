@@ -77,3 +77,17 @@ describe('QueueLocks', () => {
     expect(held(locks, 'one', 0)).toEqual([0]);
   });
 });
+
+it('ends all locks of a deleted topic at once, but removes them in parts', () => {
+  const locks = new QueueLocks({ monotonicMs: () => 0 } as never);
+  locks.lock(
+    'g',
+    'c',
+    Array.from({ length: 1500 }, (_, queueId) => ({ topic: 'T', brokerName: 'b', queueId })),
+  );
+  const onChange = (locks.onChange = jest.fn());
+  locks.removeTopic('T');
+  expect([locks.anyHeld('g'), onChange.mock.calls.length]).toEqual([false, 1000]);
+  locks.expire();
+  expect(onChange).toHaveBeenCalledTimes(1500);
+});

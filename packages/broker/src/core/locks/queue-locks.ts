@@ -103,9 +103,15 @@ export class QueueLocks {
     }
   }
 
+  /** Ends the locks of a topic. If there are many, `expire` removes the rest. */
   removeTopic(topic: string): void {
+    let left = REMOVALS_PER_REQUEST;
     for (const locks of this.groups.values())
-      for (const [key, { queue }] of locks) if (queue.topic === topic) this.drop(locks, key);
+      for (const [key, lock] of locks) {
+        if (lock.queue.topic !== topic) continue;
+        lock.expiresMs = -Infinity;
+        if (left-- > 0) this.drop(locks, key);
+      }
   }
 
   clear(): void {

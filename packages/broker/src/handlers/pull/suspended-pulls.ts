@@ -15,6 +15,8 @@ export interface SuspendedPull {
 }
 
 const SWEEP_MS = 500;
+/** Pulls that a stopping broker has not answered by then end with their connection. */
+const STOP_MS = 500;
 
 /** Every message is compared with every pull of its queue. Beyond this many comparisons between sweeps, all are woken. */
 const MAX_COMPARISONS = 2_000_000;
@@ -47,7 +49,7 @@ export class SuspendedPulls {
   stop(): void {
     this.cancelSweep();
     this.wakeAll();
-    this.slices.flush();
+    this.slices.flush(STOP_MS);
   }
 
   get size(): number {

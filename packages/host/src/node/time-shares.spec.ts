@@ -17,6 +17,7 @@ function setUp() {
     for (const tick of ticks) {
       await new Promise(setImmediate);
       byTick.push(done.splice(0).join(''));
+      nowMs += 1;
       tick();
     }
     return byTick;
@@ -66,9 +67,9 @@ it('alternates between the tasks of a user that have more work', async () => {
   expect(await workByTick()).toEqual(['aa', 'bb', 'aa', 'bb']);
 });
 
-it('does not charge a suspension of the process in full', async () => {
+it('pauses a user for 50 ms after a long task, and does not charge a suspension of the process in full', async () => {
   const { shares, work, workByTick } = setUp();
   shares.run('user', () => work('a', 60_000));
   shares.run('user', () => work('b', 1));
-  expect((await workByTick()).indexOf('b')).toBe(50);
+  expect((await workByTick()).indexOf('b')).toBe(49 + 50);
 });

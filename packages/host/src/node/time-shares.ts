@@ -4,8 +4,16 @@ import type { Clock, Scheduler, TimeShares, TimeOwner } from '../host';
 const SHARE_MS = 10;
 /** A task that seems to take longer was interrupted, for example by a suspension of the process. */
 const MAX_CHARGE_MS = 500;
+/**
+ * A longer task is followed by a pause of its owner. Skipped turns pass in microseconds while others wait for the network,
+ * so each of their round trips would meet the next long task.
+ */
+const LONG_TASK_MS = 200;
+const PAUSE_MS = 50;
 
 interface Account {
+  /** Monotonic time before which it gets no further share. */
+  resumesMs: number;
   /** Includes what earlier ticks have exceeded their share by. */
   usedMs: number;
   readonly tasks: (() => boolean | void)[];
@@ -31,7 +39,7 @@ export class NodeTimeShares implements TimeShares {
   run(owner: TimeOwner, task: () => boolean | void): void {
     if (this.accounts.size === 0) this.scheduler.nextIteration(this.refill);
     let account = this.accounts.get(owner);
-    if (account === undefined) this.accounts.set(owner, (account = { usedMs: 0, tasks: [] }));
+    if (account === undefined) this.accounts.set(owner, (account = { resumesMs: 0, usedMs: 0, tasks: [] }));
     if (account.tasks.push(task) === 1) this.offer(account);
   }
 
@@ -65,6 +73,7 @@ export class NodeTimeShares implements TimeShares {
     const { tasks } = account;
     const nowMs = this.clock.monotonicMs();
     account.usedMs += Math.min(nowMs - this.beganMs, MAX_CHARGE_MS);
+    if (nowMs - this.beganMs > LONG_TASK_MS) account.resumesMs = nowMs + PAUSE_MS;
     const isExhausted = account.usedMs >= SHARE_MS;
     if (!this.hasMoreWork) tasks.shift();
     else if (isExhausted) tasks.push(...tasks.splice(0, 1));
@@ -74,7 +83,9 @@ export class NodeTimeShares implements TimeShares {
 
   /** No account is ready here: the tasks of one run without returning to the event loop. */
   private readonly refill = (): void => {
+    const nowMs = this.clock.monotonicMs();
     for (const [owner, account] of this.accounts) {
+      if (nowMs < account.resumesMs) continue;
       account.usedMs = Math.max(0, account.usedMs - SHARE_MS);
       if (account.tasks.length > 0) this.offer(account);
       else if (account.usedMs === 0) this.accounts.delete(owner);

@@ -51,3 +51,18 @@ describe('BrokerUsers', () => {
     expect(users.account('rocket')).toBeDefined();
   });
 });
+
+it('pauses longer after a table that was slow to load', async () => {
+  let nowMs = 0;
+  const load = jest.spyOn(Directory.prototype, 'load').mockImplementation(() => void (nowMs += 100));
+  const after = jest.fn();
+  const users = new BrokerUsers(
+    { ...host, clock: { monotonicMs: () => nowMs, wallMs: () => 0 }, timers: { after } as never },
+    async () => ({ ...request(0), body: Buffer.from('[]') }),
+    () => ['a:1'],
+  );
+  await users.refresh();
+  load.mockRestore();
+  void users.refresh();
+  expect(after).toHaveBeenCalledWith(1900, expect.any(Function));
+});

@@ -6,6 +6,8 @@ import { Directory, type Account, type Accounts } from './directory';
 const PERIOD_MS = 10_000;
 /** Minimum refresh interval, so that guessing user names cannot flood the brokers. */
 const MIN_PAUSE_MS = 200;
+/** Anyone can cause a refresh, so loading large tables may take only this part of the time. */
+const CPU_SHARE = 0.05;
 const TIMEOUT_MS = 3000;
 /** All brokers should have the same users. A few are queried in case some are down. */
 const MAX_BROKERS = 8;
@@ -22,6 +24,8 @@ export class BrokerUsers implements Accounts {
   /** The pending refresh. It has not started yet, so callers that share it get fresh data. */
   private next: Promise<void> | undefined;
   private lastFetchMs = -Infinity;
+  /** How long each table last took to load. */
+  private readonly loadMs = new WeakMap<Directory, number>();
   private cancel: Cancel = () => {};
 
   constructor(
@@ -61,7 +65,9 @@ export class BrokerUsers implements Accounts {
   }
 
   private async whenAllowed(): Promise<void> {
-    const waitMs = this.lastFetchMs + MIN_PAUSE_MS - this.host.clock.monotonicMs();
+    const loadMs = [...this.tables.values()].reduce((sum, table) => sum + (this.loadMs.get(table) ?? 0), 0);
+    const pauseMs = Math.min(Math.max(MIN_PAUSE_MS, loadMs / CPU_SHARE), PERIOD_MS);
+    const waitMs = this.lastFetchMs + pauseMs - this.host.clock.monotonicMs();
     if (waitMs > 0) await new Promise<void>((resolve) => void this.host.timers.after(waitMs, resolve));
   }
 
@@ -79,12 +85,14 @@ export class BrokerUsers implements Accounts {
         this.list(address, Requests.AuthListUser),
         this.withPolicies ? this.list(address, Requests.AuthListAcl) : [],
       ]);
+      const beganMs = this.host.clock.monotonicMs();
       const policies = new Map(acls.map((acl) => [acl.subject, acl.policies]));
       const table = new Directory();
       table.load({
         users: users.map((user) => ({ ...user, policies: policies.get(`User:${user.username}`) })),
       });
       this.tables.set(address, table);
+      this.loadMs.set(table, this.host.clock.monotonicMs() - beganMs);
     } catch (error) {
       this.host.log.warn({ address, error: textOf(error) }, 'failed to fetch users from broker');
     }

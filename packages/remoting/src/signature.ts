@@ -47,6 +47,8 @@ interface Order {
 
 /** Cache limit; fewer than 200 request codes exist. */
 const MAX_ORDERS = 512;
+/** Of all names of a cached order, which an unauthenticated client can choose. */
+const MAX_ORDER_LENGTH = 2048;
 
 /**
  * Computes request signatures: HMAC-SHA1, keyed with the secret, over all field values except the signature (sorted by
@@ -106,7 +108,8 @@ export class RequestSigner {
     if (known !== undefined && hasNames(fields, known.found)) return known;
     const found = Object.keys(fields);
     const order = { found, signed: found.filter((name) => name !== SIGNATURE).sort() };
-    if (known !== undefined || this.orders.size < MAX_ORDERS) this.orders.set(code, order);
+    const hasRoom = known !== undefined || this.orders.size < MAX_ORDERS;
+    if (hasRoom && found.join().length <= MAX_ORDER_LENGTH) this.orders.set(code, order);
     return order;
   }
 }

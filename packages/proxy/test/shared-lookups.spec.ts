@@ -6,6 +6,7 @@ import { ClientCommands } from '../src/operators/client-commands';
 import { OperatorRequests } from '../src/operators/operator-requests';
 import { SiblingRequests, type SiblingProxies } from '../src/operators/siblings';
 import { AdvertisedRoutes } from '../src/remoting-port/advertised-routes';
+import { QueryAssignment } from '../src/route/query-assignment';
 import { holdTurns } from './held-turns';
 
 it('asks other workers once at a time per user, in its turns, and without listing consumers', async () => {
@@ -91,4 +92,28 @@ it("lets one user's silent clients hold only half of the pending commands", asyn
   await world.run(6000);
   invoke('hostile');
   expect(sent.slice(500)).toEqual(['honest', 'hostile']);
+});
+
+it('sends other workers no bodies, large headers or large reports', async () => {
+  const session = { settings: { clientProperties: { p: '\u0001'.repeat(1 << 20) } } };
+  const operators = new OperatorRequests({ sessions: { consumer: () => session } } as never);
+  const about = (clientId: string) =>
+    commandOf({
+      ...Requests.GetConsumerRunningInfo.request({ consumerGroup: 'g', clientId, jstackEnable: false }),
+      body: Buffer.alloc(1),
+    });
+  await expect(operators.handle(about('c'))).rejects.toThrow("the client's report takes");
+
+  const invoke = jest.fn(async (_: object) => []);
+  const siblings = new SiblingRequests({} as never, {} as never, { handle: jest.fn() }, { serve() {}, invoke });
+  await siblings.handle(about('c'), undefined);
+  expect(invoke.mock.calls).toMatchObject([[{ about: { extFields: { clientId: 'c' }, body: undefined } }]]);
+  expect(() => siblings.handle(about('c'.repeat(40_000)), undefined)).toThrow('the header takes');
+});
+
+it('starts no lookup for an invalid assignment query, because nobody would handle its failure', async () => {
+  const of = jest.fn();
+  const query = new QueryAssignment({ of }, { group: jest.fn() }, jest.fn());
+  await expect(query.respond({ topic: { name: 't' } } as never, {} as never)).rejects.toThrow(/group/);
+  expect(of).not.toHaveBeenCalled();
 });

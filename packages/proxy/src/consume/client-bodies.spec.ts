@@ -61,3 +61,15 @@ it('decompresses in a turn, and charges the properties of waiting messages', asy
   turns[0]?.();
   expect([(await results)[0]?.status, (await results)[299]?.status]).toEqual(['fulfilled', 'rejected']);
 });
+
+it("decompresses in each user's own turn", async () => {
+  const bodies = new ClientBodies({
+    clock: { monotonicMs: () => 0 },
+    timers: { endOfTick: setImmediate },
+    compression: nodeCompression,
+    network: { timeShares: { run: (owner: string, task: () => void) => owner === 'honest' && task() } },
+  } as unknown as Host);
+  expect(await Promise.race(['hostile', 'honest'].map((user) => bodies.ofOne(zlib, user).then(() => user)))).toBe(
+    'honest',
+  );
+});

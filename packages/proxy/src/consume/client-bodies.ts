@@ -1,7 +1,7 @@
 import type { Host } from '@batonmq/host';
 import type { Steps } from '@batonmq/host/internals';
 import type { ReceivedMessage } from '@batonmq/message';
-import { DecompressionQueue, decompressInSteps } from '@batonmq/message/internals';
+import { UserDecompression, decompressInSteps } from '@batonmq/message/internals';
 import { userOf, type Call } from '../call';
 import { Encoding } from '../proto/messaging.gen';
 
@@ -13,7 +13,6 @@ const MESSAGE_BYTES = 4096;
 /** Decoded properties and keys take many times their text, in memory and in the time to convert them after the wait. */
 const PROPERTY_BYTES = 128;
 const VALUE_CHARACTER_BYTES = 16;
-const DECOMPRESSION = Symbol('decompression');
 
 /** A body as a gRPC client receives it. */
 export interface ClientBody {
@@ -39,17 +38,10 @@ const unchanged = ({ sysFlag, body }: Stored): ClientBody => ({
 
 /** Decompresses the formats of remoting producers, which not all 5.x clients support. gzip is passed through. */
 export class ClientBodies {
-  private readonly queue: DecompressionQueue;
+  private readonly queues: UserDecompression;
 
   constructor(private readonly host: Pick<Host, 'clock' | 'timers' | 'compression' | 'network'>) {
-    // In a turn, a slice also pays for a step that overruns it, and for encoding the responses that it completes.
-    const endOfTick = (slice: () => void): void =>
-      host.timers.endOfTick(() => {
-        const shares = host.network.timeShares;
-        if (shares === undefined) slice();
-        else shares.run(DECOMPRESSION, slice);
-      });
-    this.queue = new DecompressionQueue({ clock: host.clock, timers: { endOfTick } });
+    this.queues = new UserDecompression(host);
   }
 
   /**
@@ -63,7 +55,9 @@ export class ClientBodies {
     // A user may have any number of topics, and a body keeps the whole response alive, with the messages that were filtered out.
     const user = userOf(call);
     const owner = user === undefined ? first.topic : `user ${user}`;
-    return this.queue.run(owner, Math.max(bytes, first.body.buffer.byteLength), this.decompress(messages, call));
+    return this.queues
+      .of(user)
+      .run(owner, Math.max(bytes, first.body.buffer.byteLength), this.decompress(messages, call));
   }
 
   /** @throws MessageError TOO_MANY_REQUESTS */

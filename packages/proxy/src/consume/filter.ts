@@ -11,7 +11,8 @@ const ALL = '*';
 
 /** @throws StatusError ILLEGAL_FILTER_EXPRESSION */
 export function readFilter(filter: FilterExpression | null | undefined): Filter {
-  const expression = filter?.expression.trim() ?? '';
+  // The concatenation forces a copy. A trimmed string keeps its padding alive, also in the caches of a broker in this process.
+  const expression = ` ${filter?.expression.trim() ?? ''}`.slice(1);
   if (expression.length > MAX_EXPRESSION_LENGTH) {
     const text = `the expression has ${expression.length} characters, at most ${MAX_EXPRESSION_LENGTH} are allowed`;
     throw new StatusError('ILLEGAL_FILTER_EXPRESSION', text);

@@ -86,7 +86,7 @@ export class OperatorRequests {
     const response = withStacks
       ? await this.deps.clientCommands.invoke(session, (nonce) => ({ printThreadStackTraceCommand: { nonce } }))
       : undefined;
-    return success({
+    return report({
       properties: {
         ...session.settings.clientProperties,
         PROP_CLIENT_VERSION: session.settings.userAgent?.version.slice(0, MAX_VERSION) ?? '',
@@ -109,7 +109,7 @@ export class OperatorRequests {
     const response = await clientCommands.invoke(session, (nonce) => ({
       verifyMessageCommand: { nonce, message: shown },
     }));
-    return success({
+    return report({
       ...{ order: false, autoCommit: true, consumeResult: outcomeOf(response), remark: response.status?.message },
       spentTimeMills: Math.round(host.clock.monotonicMs() - startMs),
     });
@@ -146,6 +146,16 @@ function checkListSize(group: string, texts: readonly string[]): void {
 }
 
 const success = (body: object): Response => ({ code: ResponseCode.SUCCESS, body: writeJson(body) });
+
+/** For what one client has reported. */
+function report(content: object): Response {
+  const body = writeJson(content);
+  if (body.length <= MAX_LIST_BYTES) return { code: ResponseCode.SUCCESS, body };
+  throw new StatusError(
+    'BAD_REQUEST',
+    `the client's report takes ${body.length} B, at most ${MAX_LIST_BYTES} are allowed`,
+  );
+}
 
 const typeOf = ({ settings }: Session): string =>
   settings.clientType === ClientType.SIMPLE_CONSUMER ? 'CONSUME_ACTIVELY' : 'CONSUME_PASSIVELY';

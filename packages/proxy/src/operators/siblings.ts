@@ -1,9 +1,13 @@
 import type { Host } from '@batonmq/host';
-import { RequestCode, ResponseCode, readJson, writeJson } from '@batonmq/remoting';
+import { RequestCode, RequestRejected, ResponseCode, readJson, writeJson } from '@batonmq/remoting';
 import type { RemotingCommand, Response } from '@batonmq/remoting';
+import { commandOf, retainedBytes } from '@batonmq/remoting/internals';
 import { turnOf } from '../call';
 import type { Sessions } from '../clients/sessions';
 import { ABOUT_CLIENTS, type OperatorRequests } from './operator-requests';
+
+/** The channel to the workers also hands over new connections. Bodies are not passed on. */
+const MAX_HEADER_BYTES = 64 << 10;
 
 /** What one proxy asks the others for a user. */
 interface SiblingQuery {
@@ -42,8 +46,11 @@ export class SiblingRequests {
   }
 
   /** Returns undefined for other kinds of request, and resolves to undefined if no worker has such a client. */
-  handle(request: RemotingCommand, user: string | undefined): Promise<Response | undefined> | undefined {
-    if (!ABOUT_CLIENTS.has(request.code)) return undefined;
+  handle({ code, extFields }: RemotingCommand, user: string | undefined): Promise<Response | undefined> | undefined {
+    if (!ABOUT_CLIENTS.has(code)) return undefined;
+    const request = commandOf({ code, header: extFields });
+    if (retainedBytes(extFields) > MAX_HEADER_BYTES)
+      throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `the header takes more than ${MAX_HEADER_BYTES} B`);
     if (request.code === RequestCode.GET_CONSUMER_CONNECTION_LIST) return this.connections(request, user);
     return this.own.handle(request) ?? this.ask(request, user).then((all) => all.find(Boolean));
   }

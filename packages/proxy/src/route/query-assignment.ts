@@ -19,10 +19,10 @@ export class QueryAssignment {
   ) {}
 
   readonly respond = async ({ topic, group, endpoints }: QueryAssignmentRequest, call: Call): Promise<object> => {
-    const name = topicName(topic);
+    const [name, consumerGroup] = [topicName(topic), groupName(group)];
     const [{ queues }, { isOrdered }] = await Promise.all([
       this.routes.of(name),
-      this.metadataCache.group(groupName(group), userOf(call)),
+      this.metadataCache.group(consumerGroup, userOf(call)),
     ]);
     await call.nextTurn?.();
     const readable = queues.filter(canRead);

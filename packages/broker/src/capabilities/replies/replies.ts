@@ -11,7 +11,7 @@ import {
 } from '@batonmq/remoting';
 import { entryBytes, type RequestHeader } from '@batonmq/remoting/internals';
 import { PROPERTY, SYS_FLAG, propertyOf, withProperty, withoutProperty } from '@batonmq/message';
-import { DecompressionQueue, decompressInSteps, withoutCompression } from '@batonmq/message/internals';
+import { UserDecompression, decompressInSteps, withoutCompression } from '@batonmq/message/internals';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { bornHostOf } from '../../core/born-host';
@@ -113,7 +113,7 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
     return delivery.push(requesterOf(reply.properties), Push.request(header, body), cost);
   };
 
-  const decompression = new DecompressionQueue(host);
+  const decompression = new UserDecompression(host);
 
   /** Any user may reply, and RocketMQ's clients decompress without a limit, so tenants get only plain bodies. */
   const pushSafely = async (
@@ -126,11 +126,9 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
     const { sysFlag } = reply;
     if (!hasTenants || sysFlag === withoutCompression(sysFlag)) return push(request, peer, reply, body);
     const { maxMessageSize } = core.store.options;
-    const plain = await decompression.run(
-      user,
-      body.length,
-      decompressInSteps({ sysFlag, body }, host.compression, maxMessageSize),
-    );
+    const plain = await decompression
+      .of(user)
+      .run(user, body.length, decompressInSteps({ sysFlag, body }, host.compression, maxMessageSize));
     if (plain === undefined)
       throw new RequestRejected(
         ResponseCode.MESSAGE_ILLEGAL,

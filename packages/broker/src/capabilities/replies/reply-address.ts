@@ -16,7 +16,7 @@ export const withUser = (address: string, user: string | undefined): string =>
 export const clientIdOf = (address: string): string => address.split(USER_SEPARATOR, 1)[0] ?? '';
 
 /** Whether the address has no user, or this one. */
-export function isOpenTo(address: string, { username }: Principal): boolean {
+export function isOpenTo(address: string, { username }: Pick<Principal, 'username'>): boolean {
   const clientId = clientIdOf(address);
   return address === clientId || address === withUser(clientId, username);
 }

@@ -1,9 +1,11 @@
 import type { Peer } from '@batonmq/remoting';
+import { MemoryBudget } from '@batonmq/remoting/internals';
+import { ClientRegistry } from '../../core/clients/client-registry';
 import { Requesters } from './requesters';
 
 describe('Requesters', () => {
   it("forgets the senders of the user who has most, not another's", () => {
-    const requesters = new Requesters({ producerGroups: () => new Map().entries() });
+    const requesters = new Requesters({ firstProducer: () => undefined });
     const peer = { closed: false } as Peer;
     const sent = (address: string, username: string): void =>
       requesters.sent(address, peer, () => ({ username, isStillAllowed: () => true }));
@@ -12,5 +14,24 @@ describe('Requesters', () => {
     sent('after', 'honest');
     const known = ['before', 'after', 'made-up-1', 'made-up-2'].map((address) => requesters.sender(address));
     expect(known).toEqual([peer, peer, undefined, peer]);
+  });
+
+  it("finds a user's first connection without visiting the groups of another who claims the id", () => {
+    let [nowMs, visits] = [0, 0];
+    const clients = new ClientRegistry({ monotonicMs: () => nowMs++, wallMs: () => 0 }, () => {});
+    const payer = new MemoryBudget(Infinity).payer(undefined, 0);
+    const beat = (id: number, username: string, groupName: string, clientID = 'c'): void => {
+      const peer = Object.defineProperty({ id }, 'closed', { get: () => ++visits < 0 });
+      const data = { clientID, producerDataSet: [{ groupName }], consumerDataSet: [] };
+      clients.heartbeat(data as never, { peer, payer, principal: { username } } as never, () => true);
+    };
+    const find = (address: string) => new Requesters(clients).registered(address)?.id;
+    for (let group = 0; group < 1000; group++) beat(1, 'hostile', `g${group}`);
+    for (const id of [2, 3, 2]) beat(id, 'honest', 'g');
+    expect([find('c#user=honest'), find('c'), visits]).toEqual([2, 1, 3]);
+    beat(2, 'honest', 'g', 'renamed');
+    expect([find('c#user=honest'), find('renamed')]).toEqual([3, 2]);
+    clients.connectionClosed({ id: 3 } as Peer);
+    expect(find('c#user=honest')).toBeUndefined();
   });
 });

@@ -1,6 +1,6 @@
 import type { Principal } from '@batonmq/auth';
 import type { Peer } from '@batonmq/remoting';
-import type { ClientConnection, ClientRegistry } from '../../core/clients/client-registry';
+import type { ClientRegistry } from '../../core/clients/client-registry';
 import { clientIdOf, isOpenTo } from './reply-address';
 
 /** Beyond this, the user who has most loses its oldest. */
@@ -14,7 +14,7 @@ export class Requesters {
   /** The addresses in `senders`, oldest first. */
   private readonly byUser = new Map<string | undefined, Set<string>>();
 
-  constructor(private readonly clients: Pick<ClientRegistry, 'producerGroups'>) {}
+  constructor(private readonly clients: Pick<ClientRegistry, 'firstProducer'>) {}
 
   /** Remembers where a request came from: a client sends to a new master up to 30 s before its first heartbeat. */
   sent(address: string, peer: Peer, identify: () => Principal): void {
@@ -38,14 +38,7 @@ export class Requesters {
 
   /** The connection of the client's heartbeats: the first to report its id, so that no later one can take it over. */
   registered(address: string): Peer | undefined {
-    const clientId = clientIdOf(address);
-    let first: ClientConnection | undefined;
-    for (const [, members] of this.clients.producerGroups())
-      for (const member of members.values()) {
-        if (member.clientId !== clientId || member.peer.closed || !isOpenTo(address, member.principal)) continue;
-        if (first === undefined || member.joinedMs < first.joinedMs) first = member;
-      }
-    return first?.peer;
+    return this.clients.firstProducer(clientIdOf(address), (username) => isOpenTo(address, { username }));
   }
 
   /** The connection of its requests. Less reliable: a consumer may send another client's request on. */

@@ -4,6 +4,7 @@ import { Requests, type SubscriptionData } from '@batonmq/protocol';
 import type { ConsumerData, HeartbeatData } from '@batonmq/protocol/internals';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import { commandOf, retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
+import { ProducersById } from './producers-by-id';
 
 export interface ClientConnection {
   readonly clientId: string;
@@ -57,6 +58,7 @@ interface ConsumerGroup extends ConsumerGroupState {
 export class ClientRegistry {
   private readonly consumers = new Map<string, ConsumerGroup>();
   private readonly producers = new Map<string, Map<number, ClientConnection>>();
+  private readonly producersById = new ProducersById();
   /** Groups by connection, so that closing a connection does not scan all groups. */
   private readonly joined = new Map<number, { readonly producers: Set<string>; readonly consumers: Set<string> }>();
 
@@ -73,7 +75,10 @@ export class ClientRegistry {
     const { peer } = from;
     for (const group of data.producerDataSet.map(({ groupName }) => groupName).filter((name) => name !== '')) {
       const members = this.producers.get(group) ?? new Map<number, ClientConnection>();
-      members.set(peer.id, this.member(from, data.clientID, group, [], members.get(peer.id)));
+      const before = members.get(peer.id);
+      const member = this.member(from, data.clientID, group, [], before);
+      members.set(peer.id, member);
+      this.producersById.set(group, member, before);
       this.producers.set(group, members);
       this.joinedBy(peer.id).producers.add(group);
     }
@@ -99,6 +104,11 @@ export class ClientRegistry {
 
   producerGroups(): IterableIterator<[string, ReadonlyMap<number, ClientConnection>]> {
     return this.producers.entries();
+  }
+
+  /** The open connection of an accepted user that first registered a producer with this client id. */
+  firstProducer(clientId: string, accepts: (user: string | undefined) => boolean): Peer | undefined {
+    return this.producersById.first(clientId, accepts);
   }
 
   unregister(peer: Peer, producerGroup: string | undefined, consumerGroup: string | undefined): void {
@@ -183,7 +193,10 @@ export class ClientRegistry {
   private removeProducer(group: string, peerId: number): void {
     this.joined.get(peerId)?.producers.delete(group);
     const members = this.producers.get(group);
-    members?.get(peerId)?.reservation.release();
+    const member = members?.get(peerId);
+    if (member === undefined) return;
+    member.reservation.release();
+    this.producersById.delete(group, member);
     if (members?.delete(peerId) === true && members.size === 0) this.producers.delete(group);
   }
 

@@ -14,6 +14,8 @@ const LMQ_KEY = `${PROPERTY.lmqNames}\u0001`;
 const REDIRECTING = ['TIMER_DELIVER_MS', 'TIMER_DELAY_MS', 'TIMER_DELAY_SEC', '__STARTDELIVERTIME'];
 /** How long a send waits for the deletion of its lite topic, which takes one replication round trip. */
 const HOLD_MS = 1000;
+/** Limits how often all parents are visited: 50,000 of them once per second. */
+const PARENTS_PER_MS = 50;
 
 const illegal = (remark: string): Response => ({ code: ResponseCode.MESSAGE_ILLEGAL, remark });
 
@@ -23,6 +25,7 @@ export class LiteSends {
   private readonly creating = new Set<string>();
   /** By parent. */
   private readonly quota: SharedTable;
+  private counted = { total: 0, untilMs: -Infinity };
 
   constructor(
     private readonly core: Pick<BrokerCore, 'host' | 'store' | 'putHooks' | 'requests' | 'tenants' | 'limits'>,
@@ -33,7 +36,7 @@ export class LiteSends {
     this.quota = core.tenants.share({
       limit: 'maxLmqConsumeQueueNum',
       maxEntries: () => settings.maxLmqConsumeQueueNum,
-      size: () => catalog.count(),
+      size: () => this.total(),
       entriesOf: (parent) => catalog.count(parent),
     });
     core.requests.intercept((request) => (deletions.hasPending ? this.hold(request) : undefined));
@@ -47,7 +50,16 @@ export class LiteSends {
   }
 
   arrived(queue: string): void {
-    if (this.creating.size > 0) this.creating.delete(queue);
+    if (this.creating.size > 0 && this.creating.delete(queue)) this.counted.total++;
+  }
+
+  /** The lite topics of all parents. With many parents, deletions are noticed late. */
+  private total(): number {
+    const { catalog } = this;
+    const nowMs = this.core.host.clock.monotonicMs();
+    if (nowMs >= this.counted.untilMs)
+      this.counted = { total: catalog.count(), untilMs: nowMs + Math.floor(catalog.parents().length / PARENTS_PER_MS) };
+    return this.counted.total;
   }
 
   /** Delays a send whose lite topic is being deleted, because its offset is not known yet. */
@@ -116,7 +128,7 @@ export class LiteSends {
       return { code: ResponseCode.SYSTEM_BUSY, remark: `[REJECTREQUEST]system busy: ${liteTopic} may be expiring` };
     const { enableLmqQuota, maxLmqConsumeQueueNum: max } = this.settings;
     if (enableLmqQuota && !this.creating.has(lmq) && this.core.store.maxOffsetInQueue(lmq, 0) === 0) {
-      if (this.catalog.count() + this.creating.size >= max)
+      if (this.total() + this.creating.size >= max)
         return { code: ResponseCode.LMQ_QUOTA_EXCEEDED, remark: `maxLmqConsumeQueueNum allows ${max} lite topics` };
       this.reserve(lmq);
     }

@@ -9,6 +9,7 @@ export const keys = part(brokerConfig, 'liteTopics', [
   'maxLmqConsumeQueueNum',
   'maxLiteSubscriptionCount',
   'maxPopPollingSize',
+  'maxClientStateBytes',
   'liteSubscriptionCheckInterval',
   'liteSubscriptionCheckTimeoutMills',
   'liteTtlCheckInterval',

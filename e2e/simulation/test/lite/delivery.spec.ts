@@ -116,6 +116,17 @@ describe('a lite consumer', () => {
     await expect(run(members[0]?.consumer.subscribe('7') ?? never())).rejects.toMatchObject({ responseCode: 604 });
   });
 
+  it('of a wildcard group gets a backlog that exceeds its memory, beside a group that is stuck', async () => {
+    const wildcard = { '+lite.sub.wildcard': 'true' };
+    const { consume, createGroup, sendToEach, until } = await liteFixture(wildcard, { maxClientStateBytes: '1048576' });
+    await createGroup('stuck', wildcard);
+    await sendToEach(numbers(1500), (name) => name);
+    await consume('slow', { group: 'stuck' }, never);
+    const { bodies } = await consume('c');
+    await until(() => bodies().length >= 1500, 3000);
+    expect(bodies().sort()).toEqual(numbers(1500).sort());
+  });
+
   it('of a wildcard group gets a new lite topic while many others have a backlog', async () => {
     const { consume, send, sendToEach, until } = await liteFixture({ '+lite.sub.wildcard': 'true' });
     // They never finish, and one batch at a time keeps most of them waiting.

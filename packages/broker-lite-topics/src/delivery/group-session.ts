@@ -57,6 +57,8 @@ export interface Totals {
   readonly subscriptions: SharedCount;
 }
 
+const RESUME_SCAN_MS = 500;
+
 const NOBODY: ReadonlySet<LiteClient> = new Set();
 
 /**
@@ -72,6 +74,7 @@ export class GroupSession {
   private readonly blocked = new Map<string, { readonly cancel: Cancel; readonly attemptId: string | undefined }>();
   private readonly byAttempt = new Map<string, Set<string>>();
   private readonly sharedInbox: Inbox | undefined;
+  private cancelResume: Cancel | undefined;
 
   /** @param scan for a wildcard group */
   constructor(
@@ -123,6 +126,14 @@ export class GroupSession {
     for (const client of this.clients.values()) this.leave(client);
     for (const liteTopic of this.blocked.keys()) this.unblock(liteTopic);
     this.sharedInbox?.close();
+    this.cancelResume?.();
+    this.scan?.close();
+  }
+
+  /** Retries a paused scan later: nothing reports that another group has released memory. */
+  resumeScanLater(): void {
+    this.cancelResume?.();
+    this.cancelResume = this.host.timers.after(RESUME_SCAN_MS, () => this.sharedInbox?.wake());
   }
 
   subscribersOf(liteTopic: string): ReadonlySet<LiteClient> {
@@ -158,14 +169,15 @@ export class GroupSession {
   arrived(liteTopic: string): void {
     if (this.blocked.has(liteTopic)) return;
     // Adding every name would make the inbox of a wildcard group without consumers grow without bound.
-    if (this.scan?.isOpen(liteTopic) === false) this.sharedInbox?.wake();
+    if (this.scan !== undefined && this.scan.openName(liteTopic) === undefined) this.sharedInbox?.wake();
     else this.recheck(liteTopic);
   }
 
   /** Makes a lite topic a candidate for all its subscribers. The first to look takes the batch. */
   recheck(liteTopic: string): void {
     this.unblock(liteTopic);
-    if (this.scan?.isOpen(liteTopic)) this.sharedInbox?.add(liteTopic);
+    const open = this.scan?.openName(liteTopic);
+    if (open !== undefined) this.sharedInbox?.add(open);
     for (const { inbox } of this.subscribersOf(liteTopic)) inbox.add(liteTopic);
   }
 

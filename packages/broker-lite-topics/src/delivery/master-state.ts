@@ -2,7 +2,7 @@ import { TimeSlices, type BrokerCore } from '@batonmq/broker/internals';
 import type { Timers } from '@batonmq/host';
 import { parseLiteQueueName } from '@batonmq/message/internals';
 import { RequestRejected, ResponseCode, type Peer } from '@batonmq/remoting';
-import { SharedCount, type Payer } from '@batonmq/remoting/internals';
+import { MemoryBudget, SharedCount, type Payer } from '@batonmq/remoting/internals';
 import { Cursors } from '../cursors/cursors';
 import { GroupRecords, checkNameLengths } from '../cursors/group-records';
 import type { LiteSettings } from '../settings';
@@ -27,6 +27,8 @@ export class MasterState {
   private readonly inheritedEnd: number;
   /** One message can wake any number of groups and clients. Users take turns, or parent topics if there is no user. */
   private readonly slices: TimeSlices;
+  /** For what wildcard groups have found. It is separate, so that a backlog leaves room for its user's polls and heartbeats. */
+  private readonly backlogs: MemoryBudget;
 
   constructor(
     private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'groups' | 'offsets' | 'acks' | 'limits'>,
@@ -35,6 +37,7 @@ export class MasterState {
     deletions: DeletionLog,
   ) {
     this.slices = new TimeSlices(core.host);
+    this.backlogs = new MemoryBudget(settings.maxClientStateBytes);
     this.records = new GroupRecords(core, deletions);
     this.cursors = new Cursors(core, catalog, this.records);
     this.inheritedEnd = core.store.log.maxOffset();
@@ -69,7 +72,7 @@ export class MasterState {
       return Object.assign(known, { group });
     if (known !== undefined) this.closeSession(known);
     checkNameLengths(group);
-    const scan = group.isWildcard ? new WildcardScan(this.core, this.records, group) : undefined;
+    const scan = group.isWildcard ? new WildcardScan(this.core, this.records, group, this.backlogs) : undefined;
     const timers: Pick<Timers, 'after'> = {
       after: (ms, task) => this.slices.after(session.user ?? group.parent, ms, task),
     };

@@ -112,7 +112,8 @@ export class Popper {
     } = call;
     const { candidates } = inbox;
     // Also with many candidates: lite topics with a backlog must not keep new ones from being found.
-    const scanned = session.scan?.advance();
+    const scanned = session.scan?.advance(call.client);
+    const openCount = session.scan?.openCount;
     for (const liteTopic of scanned ?? []) session.arrived(liteTopic);
     const found: Found[] = [];
     let [count, bytes, examined] = [0, 0, 0];
@@ -134,7 +135,8 @@ export class Popper {
       }
     }
     session.scan?.save();
-    if (candidates.size > 0 || scanned !== undefined) inbox.wake();
+    if (candidates.size > 0 || scanned !== undefined || session.scan?.openCount !== openCount) inbox.wake();
+    else if (session.scan?.isPaused) session.resumeScanLater();
     return found;
   }
 

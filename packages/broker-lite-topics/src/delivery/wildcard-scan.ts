@@ -1,5 +1,6 @@
 import type { BrokerCore } from '@batonmq/broker/internals';
 import { PROPERTY, decodeMessages } from '@batonmq/message';
+import type { MemoryBudget, Payer, Reservation } from '@batonmq/remoting/internals';
 import { MAX_LMQ_NAME, type GroupRecords } from '../cursors/group-records';
 import type { BoundGroup } from '../topics/catalog';
 
@@ -8,6 +9,10 @@ export const WILDCARD = '*';
 
 /** Lite topics with unacknowledged messages per group. Further ones wait. */
 const MAX_OPEN = 100_000;
+/** One full pop. A group can open so many even if other groups have used up the budget for backlogs. */
+const MIN_OPEN = 32;
+/** An open lite topic without its name: the entries here and in the inbox, and the timer of its batch. */
+const OPEN_BYTES = 1024;
 const READ_COUNT = 256;
 const READ_BYTES = 1 << 20;
 const SAVE_MS = 1000;
@@ -15,25 +20,41 @@ const SAVE_MS = 1000;
 /** The next offset by queue id of the parent; absent if 0. */
 type Offsets = Record<number, number>;
 
+/** A lite topic that is not finished, with the position from which a scan finds it again. */
+interface Open {
+  readonly name: string;
+  readonly queueId: number;
+  readonly from: number;
+  readonly reservation: Reservation;
+}
+
+/** The client whose request advances the scan. */
+interface Consumer {
+  readonly payer: Payer;
+  readonly peer: { readonly id: number };
+}
+
 /**
  * Finds the lite topics that have work for a wildcard group by reading the parent's own queues, which list every message.
  * A new master continues at the oldest unfinished one, however many lite topics there are.
  */
 export class WildcardScan {
+  /** Whether the last read stopped at a lite topic for which there was no memory. */
+  isPaused = false;
   private readonly offsets: Offsets;
   /** One more than the highest queue id that the parent has had. */
   private width = 0;
   private saved: string;
   private savedMs = -Infinity;
   private nextQueue = 0;
-  /** The lite topics that are not finished, with the position from which a scan finds them again. */
-  private readonly open = new Map<string, { readonly queueId: number; readonly from: number }>();
+  private readonly open = new Map<string, Open>();
 
   /** @throws HostError */
   constructor(
     private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics'>,
     private readonly records: GroupRecords,
     private readonly group: BoundGroup,
+    private readonly backlogs: MemoryBudget,
   ) {
     const record = records.get<Offsets>(group, WILDCARD);
     const isCurrent = record !== undefined && record.logEnd >= (core.topics.deletedAt(group.parent) ?? 0);
@@ -42,40 +63,72 @@ export class WildcardScan {
     this.saved = JSON.stringify(this.offsets);
   }
 
-  /** Reads some messages of the next queue that has any. @returns their lite topics; undefined if there were none */
-  advance(): string[] | undefined {
+  /** Reads some messages of the next queue that has any. @returns their lite topics; undefined if it made no progress */
+  advance(consumer: Consumer): string[] | undefined {
     // Lite topics expire with the local log, so the scan does not read the archive.
     const { store, topics } = this.core;
     const { parent } = this.group;
     const { readQueueNums = 0, writeQueueNums = 0 } = topics.get(parent) ?? {};
     const length = (this.width = Math.max(readQueueNums, writeQueueNums, this.width));
+    const openBefore = this.open.size;
     for (let tried = 0; tried < length && this.open.size < MAX_OPEN; tried++) {
       const queueId = this.nextQueue++ % length;
       const from = this.offsets[queueId] ?? 0;
       if (from >= store.maxOffsetInQueue(parent, queueId)) continue;
-      const { status, messages, nextBeginOffset, release } = store.scan(parent, queueId, from, READ_COUNT, READ_BYTES);
+      const count = this.isPaused ? MIN_OPEN : READ_COUNT;
+      const { status, messages, nextBeginOffset, release } = store.scan(parent, queueId, from, count, READ_BYTES);
       if (status === 'DAMAGED') continue;
-      const names = messages
-        .flatMap(decodeMessages)
-        .flatMap(({ properties }) => properties.get(PROPERTY.liteTopic) ?? [])
+      const decoded = messages.flatMap(decodeMessages);
+      const names: string[] = [];
+      const waiting = decoded.find(({ properties }) => {
+        const name = properties.get(PROPERTY.liteTopic);
         // A send is validated by the first occurrence of the property, and this is the last.
-        .filter((name) => name.length <= MAX_LMQ_NAME);
+        if (name === undefined || name.length > MAX_LMQ_NAME) return false;
+        if (!this.open.has(name) && !this.tryOpen(name, queueId, from, consumer)) return true;
+        names.push(name);
+        return false;
+      });
+      const next = waiting?.queueOffset ?? Math.max(from + 1, nextBeginOffset);
       release?.();
-      const position = { queueId, from };
-      for (const name of names) if (!this.open.has(name)) this.open.set(name, position);
-      this.offsets[queueId] = Math.max(from + 1, nextBeginOffset);
-      return names;
+      this.isPaused = waiting !== undefined;
+      this.offsets[queueId] = Math.max(from, next);
+      if (next > from || this.open.size > openBefore) return names;
+      // This queue keeps its turn, or the others could take all the room that becomes free.
+      this.nextQueue--;
+      return undefined;
     }
     return undefined;
   }
 
-  isOpen(liteTopic: string): boolean {
-    return this.open.has(liteTopic);
+  private tryOpen(liteTopic: string, queueId: number, from: number, { payer, peer }: Consumer): boolean {
+    const bytes = OPEN_BYTES + 2 * liteTopic.length;
+    const reservation =
+      this.backlogs.payer(payer.user, peer.id).tryReserve(bytes) ??
+      (this.open.size < MIN_OPEN ? payer.tryReserve(bytes) : undefined);
+    if (reservation === undefined) return false;
+    // A copy: a slice would keep all properties of the message in memory.
+    const name = ` ${liteTopic}`.slice(1);
+    this.open.set(name, { name, queueId, from, reservation });
+    return true;
+  }
+
+  get openCount(): number {
+    return this.open.size;
+  }
+
+  /** The copy of the name that has been charged for; undefined unless the lite topic is open. */
+  openName(liteTopic: string): string | undefined {
+    return this.open.get(liteTopic)?.name;
   }
 
   /** Call when all messages of a lite topic are acknowledged. */
   finish(liteTopic: string): void {
+    this.open.get(liteTopic)?.reservation.release();
     this.open.delete(liteTopic);
+  }
+
+  close(): void {
+    for (const { reservation } of this.open.values()) reservation.release();
   }
 
   /** Stores the position, at most once a second. */

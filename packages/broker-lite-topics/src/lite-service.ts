@@ -66,7 +66,10 @@ export class LiteService implements LifecycleHooks {
       sends.arrived(topic);
       this.leadership?.state.arrived(topic);
     });
-    topics.onDeleted((topic) => this.leadership?.state.closeSessions(({ group }) => group.parent === topic));
+    topics.onDeleted((topic) => {
+      this.leadership?.state.closeSessions(({ group }) => group.parent === topic);
+      this.expiry.expired.delete(topic);
+    });
     groups.onDeleted((name) => {
       this.leadership?.state.closeSessions(({ group }) => group.name === name);
       this.leadership?.lag.forget(name);

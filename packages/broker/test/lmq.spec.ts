@@ -1,6 +1,6 @@
 import { Requests } from '@batonmq/protocol';
 import { RequestCode, ResponseCode, type RemotingCommand } from '@batonmq/remoting';
-import { decodeMessages, pair } from '@batonmq/message';
+import { decodeMessages, pair, parseOffsetMessageId } from '@batonmq/message';
 import { BrokerFixture } from './broker-fixture';
 
 const bodiesOf = ({ body = Buffer.alloc(0) }: RemotingCommand): string[] =>
@@ -26,6 +26,24 @@ describe('a broker with LMQ enabled', () => {
     const topics = await broker.invoke(RequestCode.GET_ALL_TOPIC_CONFIG);
     expect(String(topics.body)).not.toContain('%LMQ%');
   }, 60_000);
+
+  it('keeps no delay histogram for each LMQ', async () => {
+    await broker.send('%LMQ%timed', 'x', { properties: pair('TIMER_DELAY_SEC', '999') });
+    expect(await broker.metrics()).not.toMatch(/rocketmq_delay_message_latency.*%LMQ%/);
+  });
+
+  it('keeps no transaction counter for each LMQ', async () => {
+    const properties = pair('TRAN_MSG', 'true') + pair('PGROUP', 'p');
+    const { extFields } = await broker.send('%LMQ%undone', 'x', { properties });
+    const { code } = await broker.invoke(RequestCode.END_TRANSACTION, {
+      producerGroup: 'p',
+      tranStateTableOffset: String(extFields['queueOffset']),
+      commitLogOffset: String(parseOffsetMessageId(String(extFields['msgId'])).physicalOffset),
+      commitOrRollback: '12',
+    });
+    expect(code).toBe(ResponseCode.SUCCESS);
+    expect(await broker.metrics()).not.toMatch(/rocketmq_rollback_messages_total.*%LMQ%/);
+  });
 
   it('recovers LMQs after a restart', async () => {
     await broker.restart();

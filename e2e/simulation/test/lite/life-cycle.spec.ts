@@ -21,6 +21,22 @@ describe('a lite topic', () => {
     expect(received.map(({ queueOffset }) => queueOffset)).toEqual([0, 1, 0]);
   });
 
+  it('leaves no counter of a deleted parent', async () => {
+    const { cluster, client, send, run } = await liteFixture({}, EXPIRING);
+    const metrics = async (): Promise<string> => {
+      let text = '';
+      for await (const piece of prometheusText(client.host, cluster.master!.service!.core.metrics)) text += piece;
+      return text;
+    };
+    await send('a', '0');
+    await cluster.world.run(65_000);
+    expect(await run(metrics())).toMatch(/lite_expired_total.*replies/);
+    const deletion = { code: RequestCode.DELETE_TOPIC_IN_BROKER, header: { topic: PARENT } };
+    await run(new RemotingClient(client.host).invoke(cluster.master?.address ?? '', deletion, 3000));
+    await cluster.world.run(100);
+    expect(await run(metrics())).not.toMatch(/lite_expired_total.*replies/);
+  });
+
   it('accepts a message that arrives while its expiry is being replicated', async () => {
     const { cluster, producer, send, run, until, ends } = await liteFixture({}, EXPIRING);
     await send('a', '0', '1');

@@ -1,3 +1,4 @@
+import { Routes } from '@batonmq/cluster-client';
 import { liteQueueName } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import { routeAdminRequests } from '../requests/admin-requests';
@@ -44,7 +45,7 @@ it('rechecks a lite topic once when dispatch is triggered for all its subscriber
   const { state, session } = subscribed(50);
   const handlers = new Map<unknown, (incoming: object) => void>();
   routeAdminRequests({
-    core: { requests: { handle: handlers.set.bind(handlers) } },
+    core: { topics: { onDeleted() {} }, requests: { handle: handlers.set.bind(handlers) } },
     settings: {},
     catalog: { requireGroup() {} },
     requireMaster: () => ({ state }),
@@ -52,4 +53,11 @@ it('rechecks a lite topic once when dispatch is triggered for all its subscriber
   const recheck = jest.spyOn(session, 'recheck');
   handlers.get(Requests.TriggerLiteDispatch)!({ header: { group: 'g' }, reply() {} });
   expect(recheck.mock.calls).toEqual([['l']]);
+});
+
+it('drops the cached route of a deleted parent', () => {
+  const invalidate = jest.spyOn(Routes.prototype, 'invalidate');
+  const topics = { onDeleted: (listener: (topic: string) => void) => listener('P') };
+  routeAdminRequests({ core: { topics, requests: { handle() {} } }, settings: {} } as never);
+  expect(invalidate).toHaveBeenCalledWith('P');
 });

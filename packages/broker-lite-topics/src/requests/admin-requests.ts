@@ -28,6 +28,7 @@ function routeTopicRequests(service: LiteService): void {
   const { core, catalog, settings } = service;
   const { requests, store, host } = core;
   const routes = new Routes(host, new NameServers(core.remoting, settings.namesrvAddr ?? '', { timeoutMs: 1000 }));
+  core.topics.onDeleted((topic) => routes.invalidate(topic));
 
   requests.handle(Requests.GetBrokerLiteInfo, ({ reply }) => {
     const { state } = service.requireMaster();

@@ -27,7 +27,7 @@ import { LMQ_OFFSETS, type LmqDispatch } from '../lmq/lmq-dispatch';
 import { type LmqIndex, MAX_LMQS } from '../lmq/lmq-index';
 import type { CommitLog } from '../log/commit-log';
 import type { ResolvedOptions } from '../options';
-import type { QueueTable, Topic } from '../queue/queue-table';
+import { type QueueTable, Topic } from '../queue/queue-table';
 import { isUsableTopic } from '../queue/topic-name';
 import { type BatchInput, type MessageInput, PutResult, putFailure } from './messages';
 
@@ -222,7 +222,8 @@ export class Appender {
   }
 
   /** Advance `nextOffset` after the record is appended. */
-  private queueOf({ topic, batch }: Plan, queueId: number): { nextOffset: number } {
+  private queueOf({ topic: planned, batch }: Plan, queueId: number): { nextOffset: number } {
+    const topic = planned.queues.size > 0 ? planned : this.queues.topic(planned.name);
     if (this.queues.lmq.owns(topic.name, queueId)) return offsetsOfLmq(this.queues.lmq, topic.name, this.log);
     return batch ? this.queues.batch.queue(topic.name, queueId) : this.queues.queue(topic, queueId);
   }
@@ -251,13 +252,13 @@ export class Appender {
     return { topic, bornHost, messages, batch };
   }
 
-  /** Returns undefined if the name is invalid or too long. Known topics skip validation. */
+  /** Returns undefined if the name is invalid or too long. A new topic is not in the table yet, because its put may fail. */
   private topic(name: string): Topic | undefined {
     const known = this.queues.topics.get(name);
     if (known !== undefined) return known.usable ? known : undefined;
     if (!isUsableTopic(name)) return undefined;
     const limit = name.startsWith(RETRY_PREFIX) ? MAX_RETRY_TOPIC_BYTES : MAX_TOPIC_BYTES;
-    return Buffer.byteLength(name, 'utf8') > limit ? undefined : this.queues.topic(name);
+    return Buffer.byteLength(name, 'utf8') > limit ? undefined : new Topic(name);
   }
 
   private checkMeasured(): PutResult | undefined {

@@ -5,6 +5,7 @@ import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
+import { topicLabel } from '../../core/metrics/topic-label';
 import { TIMED_BY } from '../../core/timed-properties';
 import { wheelShape } from './files/slot-assignment';
 import { encodeTimerCheckpoint } from './files/timer-checkpoint';
@@ -122,7 +123,7 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
           code: ResponseCode.MESSAGE_ILLEGAL,
           remark: 'timer message illegal: the message to delete is already due',
         };
-      delays.record(message.topic, slotMs - now);
+      delays.record(topicLabel(topics, message.topic), slotMs - now);
       return placed;
     },
   });

@@ -11,6 +11,7 @@ import {
 } from '@batonmq/remoting';
 import { decodeMessage, propertyOf, type StoredMessage } from '@batonmq/message';
 import type { BrokerCore } from '../../core/core';
+import { topicLabel } from '../../core/metrics/topic-label';
 import { messagesWithKey } from '../../core/messages-with-key';
 import { originOf } from '../../core/record-marks';
 import { sendersMayPublish } from '../../core/sent-by';
@@ -144,8 +145,9 @@ export class EndTransaction {
       }
     }
     end = this.transactions.ended(half.offset) ?? end;
-    if (commit) this.counts.commit(half.realTopic, this.deps.host.clock.wallMs() - message.bornTimestamp);
-    else this.counts.rollBack(half.realTopic);
+    const label = topicLabel(this.deps.topics, half.realTopic);
+    if (commit) this.counts.commit(label, this.deps.host.clock.wallMs() - message.bornTimestamp);
+    else this.counts.rollBack(label);
     return this.whenSafe(end, message);
   }
 

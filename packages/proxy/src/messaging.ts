@@ -1,5 +1,6 @@
 import { NameServers } from '@batonmq/cluster-client';
 import type { Host, Lifecycle } from '@batonmq/host';
+import { splitAddresses } from '@batonmq/host/internals';
 import { Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import { internalAddressFallback } from '@batonmq/protocol/internals';
 import { RemotingClient } from '@batonmq/remoting';
@@ -92,7 +93,10 @@ export class Messaging implements Lifecycle {
     const requestBudget = newRequestBudget();
     this.client = new RemotingClient(host, { local, fallback, maxPending: MAX_PENDING, requestBudget });
     this.client.handle(Requests.NotifyUnsubscribeLite, ({ header }) => void this.liteConsumers.evicted(header));
-    const nameServers: NameServers = new NameServers(this.client, config.namesrvAddr ?? '', { sign });
+    const addresses = splitAddresses(config.namesrvAddr ?? '');
+    // Without another name server to try, a short timeout only turns a pause of either process into an error.
+    const timeoutMs = addresses.length > 1 ? 1000 : 3000;
+    const nameServers: NameServers = new NameServers(this.client, addresses, { sign, timeoutMs });
     const brokers = (this.brokers = new Brokers(host, this.client, nameServers, own, catalog));
     const access = (this.access = own && new ProxyAccess(host, config, brokers, catalog));
     this.identity = access?.identity;

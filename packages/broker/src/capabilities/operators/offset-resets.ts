@@ -20,7 +20,7 @@ export class OffsetResets {
   constructor(
     private readonly core: Pick<
       BrokerCore,
-      'config' | 'queues' | 'topics' | 'groups' | 'offsets' | 'offsetChanges' | 'role' | 'limits'
+      'host' | 'config' | 'queues' | 'topics' | 'groups' | 'offsets' | 'offsetChanges' | 'role' | 'limits'
     >,
   ) {}
 
@@ -49,7 +49,11 @@ export class OffsetResets {
     const targets: [queueId: number, offset: number][] = [];
     const deletions = (): string => `${topics.deletedAt(topic)} ${groups.deletedAt(group)}`;
     const before = deletions();
-    for (const queueId of queues) targets.push([queueId, await this.targetOf(topic, queueId, header, peer.user)]);
+    const { user } = this.core.limits.of(request);
+    for (const queueId of queues) {
+      if (user !== undefined && targets.length > 0) await this.core.host.network.timeShares?.turn(user);
+      targets.push([queueId, await this.targetOf(topic, queueId, header, peer.user)]);
+    }
     // The offsets would apply to a new topic or group of the same name, and skip its messages.
     if (deletions() !== before)
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `${topic} or ${group} was deleted during the reset`);

@@ -1,11 +1,13 @@
 import type { Scope } from '@batonmq/host';
 import type { Charges } from '../../core/table-limits';
+import type { LeaderQueue } from './mapping';
 import type { MappingTable } from './mapping-table';
 import type { PhysicalQueues } from './physical-queues';
 
 /**
  * Removes the oldest mapping item of each queue once all its messages have expired, so that its broker can be retired.
  * Groups with an offset only in that item move to the start of the next.
+ * @param turn awaited before each queue, because local queues respond without returning to the event loop
  * @throws Error if a broker does not respond; safe to retry
  * @source TopicQueueMappingCleanService
  */
@@ -14,11 +16,14 @@ export async function dropExpired(
   physical: PhysicalQueues,
   charges: Charges,
   scope: Scope,
+  turn: () => Promise<void> | undefined,
 ): Promise<void> {
   let failure: unknown;
-  for (const { topic, hostedQueues } of [...table.all()])
+  for (const { topic, hostedQueues } of [...table.all()]) {
+    const expired: LeaderQueue[] = [];
     try {
       for (const id of Object.keys(hostedQueues)) {
+        await turn();
         const queue = table.leaderQueue(topic, Number(id));
         const [oldest, next] = queue?.items ?? [];
         if (queue === undefined || oldest === undefined || next === undefined || next.logicOffset < 0) continue;
@@ -31,12 +36,16 @@ export async function dropExpired(
           if (isOnlyThere) await physical.commit(topic, next, group, next.startOffset, charges);
         }
         scope.throwIfEnded();
-        await table.dropOldest(queue);
+        expired.push(queue);
       }
     } catch (error) {
       // One mapping with an unknown broker must not stop the cleanup of other topics.
       scope.throwIfEnded();
       failure ??= error;
     }
+    scope.throwIfEnded();
+    // Each change writes the topic's whole mapping.
+    await table.dropOldest(topic, expired).catch((error: unknown) => (failure ??= error));
+  }
   if (failure !== undefined) throw failure;
 }

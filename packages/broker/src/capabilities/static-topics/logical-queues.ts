@@ -33,7 +33,7 @@ export class LogicalQueues {
   private readonly translations: Readonly<Record<number, Translate>>;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'role' | 'requests' | 'groups' | 'queues' | 'limits' | 'tenants'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'role' | 'requests' | 'groups' | 'queues' | 'limits' | 'tenants'>,
     private readonly table: MappingTable,
     private readonly physical: PhysicalQueues,
   ) {
@@ -168,7 +168,9 @@ export class LogicalQueues {
     const { timestamp, boundaryType } = Requests.SearchOffsetByTimestamp.header.of(request);
     const boundary = boundaryType?.toUpperCase() === 'UPPER' ? 'UPPER' : 'LOWER';
     const all = readable(queue);
+    const user = this.core.tenants.userOf(request);
     for (const one of all) {
+      if (user !== undefined) await this.core.host.network.timeShares?.turn(user);
       const offset = await this.physicalFor(request).byTime(queue.topic, one, timestamp, boundary);
       if (
         one === all.at(-1) ||

@@ -96,11 +96,13 @@ export class MappingTable {
     return this.table.change(wanted.topic, merged);
   }
 
-  /** Removes the queue's oldest item, unless the mapping has changed in the meantime. */
-  async dropOldest({ topic, queueId, items }: LeaderQueue): Promise<void> {
+  /** Removes the oldest item of each of a topic's queues, unless its mapping has changed in the meantime. */
+  async dropOldest(topic: string, queues: readonly LeaderQueue[]): Promise<void> {
     const known = this.get(topic);
-    if (known?.hostedQueues[queueId] !== items || this.core.topics.isBeingDeleted(topic)) return;
-    const hostedQueues = { ...known.hostedQueues, [queueId]: items.slice(1) };
+    const unchanged = queues.filter(({ queueId, items }) => known?.hostedQueues[queueId] === items);
+    if (known === undefined || unchanged.length === 0 || this.core.topics.isBeingDeleted(topic)) return;
+    const hostedQueues = { ...known.hostedQueues };
+    for (const { queueId, items } of unchanged) hostedQueues[queueId] = items.slice(1);
     await this.core.metadataLog.commit([this.table.change(topic, { ...known, hostedQueues })]);
   }
 

@@ -14,6 +14,7 @@ import { PhysicalQueues } from './physical-queues';
 const keys = part(brokerConfig, 'static topics', ['brokerName', 'namesrvAddr', 'forwardTimeout']);
 
 const CLEAN_MS = 300_000;
+const CLEANUP = Symbol('cleanup of queue mappings');
 
 const declaration = { keys, requests: [Requests.UpdateAndCreateStaticTopic] };
 
@@ -85,7 +86,9 @@ export const staticTopics = standardCapability(declaration, (core: Core, setting
   return {
     lead: (_epoch, scope) => {
       scope.timers.every(CLEAN_MS, () =>
-        scope.spawn('clean up queue mappings', () => dropExpired(table, physical, core.limits.of(), scope)),
+        scope.spawn('clean up queue mappings', () =>
+          dropExpired(table, physical, core.limits.of(), scope, () => host.network.timeShares?.turn(CLEANUP)),
+        ),
       );
     },
   };

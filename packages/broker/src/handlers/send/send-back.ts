@@ -27,6 +27,8 @@ type Header = ReturnType<typeof Requests.ConsumerSendMsgBack.header.decode>;
 const FIRST_DELAY_LEVEL = 3;
 /** The memory of a waiting copy besides its content. */
 const COPY_BYTES = 512;
+/** An inner batch can have 32,767 messages. */
+const COPIES_PER_TURN = 512;
 
 /**
  * CONSUMER_SEND_MSG_BACK (36): copies a failed message to the retry topic or the dead-letter queue. Unlike in RocketMQ,
@@ -55,18 +57,43 @@ export class SendBack {
     readThrough(incoming, () => this.sendBack(incoming));
 
   private sendBack({ header, request, peer }: Incoming<typeof Requests.ConsumerSendMsgBack>): Promise<Response> {
+    this.requireMaster();
+    const { tenants, limits } = this.deps;
+    const payer = tenants.payerOf(request, peer);
+    const charges = limits.of(request);
+    const { failed, max } = this.find(header, request, charges);
+    const held = tenants
+      .holderOf(request, peer)
+      .reserve(failed.reduce((sum, { length }) => sum + COPY_BYTES + length, 0));
+    const put = async (original: ReceivedMessage) =>
+      this.put(this.copy(original, header, max, charges), header.group, payer);
+    return this.inParts(failed, charges.user, put).finally(() => held.release());
+  }
+
+  private requireMaster(): void {
     if (!this.deps.role.isMaster)
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'no master available along with this broker');
+  }
 
-    const payer = this.deps.tenants.payerOf(request, peer);
-    const copies = this.build(header, request);
-    const bytes = copies.reduce((sum, { body, properties }) => sum + COPY_BYTES + body.length + properties.length, 0);
-    const held = this.deps.tenants.holderOf(request, peer).reserve(bytes);
-    return Promise.all(copies.map((message) => this.put(message, header.group, payer)))
-      .finally(() => held.release())
-      .then(
-        (responses) => responses.find(({ code }) => code !== ResponseCode.SUCCESS) ?? { code: ResponseCode.SUCCESS },
+  /** Ends with the first part that fails. */
+  private async inParts(
+    records: readonly Buffer[],
+    user: string | undefined,
+    put: (original: ReceivedMessage) => Promise<Response>,
+  ): Promise<Response> {
+    for (let at = 0; at < records.length; at += COPIES_PER_TURN) {
+      if (at > 0 && user !== undefined) await this.deps.host.network.timeShares?.turn(user);
+      this.requireMaster();
+      const responses = await Promise.all(
+        records
+          .slice(at, at + COPIES_PER_TURN)
+          .flatMap(decodeMessages)
+          .map(put),
       );
+      const failure = responses.find(({ code }) => code !== ResponseCode.SUCCESS);
+      if (failure !== undefined) return failure;
+    }
+    return { code: ResponseCode.SUCCESS };
   }
 
   private async put(message: MessageInput, group: string, payer: Payer): Promise<Response> {
@@ -82,10 +109,9 @@ export class SendBack {
     counts.add(propertyOf(properties, 'RETRY_TOPIC') ?? '', group, 1, body.length);
   }
 
-  /** @returns nothing if the group has retries disabled */
-  private build(header: Header, request: RemotingCommand): MessageInput[] {
+  /** @returns the records to copy, none if the group has retries disabled, and their retry limit */
+  private find(header: Header, request: RemotingCommand, charges: Charges): { failed: Buffer[]; max: number } {
     const { topics, groups } = this.deps;
-    const charges = this.deps.limits.of(request);
     const group = groups.find(header.group, charges);
     if (group === undefined)
       throw new RequestRejected(
@@ -93,14 +119,13 @@ export class SendBack {
         `subscription group not exist, ${header.group}`,
       );
     if (header.delayLevel >= 0) {
-      if (group.retryQueueNums <= 0) return [];
+      if (group.retryQueueNums <= 0) return { failed: [], max: 0 };
       const retryTopic = ensureTopic(topics, RETRY_PREFIX + header.group, group.retryQueueNums, charges);
       if ((retryTopic.perm & PERM_WRITE) === 0)
         throw new RequestRejected(ResponseCode.NO_PERMISSION, `the topic ${retryTopic.topicName} is not writable`);
     }
     const max = header.maxReconsumeTimes ?? group.retryMaxTimes;
-    const failed = findFailedMessages(this.deps, header, request);
-    return failed.flatMap(decodeMessages).map((original) => this.copy(original, header, max, charges));
+    return { failed: findFailedMessages(this.deps, header, request), max };
   }
 
   private copy(original: ReceivedMessage, header: Header, max: number, charges: Charges): MessageInput {

@@ -34,7 +34,7 @@ export interface PopDeps
   readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'log' | 'checksums'>;
   readonly store: MessageStore;
   /** The consumer read path. */
-  readonly queues: QueuePopperDeps['store'];
+  readonly queues: QueuePopperDeps['store'] & Pick<QueuePopperDeps, 'isCold'>;
   readonly role: RequestValidatorDeps['role'];
   readonly topics: RequestValidatorDeps['topics'] & RetryTopicDeps['topics'];
   readonly groups: RequestValidatorDeps['groups'] & RetryTopicDeps['groups'];
@@ -124,7 +124,8 @@ export class PopService {
     this.suspended = new SuspendedPops(host, settings);
     this.suspendedNotifications = new SuspendedPops(host, settings);
     const { inFlightBatches, out, points, ordered, suspended, suspendedNotifications, retryTopics, counts } = this;
-    const readers = [queues, new MessageReader(store, host.checksums)];
+    // The log is first: in place of a removed message, a compacted queue reads the next one, which nobody was charged for.
+    const readers = [new MessageReader(store, host.checksums), queues];
     const onLoaded = (): void => this.revival.wake();
     this.revival = deps.state.add(
       reviveMachine(deps, this.reviveTopic, (log, progress) => this.leadRevival(log, progress)),
@@ -134,6 +135,7 @@ export class PopService {
     const queuePopper = new QueuePopper(
       {
         store: queues,
+        isCold: (...place) => deps.queues.isCold(...place),
         offsets,
         inFlightBatches,
         out,

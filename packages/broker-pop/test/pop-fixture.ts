@@ -53,6 +53,8 @@ export class PopFixture {
   readonly offsets = new Map<string, number>();
   readonly role = { isMaster: true };
   store!: MessageStore;
+  /** The same store in the role of the consumer read path. */
+  queues!: MessageStore;
   pop!: PopService;
   /** Makes checkpoint and ack writes fail. */
   rejects = false;
@@ -121,9 +123,10 @@ export class PopFixture {
   private makeService(): PopService {
     const { host, store, role, topics, offsets } = this;
     const key = (topic: string, group: string, queueId: number): string => `${topic}@${group}@${queueId}`;
+    this.queues = Object.create(store) as MessageStore;
     return new PopService(
       {
-        ...{ host, store, queues: store, role, state: this.state },
+        ...{ host, store, queues: this.queues, role, state: this.state },
         orderFile: { read: () => undefined, save: () => Promise.resolve() },
         topics: { get: (name) => topics.get(name), deletedAt: () => undefined },
         groups: {

@@ -20,5 +20,5 @@ export { DYNAMIC_STORE_OPTIONS } from './options';
 export type { QueueEnd } from './queue/queue-ends';
 export { KeyQueryBudget, hasKey, keyPrefixHash, type KeyKind, type KeyQueryResult } from './read/query-by-key';
 export { wasLastUsedByJava, wasLastUsedByUs } from './store/directory-lock';
-export { MAX_FILTER_WORK, filterBudget } from './read/filter-budget';
+export { MAX_FILTER_WORK, MAX_SKIPPED_BYTES, filterBudget, skipCost } from './read/filter-budget';
 export { Trash } from './store/trash';

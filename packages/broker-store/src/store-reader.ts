@@ -68,6 +68,11 @@ export class StoreReader {
     return this.services.readService.logOffsetOf(topic, queueId, offset);
   }
 
+  /** Whether the message that `logOffsetOf` finds is older than `accessMessageInMemoryMaxRatio` allows. Does not read it. */
+  isCold(topic: string, queueId: number, offset: number): boolean {
+    return this.services.readService.isCold(topic, queueId, offset);
+  }
+
   /** Queue offset of the first visible message at or after a commit log offset; `maxOffsetInQueue` if there is none. */
   queueOffsetAt(topic: string, queueId: number, logOffset: number): number {
     return this.services.readService.queueOffsetAt(topic, queueId, logOffset);

@@ -221,3 +221,16 @@ it('bounds the work of an expensive filter, and of a query among colliding keys'
   expect(visited).toBeLessThan(9000);
   await store.stop();
 });
+
+it.each(['T', 'Batches'])('ends a read of %s that has skipped 16 MiB, and continues after it', async (topic) => {
+  const { store } = await open(undefined, { isBatchTopic: (name: string) => name === 'Batches' });
+  for (let i = 0; i < 600; i++) store.put(message(topic, 0, Buffer.alloc(30_000)));
+  await store.whenDispatched(store.log.maxOffset());
+  const read = (from: number) => store.getMessages(topic, 0, from, 32, 1 << 20, { matchesMessage: () => false });
+  const { status, nextBeginOffset, skippedBytes } = read(0);
+  expect(status).toBe('NO_MATCHED_MESSAGE');
+  expect(nextBeginOffset).toBeLessThan(560);
+  expect(skippedBytes).toBeGreaterThanOrEqual(16 << 20);
+  expect(read(nextBeginOffset).nextBeginOffset).toBe(600);
+  await store.stop();
+});

@@ -60,14 +60,23 @@ export class MessageReader implements QueueReader {
     let { nextBeginOffset } = found;
     const isSpent = filterBudget(filter);
     for (const record of this.rewrite(topic, offset, found.messages)) {
-      if (messages.length >= Math.max(1, maxCount) || isSpent()) {
+      if (messages.length >= Math.max(1, maxCount) || isSpent(0)) {
         nextBeginOffset = readInt64(record, QUEUE_OFFSET_AT);
         break;
       }
       if (filter?.matchesMessage?.(record, 0) !== false) messages.push(record);
     }
     const bytes = messages.reduce((sum, { length }) => sum + length, 0);
-    return { ...found, messages, count: messages.length, bytes, nextBeginOffset, storedBytes: found.bytes };
+    const skippedBytes = (found.skippedBytes ?? 0) + Math.max(0, found.bytes - bytes);
+    return {
+      ...found,
+      messages,
+      count: messages.length,
+      bytes,
+      skippedBytes,
+      nextBeginOffset,
+      storedBytes: found.bytes,
+    };
   }
 
   private *rewrite(topic: string, from: number, buffers: readonly Buffer[]): Generator<Buffer> {

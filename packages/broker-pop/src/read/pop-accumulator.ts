@@ -32,6 +32,8 @@ export class PopAccumulator {
   readonly messages: Buffer[] = [];
   count = 0;
   bytes = 0;
+  /** See `GetResult.skippedBytes`. */
+  skippedBytes = 0;
   /** What retries would read besides their messages: the whole inner batches. */
   rereadBytes = 0;
   /** Number of messages remaining in the visited queues. */

@@ -1,4 +1,3 @@
-import { NotLoaded } from '@batonmq/broker/internals';
 import type { GetResult, MessageStore } from '@batonmq/broker-store';
 import { readdressed, withMoreProperties } from '@batonmq/message/internals';
 import { formatPopHandle, retryMark } from '@batonmq/protocol/internals';
@@ -13,6 +12,7 @@ import { recordsOf, type PopCall, type PopAccumulator } from './pop-accumulator'
 
 export interface QueuePopperDeps {
   readonly store: Pick<MessageStore, 'getMessages' | 'minOffsetInQueue' | 'maxOffsetInQueue'>;
+  readonly isCold: MessageStore['isCold'];
   readonly offsets: GroupOffsets;
   readonly inFlightBatches: InFlightBatches;
   readonly out: Pick<InheritedInFlight, 'filter' | 'begin'>;
@@ -58,6 +58,7 @@ export class QueuePopper {
     const from = inFlightBatches.next(topic, group, queueId) ?? this.begin(call, topic, queueId, popped);
     if (
       popped.count >= call.maxCount ||
+      popped.bytes >= MAX_RESPONSE_BYTES ||
       popped.isSpent ||
       popped.rejection !== undefined ||
       inFlightBatches.isFull(topic, group, queueId)
@@ -66,6 +67,7 @@ export class QueuePopper {
       return;
     }
     const { result, start } = this.read(call, topic, queueId, from, popped);
+    popped.skippedBytes += result.skippedBytes ?? 0;
     if (result.count > 0) this.deliver(call, topic, queueId, start, result, popped);
     else if (result.nextBeginOffset > start) this.advance(call, topic, queueId, result.nextBeginOffset);
     popped.rest += Math.max(0, result.maxOffset - result.nextBeginOffset);
@@ -193,14 +195,6 @@ export class QueuePopper {
   }
 
   private isRecent(topic: string, queueId: number, first: number): boolean {
-    if (!this.settings().initPopOffsetByCheckMsgInMem || first > 0) return false;
-    try {
-      const result = this.deps.store.getMessages(topic, queueId, 0, 1, 1);
-      return result.count === 0 || !result.suggestPullingFromSlave;
-    } catch (error) {
-      // Waiting for the archive would delay the group's start, and so skip the messages that arrive meanwhile.
-      if (error instanceof NotLoaded) return false;
-      throw error;
-    }
+    return this.settings().initPopOffsetByCheckMsgInMem && first <= 0 && !this.deps.isCold(topic, queueId, 0);
   }
 }

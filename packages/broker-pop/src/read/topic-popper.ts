@@ -52,7 +52,7 @@ export class TopicPopper {
           // The messages of the other queues are still delivered.
           popped.error ??= error;
         }
-        popped.isSpent = isSpent();
+        popped.isSpent = isSpent(popped.skippedBytes);
       }
     };
     if (retryFirst) for (const topic of retryTopics) takeFrom(topic, -1);

@@ -1,4 +1,5 @@
 import type { BrokerCore, Tenants } from '@batonmq/broker/internals';
+import { MAX_SKIPPED_BYTES } from '@batonmq/broker-store/internals';
 import type { Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import {
@@ -99,11 +100,12 @@ export class NotificationRequests {
     const messages: Buffer[] = [];
     let count = 0;
     let room = MAX_PEEK_BYTES;
+    let skippedBytes = 0;
     let restNum = 0;
     for (const { topic, queueId } of topicPopper.sources(requested, group, header.queueId, false)) {
       const from = queuePopper.position(topic, group, queueId);
       restNum += Math.max(0, validator.bounds(topic, queueId).max - from);
-      if (count >= maxMsgNums || room <= 0) continue;
+      if (count >= maxMsgNums || room <= 0 || skippedBytes >= MAX_SKIPPED_BYTES) continue;
       const found = store.getMessages(
         topic,
         queueId,
@@ -115,6 +117,7 @@ export class NotificationRequests {
       messages.push(...found.messages);
       count += found.count;
       room -= found.bytes;
+      skippedBytes += found.skippedBytes ?? 0;
     }
     const response = Requests.PopMessage.response.header.encode({
       popTime: 0,

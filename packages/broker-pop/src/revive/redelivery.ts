@@ -176,6 +176,7 @@ export class Redelivery {
     const known = this.split.get(point)?.find(({ queueOffset }) => queueOffset === offset);
     this.spend(known?.totalSize ?? 0);
     if (known !== undefined) return known;
+    let isDamaged = false;
     for (const reader of this.deps.readers) {
       const { status, messages, storedBytes }: MessagesRead = reader.getMessages(
         topic,
@@ -184,7 +185,7 @@ export class Redelivery {
         SPLIT_AT_ONCE,
         1,
       );
-      if (status === 'DAMAGED') throw new Error('the message is damaged and not repaired yet');
+      isDamaged ||= status === 'DAMAGED';
       const [record, ...others] = messages;
       if (others.length > 0)
         this.split.set(
@@ -195,6 +196,7 @@ export class Redelivery {
       const message = record && decodeMessage(record);
       if (message?.queueOffset === offset) return message;
     }
+    if (isDamaged) throw new Error('the message is damaged and not repaired yet');
     return undefined;
   }
 

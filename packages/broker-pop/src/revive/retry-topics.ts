@@ -1,10 +1,9 @@
 import { narrowFilter, withoutForeignRetries } from '@batonmq/broker/internals';
-import type { MessageFilter } from '@batonmq/broker-store';
+import type { MessageFilter, MessageStore } from '@batonmq/broker-store';
 import { RETRY_PREFIX } from '@batonmq/message';
 import { readInt64 } from '@batonmq/message/internals';
 import { originalTopic, popRetryTopic } from '@batonmq/protocol/internals';
 import type { History } from '../history';
-import type { QueueReader } from '../read/message-reader';
 
 export interface RetryTopicSettings {
   readonly enableRetryTopicV2: boolean;
@@ -13,13 +12,13 @@ export interface RetryTopicSettings {
 }
 
 export interface RetryTopicDeps {
-  readonly store: QueueReader;
+  readonly store: Pick<MessageStore, 'queueOffsetAt' | 'minOffsetInQueue'>;
   readonly topics: History['topics'] & { get(name: string): { readonly writeQueueNums: number } | undefined };
   readonly groups: History['groups'] & { get(name: string): unknown };
   readonly offsets: { groupsOf(topic: string): string[] };
 }
 
-const logOffsetOf = (bytes: Buffer, at = 0): number => readInt64(bytes, at + 28);
+const logOffsetOf = (bytes: Buffer, at: number): number => readInt64(bytes, at + 28);
 
 /** The names and lifetime of pop retry topics. A V1 name can be shared by several groups. */
 export class RetryTopics {
@@ -53,15 +52,8 @@ export class RetryTopics {
   initialOffset(topic: string, group: string, queueId: number): number {
     const { store, groups } = this.deps;
     const deletedAt = groups.deletedAt(group);
-    let low = Math.max(0, store.minOffsetInQueue(topic, queueId));
-    if (deletedAt === undefined) return low;
-    for (let high = store.maxOffsetInQueue(topic, queueId); low < high;) {
-      const middle = Math.floor((low + high) / 2);
-      const [record] = store.getMessages(topic, queueId, middle, 1, 1).messages;
-      if (record !== undefined && logOffsetOf(record) < deletedAt) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    if (deletedAt === undefined) return Math.max(0, store.minOffsetInQueue(topic, queueId));
+    return store.queueOffsetAt(topic, queueId, deletedAt);
   }
 
   /** The retry topics to delete together with `topic`. */

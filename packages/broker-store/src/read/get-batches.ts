@@ -4,7 +4,7 @@ import { messagesIn } from '../format/message-count';
 import type { BatchQueue } from '../queue/batch-queue';
 import type { StoreComponents } from '../store/store-components';
 import type { TransferLimits } from './get-messages';
-import { filterBudget } from './filter-budget';
+import { filterBudget, skipCost } from './filter-budget';
 import type { GetResult, GetStatus, MessageFilter } from './get-result';
 import type { RecordReader } from './record-reader';
 
@@ -30,7 +30,7 @@ export function getBatches(
 ): GetResult {
   const { minOffset, maxOffset } = queue;
   reader.begin();
-  let [count, bytes, units, next, lastPhy] = [0, 0, 0, offset, 0];
+  let [count, bytes, skippedBytes, units, next, lastPhy] = [0, 0, 0, 0, offset, 0];
   let [hasGap, isDamaged] = [false, false];
   let status: GetStatus | undefined = outside(queue, offset);
   if (status === 'OFFSET_TOO_SMALL') next = minOffset;
@@ -45,7 +45,7 @@ export function getBatches(
       const near = log.writtenEnd - unit.phy <= limits.memoryBytes;
       const most = near ? limits.maxTransferBytesOnMessageInMemory : limits.maxTransferBytesOnMessageInDisk;
       isFull = count > 0 && (count + unit.count > maxCount || bytes + unit.size > Math.min(byteLimit, most));
-      if ((isFull ||= units++ >= MAX_UNITS || isSpent())) return false;
+      if ((isFull ||= units++ >= MAX_UNITS || isSpent(skippedBytes))) return false;
       const follows = next === offset ? unit.base <= next && next < unit.base + unit.count : unit.base === next;
       if (!follows && !(isChecked && unit.base > next)) return false;
       // Even a unit that the filter rejects is checked, because its count decides where the read continues.
@@ -55,7 +55,7 @@ export function getBatches(
         reader.take(unit.size);
         count += unit.count;
         bytes += unit.size;
-      }
+      } else skippedBytes += skipCost(reader.bytesReadFor(unit.size, unit.phy - lastPhy));
       next = unit.base + unit.count;
       lastPhy = unit.phy;
       return true;
@@ -86,6 +86,7 @@ export function getBatches(
     hasGap,
     count,
     bytes,
+    skippedBytes,
     suggestPullingFromSlave,
   };
 }

@@ -7,7 +7,7 @@ import type { CommitLog } from '../log/commit-log';
 import type { ReadableQueue } from '../queue/readable-queue';
 import { sameBytes } from '../queue/queue-table';
 import type { ExtUnits } from '../queue/ext-units';
-import { filterBudget } from './filter-budget';
+import { filterBudget, skipCost } from './filter-budget';
 import type { GetResult, GetStatus, MessageFilter } from './get-result';
 import type { RecordReader } from './record-reader';
 import { UnitWindows } from './unit-windows';
@@ -41,6 +41,8 @@ type Step = 'more' | 'full' | Extract<Verdict, 'retry' | 'wait'>;
 const MAX_BYTES = 128 << 20;
 /** Bounds the disk reads of a filter that skips units of scattered records. */
 const MAX_CHECKSUM_PAGES = 64;
+/** In skipped bytes. */
+const CHECKSUM_PAGE_COST = 16 << 10;
 const LEAST_BYTES = 100;
 
 /**
@@ -52,6 +54,7 @@ export class MessageGetter {
   // State of the current call. Calls are synchronous and never overlap.
   private count = 0;
   private bytes = 0;
+  private skippedBytes = 0;
   private next = 0;
   private lastPhy = 0;
   private skipped: GetStatus = 'NO_MATCHED_MESSAGE';
@@ -84,7 +87,7 @@ export class MessageGetter {
     this.limits = limits;
     this.topic = topic;
     this.reader.begin();
-    this.count = this.bytes = this.lastPhy = 0;
+    this.count = this.bytes = this.skippedBytes = this.lastPhy = 0;
     this.hasGap = false;
     this.doubtedTagsCode = undefined;
     this.lastLoad = this.checksums.loads + MAX_CHECKSUM_PAGES;
@@ -135,11 +138,14 @@ export class MessageGetter {
       const phy = unitPhy(units, at);
       const size = unitSize(units, at);
       if (this.count > 0 && this.isFull(phy, size, maxCount, byteLimit)) return 'full';
-      if (filter !== undefined && this.isSpent()) return 'full';
+      if (filter !== undefined && this.isSpent(this.skippedBytes)) return 'full';
+      const distance = phy - this.lastPhy;
+      const { loads } = this.checksums;
       this.lastPhy = phy;
       const isUnit = size > 0 && size !== BLANK_UNIT_SIZE;
       if (isUnit && filter !== undefined && this.rejectsUnit(queue, units, at, filter)) {
         this.skipped = 'NO_MATCHED_MESSAGE';
+        this.skippedBytes += UNIT_BYTES + (this.checksums.loads - loads) * CHECKSUM_PAGE_COST;
         if (this.checksums.loads <= this.lastLoad) continue;
         this.next++;
         return 'full';
@@ -147,7 +153,7 @@ export class MessageGetter {
       const isRecord = isUnit && this.reader.seekRecord(phy, size);
       const verdict = isRecord && this.isOwn(queue) ? 'serve' : this.unitRepair.judge(queue, this.next);
       if (verdict === 'skip') this.skip();
-      else if (verdict === 'serve' && isRecord) this.add(queue, size, filter);
+      else if (verdict === 'serve' && isRecord) this.add(queue, size, distance, filter);
       else return verdict === 'serve' ? this.atStaleCache() : verdict;
     }
     return 'more';
@@ -207,13 +213,14 @@ export class MessageGetter {
     return bytes > limits.maxTransferBytesOnMessageInDisk || this.count >= limits.maxTransferCountOnMessageInDisk;
   }
 
-  private add(queue: ReadableQueue, size: number, filter?: MessageFilter): void {
+  private add(queue: ReadableQueue, size: number, distance: number, filter?: MessageFilter): void {
     const { reader, doubtedTagsCode } = this;
     const tagsCode =
       doubtedTagsCode === undefined ? undefined : this.unitRepair.tagsCodeOf(queue, this.next, reader, doubtedTagsCode);
     const isRejected = tagsCode !== undefined && filter?.matchesTags?.(tagsCode) === false;
     if (isRejected || filter?.matchesMessage?.(reader.bytes, reader.start) === false) {
       this.skipped = 'NO_MATCHED_MESSAGE';
+      this.skippedBytes += skipCost(reader.bytesReadFor(size, distance));
       return;
     }
     reader.take(size);
@@ -222,7 +229,7 @@ export class MessageGetter {
   }
 
   private result(status: GetStatus, nextBeginOffset: number, minOffset: number, maxOffset: number): GetResult {
-    const { count, bytes, hasGap } = this;
+    const { count, bytes, skippedBytes, hasGap } = this;
     const messages = this.reader.finish();
     const release = this.reader.release();
     const suggestPullingFromSlave = this.count > 0 && this.log.writtenEnd - this.lastPhy > this.limits.memoryBytes;
@@ -236,6 +243,7 @@ export class MessageGetter {
       hasGap,
       count,
       bytes,
+      skippedBytes,
       suggestPullingFromSlave,
     };
   }

@@ -127,6 +127,10 @@ export class ReadService {
     return Infinity;
   }
 
+  isCold(topic: string, queueId: number, offset: number): boolean {
+    return this.deps.commitLog.writtenEnd - this.logOffsetOf(topic, queueId, offset) > this.limits.memoryBytes;
+  }
+
   queueOffsetAt(topic: string, queueId: number, logOffset: number): number {
     const queue = this.deps.table.bounds(topic, queueId);
     let [low, high] = [queue?.minOffset ?? 0, queue?.maxOffset ?? 0];

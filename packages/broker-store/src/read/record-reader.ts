@@ -60,6 +60,11 @@ export class RecordReader {
     this.scattered = bytes > MAX_GAP_BYTES;
   }
 
+  /** The bytes read for the current record, `distance` after the previous one: a window includes what is between them. */
+  bytesReadFor(size: number, distance: number): number {
+    return this.own || this.segment !== undefined ? size : Math.max(size, Math.min(distance, MAX_GAP_BYTES));
+  }
+
   /** @returns false if the range has expired or is not yet written */
   seek(offset: number, size: number): boolean {
     const { log, windows } = this;

@@ -1,5 +1,5 @@
 import type { MessageFilter } from '@batonmq/broker-store';
-import { filterBudget } from '@batonmq/broker-store/internals';
+import { filterBudget, skipCost } from '@batonmq/broker-store/internals';
 import { RecordHeader } from '@batonmq/message';
 import { PropertyOffsets } from '@batonmq/message/internals';
 import type { Block } from '../format/block';
@@ -16,8 +16,9 @@ export class BlockRead {
   readonly messages: Buffer[] = [];
   count = 0;
   bytes = 0;
+  skippedBytes = 0;
   private examined = 0;
-  private readonly isSpent: () => boolean;
+  private readonly isSpent: (skippedBytes: number) => boolean;
 
   /** @param next the queue offset to continue at */
   constructor(
@@ -38,7 +39,7 @@ export class BlockRead {
     const last = isLmq ? first : block.length - 1;
     // Adjacent matches share a buffer, because each buffer is a write to the socket.
     let [from, index] = [first, first];
-    for (; index <= last && !this.isSpent(); index++) {
+    for (; index <= last && !this.isSpent(this.skippedBytes); index++) {
       const size = block.sizeOf(index);
       const end = index === last ? endOf(run) : block.queueOffsetOf(index + 1);
       const count = isLmq ? 1 : end - block.queueOffsetOf(index);
@@ -51,6 +52,7 @@ export class BlockRead {
       } else {
         if (from < index) this.messages.push(block.range(from, index));
         from = index + 1;
+        this.skippedBytes += skipCost(size);
       }
     }
     if (from < index) this.messages.push(block.range(from, index));

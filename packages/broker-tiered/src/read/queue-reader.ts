@@ -106,11 +106,21 @@ export class QueueReader implements ArchivedQueue {
     return this.resultOf(read, 'OFFSET_TOO_SMALL');
   }
 
-  private resultOf({ next, messages, count, bytes }: BlockRead, status: GetResult['status']): GetResult {
+  private resultOf({ next, messages, count, bytes, skippedBytes }: BlockRead, status: GetResult['status']): GetResult {
     const { minOffset } = this;
     const maxOffset = this.deps.store.maxOffsetInQueue(this.topic, this.queueId);
     const suggestPullingFromSlave = count > 0;
-    return { status, nextBeginOffset: next, minOffset, maxOffset, messages, count, bytes, suggestPullingFromSlave };
+    return {
+      status,
+      nextBeginOffset: next,
+      minOffset,
+      maxOffset,
+      messages,
+      count,
+      bytes,
+      skippedBytes,
+      suggestPullingFromSlave,
+    };
   }
 
   private readAhead(span: Span, at: number): void {

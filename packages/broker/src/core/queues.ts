@@ -109,6 +109,12 @@ export class Queues {
     return this.store.maxOffsetInQueue(topic, queueId);
   }
 
+  /** See `MessageStore.isCold`. Archived messages are cold; those of a queue source are not. */
+  isCold(topic: string, queueId: number, offset: number): boolean {
+    if (this.find(topic, queueId) !== undefined) return false;
+    return offset < this.store.minOffsetInQueue(topic, queueId) || this.store.isCold(topic, queueId, offset);
+  }
+
   /** See `MessageStore.offsetByTime`. @param user whose share of the archive the search takes */
   async offsetByTime(
     topic: string,

@@ -38,20 +38,10 @@ export function asPullRetry(topic: string, properties: string): string {
   return topic.includes('_') ? withProperty(own, 'RETRY_TOPIC', propertyOf(own, 'RETRY_TOPIC') ?? topic) : own;
 }
 
-/** Ends a read after about 32 MB of skipped messages. */
-const BYTES_PER_WORK = 16;
-
 /** Extends `filter` to skip the retries of other groups. */
 export function withoutForeignRetries(topic: string, group: string, filter?: MessageFilter): MessageFilter | undefined {
   if (!topic.startsWith(RETRY_PREFIX) || !topic.includes('_')) return filter;
-  let skippedBytes = 0;
-  const isOwn = (bytes: Buffer, at: number): boolean => {
-    const message = decodeMessage(bytes, at);
-    if (!isForeignRetry(message, group)) return true;
-    skippedBytes += message.totalSize;
-    return false;
-  };
-  return { ...narrowFilter(filter, isOwn), work: () => (filter?.work?.() ?? 0) + skippedBytes / BYTES_PER_WORK };
+  return narrowFilter(filter, (bytes, at) => !isForeignRetry(decodeMessage(bytes, at), group));
 }
 
 /** A filter for the records that match both `filter` and `matches`. */

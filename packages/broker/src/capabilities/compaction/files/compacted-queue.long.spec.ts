@@ -183,3 +183,13 @@ it('loses nothing if the disk fails at any step of a compaction, and the next co
   }
   expect(moments).toBeGreaterThan(20);
 });
+
+it('reads one record without the bodies of its neighbours', () => {
+  const host = new World({ seed: 1 }).machine('m').boot();
+  const crc32 = jest.fn((bytes: Buffer) => nodeChecksums.crc32(bytes));
+  const queue = new CompactedQueues({ ...host, checksums: { ...host.checksums, crc32 } }, '/c', SIZES).load('T', 0, 0);
+  for (const offset of [0, 1, 2]) queue.append(record(offset, `k${offset}`, 'x'));
+  crc32.mockClear();
+  expect(queue.get(1, 32, 1)).toMatchObject({ count: 1, nextBeginOffset: 2 });
+  expect(crc32).toHaveBeenCalledTimes(1);
+});

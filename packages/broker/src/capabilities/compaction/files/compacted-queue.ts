@@ -1,7 +1,7 @@
 import { codeOf, textOf, type Files, type Logger } from '@batonmq/host';
 import { parentDirectory } from '@batonmq/host/internals';
 import type { GetResult, GetStatus, MessageFilter } from '@batonmq/broker-store';
-import { filterBudget, startOffsetOf, type OpenFiles } from '@batonmq/broker-store/internals';
+import { filterBudget, skipCost, startOffsetOf, type OpenFiles } from '@batonmq/broker-store/internals';
 import { BrokerError } from '../../../errors';
 import { CompactedSegment, fits, type CompactedLayout, type SegmentHost, type StoredRecord } from './compacted-segment';
 import { KeyedRecord, eachKeyedRecord } from './keyed-record';
@@ -12,9 +12,8 @@ const WORK = 'compacting';
 /** Staging directory for the replacement of a damaged queue, and where the files that it replaced are kept. */
 const REFILL = 'replicating';
 const DAMAGED = 'damaged';
-/** Maximum records per read, and bytes that its filter may skip. */
+/** Maximum records per read. */
 const MAX_UNITS = 800;
-const MAX_SKIPPED_BYTES = 4 << 20;
 /** Records scanned per compaction step. */
 const STEP_RECORDS = 500;
 const STEP_BYTES = 4 << 20;
@@ -214,20 +213,21 @@ export class CompactedQueue {
     else if (offset > maxOffset) [status, next] = ['OFFSET_OVERFLOW_BADLY', maxOffset];
     else {
       const isSpent = filterBudget(filter);
-      for (const record of recordsFrom(this.segments, offset)) {
-        if (isSpent() || (messages.length > 0 && bytes + record.size > maxBytes)) break;
+      const wants = (size: number): boolean =>
+        !isSpent(skippedBytes) && (messages.length === 0 || bytes + size <= maxBytes);
+      for (const record of recordsFrom(this.segments, offset, wants)) {
         next = record.base + 1;
         if (filter?.matchesTags?.(record.tagsCode) === false || filter?.matchesMessage?.(record.bytes, 0) === false) {
-          skippedBytes += record.size;
+          skippedBytes += skipCost(record.size);
         } else {
           messages.push(record.bytes);
           bytes += record.size;
         }
-        if (messages.length >= maxCount || ++units >= MAX_UNITS || skippedBytes >= MAX_SKIPPED_BYTES) break;
+        if (messages.length >= maxCount || ++units >= MAX_UNITS) break;
       }
       if (messages.length > 0) status = 'FOUND';
     }
-    const found = { messages, count: messages.length, bytes, suggestPullingFromSlave: false };
+    const found = { messages, count: messages.length, bytes, skippedBytes, suggestPullingFromSlave: false };
     return { status, nextBeginOffset: next, minOffset, maxOffset, ...found };
   }
 
@@ -354,8 +354,12 @@ export class CompactedQueue {
 const countOf = (segments: readonly CompactedSegment[]): number =>
   segments.reduce((sum, { count, hidden }) => sum + count - hidden, 0);
 
-function* recordsFrom(segments: readonly CompactedSegment[], offset: number): Generator<StoredRecord, void> {
-  for (const segment of segments) if (segment.last >= offset) yield* segment.from(offset);
+function* recordsFrom(
+  segments: readonly CompactedSegment[],
+  offset: number,
+  wants?: (size: number) => boolean,
+): Generator<StoredRecord, void> {
+  for (const segment of segments) if (segment.last >= offset && !(yield* segment.from(offset, wants))) return;
 }
 
 function moveFiles(files: Files, from: string, to: string): void {

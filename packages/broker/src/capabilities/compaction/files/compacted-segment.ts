@@ -1,5 +1,5 @@
 import type { Files, Host, OpenFile } from '@batonmq/host';
-import { BLANK_BYTES, FOUND, MAGIC_BLANK } from '@batonmq/message/internals';
+import { BLANK_BYTES, FOUND, MAGIC_BLANK, readInt64 } from '@batonmq/message/internals';
 import { BATCH_UNIT_BYTES, BatchUnit, writeBatchUnit, fileName, type OpenFiles } from '@batonmq/broker-store/internals';
 import { BrokerError } from '../../../errors';
 import { KeyedRecord, eachKeyedRecord } from './keyed-record';
@@ -18,6 +18,7 @@ export type SegmentHost = Pick<Host, 'files' | 'checksums'>;
 /** A verified record in a buffer of its own. */
 export type StoredRecord = KeyedRecord & { readonly bytes: Buffer };
 
+const QUEUE_OFFSET_AT = 20;
 const SCAN_BYTES = 1 << 20;
 /** A unit's last four bytes, which a Java broker sets to 0 and never reads, have the CRC-32 of the whole record. */
 const CRC_AT = BATCH_UNIT_BYTES - 4;
@@ -167,9 +168,19 @@ export class CompactedSegment {
     this.changes += 1;
   }
 
-  /** The records with a queue offset >= `offset`. @throws HostError */
-  *from(offset: number): Generator<StoredRecord> {
-    for (let at = Math.max(this.hidden, this.indexOfOffset(offset)); at < this.count; at++) yield this.recordAt(at);
+  /**
+   * The records with a queue offset >= `offset`.
+   * @param wants is asked with each record's size before it is read
+   * @returns false if it ended at an unwanted record
+   * @throws HostError
+   */
+  *from(offset: number, wants?: (size: number) => boolean): Generator<StoredRecord, boolean> {
+    for (let at = Math.max(this.hidden, this.indexOfOffset(offset)); at < this.count; at++) {
+      const unit = this.read(at);
+      if (unit !== undefined && wants?.(unit.size) === false) return false;
+      yield this.recordAt(at, unit);
+    }
+    return true;
   }
 
   /** Every record that agrees with its unit, counted or not. @throws HostError */
@@ -183,8 +194,7 @@ export class CompactedSegment {
   }
 
   /** Leaves the record's unit in `unit`. */
-  private recordAt(at: number): StoredRecord {
-    const unit = this.read(at);
+  private recordAt(at: number, unit = this.read(at)): StoredRecord {
     const record = unit && this.verified(unit, this.one.readUInt32BE(CRC_AT));
     if (record !== undefined) return record;
     throw new BrokerError('QUEUE_DAMAGED', `unit ${at} of ${this.unitsPath} does not match its record`);
@@ -253,8 +263,19 @@ export class CompactedSegment {
   private indexOfOffset(offset: number): number {
     const index = this.search((unit) => unit === undefined || unit.base >= offset, this.count);
     // A wrong unit can mislead the search, but not if the two at its result are right.
-    for (const at of [index - 1, index]) if (at >= 0 && at < this.count) this.recordAt(at);
+    for (const at of [index - 1, index]) if (at >= 0 && at < this.count && !this.matchesHeader(at)) this.recordAt(at);
     return index;
+  }
+
+  /** Whether the record confirms its unit's size and queue offset. Its body can be far larger than the one that is wanted. */
+  private matchesHeader(at: number): boolean {
+    const unit = this.read(at);
+    if (unit === undefined) return false;
+    const position = unit.phy - this.start;
+    if (position < 0 || position + unit.size > this.layout.logBytes) return false;
+    const head = Buffer.alloc(QUEUE_OFFSET_AT + 8);
+    this.open.get(this.logPath).readSync(head, 0, head.length, position);
+    return head.readInt32BE(0) === unit.size && readInt64(head, QUEUE_OFFSET_AT) === unit.base;
   }
 
   private search(test: (unit: BatchUnit | undefined) => boolean, count: number): number {

@@ -156,7 +156,18 @@ export class PopService {
       settings,
     );
     const freed = (topic: string, group: string, queueId: number): void => this.wake(topic, group, queueId);
-    this.acks = new AckRequests({ clock, store, tenants, validator, points, ordered, freed, whenSafe, brokerName });
+    this.acks = new AckRequests({
+      clock,
+      store,
+      queues: deps.queues,
+      tenants,
+      validator,
+      points,
+      ordered,
+      freed,
+      whenSafe,
+      brokerName,
+    });
     const reviveQueues = (): number => settings().reviveQueueNum;
     this.pops = new PopRequests({
       clock,

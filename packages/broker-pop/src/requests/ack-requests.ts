@@ -1,17 +1,15 @@
 import type { Tenants } from '@batonmq/broker/internals';
-import type { MessageStore } from '@batonmq/broker-store';
 import { Requests, parsePopHandle, type PopHandle } from '@batonmq/protocol';
 import { ORDERED, markedTopic, type BatchAck } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type Incoming, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
 import type { OrderedQueues } from '../ordered/ordered-queues';
-import { checkpointWeight, nameWeight } from '../revive/checkpoint-weight';
+import { nameWeight, renewalWeight, type RenewalSources } from '../revive/checkpoint-weight';
 import type { RequestValidator } from './request-validator';
 
-export interface AckDeps {
+export interface AckDeps extends RenewalSources {
   readonly clock: { wallMs(): number };
   readonly tenants: Pick<Tenants, 'timers' | 'userOf'>;
-  readonly store: Pick<MessageStore, 'scan'>;
   readonly validator: RequestValidator;
   /** Used instead of the name in a handle, which is client text and, for static topics, not a real broker. */
   readonly brokerName: string;
@@ -95,7 +93,7 @@ export class AckRequests {
     request,
   }: Incoming<typeof Requests.ChangeMessageInvisibleTime>): Response | Promise<Response> => {
     const { topic, consumerGroup: group, queueId, offset, extraInfo, invisibleTime, suspend } = header;
-    const { validator, clock, ordered, points, tenants, store } = this.deps;
+    const { validator, clock, ordered, points, tenants } = this.deps;
     validator.requireMaster();
     validator.validateNames(topic, group);
     validator.validateOffset(topic, queueId, offset, -1);
@@ -117,7 +115,7 @@ export class AckRequests {
     tenants.timers.add(
       user,
       popTime + invisibleTime,
-      () => nameWeight(topic, group) * checkpointWeight(store.scan(topic, queueId, offset, 1, 1).messages),
+      () => nameWeight(topic, group) * renewalWeight(this.deps, topic, queueId, offset),
     );
     const id = { topic, group, queueId, startOffset: offset, popTime, brokerName };
     const longer = { ...handle, startOffset: offset, popTime, invisibleTime, queueId, queueOffset: offset };

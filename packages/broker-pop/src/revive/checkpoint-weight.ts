@@ -1,4 +1,5 @@
-import { timerWeightOf } from '@batonmq/broker/internals';
+import { NotLoaded, timerWeightOf } from '@batonmq/broker/internals';
+import type { MessageStore } from '@batonmq/broker-store';
 import { decodeMessage } from '@batonmq/message';
 import { originalTopic } from '@batonmq/protocol/internals';
 import { recordsOf } from '../read/pop-accumulator';
@@ -6,6 +7,8 @@ import { recordsOf } from '../read/pop-accumulator';
 /** Reading this much takes about as long as copying a small message. */
 const READ_BYTES_PER_MESSAGE = 32 << 10;
 const NAME_BYTES_PER_MESSAGE = 128;
+/** For a message that cannot be read yet: that of 512 KiB. */
+const UNKNOWN_WEIGHT = 128;
 
 /** A factor for long names, which checkpoints and acks have in their body and key. A retry topic has that of its original. */
 export const nameWeight = (topic: string, group: string): number =>
@@ -16,4 +19,27 @@ export function checkpointWeight(records: readonly Buffer[], rereadBytes = 0): n
   let weight = 1 + Math.floor(rereadBytes / READ_BYTES_PER_MESSAGE);
   for (const bytes of records) for (const { at } of recordsOf(bytes)) weight += timerWeightOf(decodeMessage(bytes, at));
   return weight;
+}
+
+export interface RenewalSources {
+  readonly store: Pick<MessageStore, 'scan'>;
+  /** Also has the compacted and archived messages that the log no longer has. */
+  readonly queues: Pick<MessageStore, 'getMessages'>;
+}
+
+/** The {@link checkpointWeight} of the message at an offset. */
+export function renewalWeight(
+  { store, queues }: RenewalSources,
+  topic: string,
+  queueId: number,
+  offset: number,
+): number {
+  const { messages, minOffset } = store.scan(topic, queueId, offset, 1, 1);
+  if (offset >= minOffset) return checkpointWeight(messages);
+  try {
+    return checkpointWeight(queues.getMessages(topic, queueId, offset, 1, 1).messages);
+  } catch (error) {
+    if (error instanceof NotLoaded) return UNKNOWN_WEIGHT;
+    throw error;
+  }
 }

@@ -1,7 +1,7 @@
 import type { Host } from '@batonmq/host';
 import { RequestCode, RequestRejected, ResponseCode, readJson, writeJson } from '@batonmq/remoting';
 import type { RemotingCommand, Response } from '@batonmq/remoting';
-import { commandOf, retainedBytes } from '@batonmq/remoting/internals';
+import { commandOf, relayedRequest, retainedBytes } from '@batonmq/remoting/internals';
 import { turnOf } from '../call';
 import type { Sessions } from '../clients/sessions';
 import { ABOUT_CLIENTS, type OperatorRequests } from './operator-requests';
@@ -46,10 +46,10 @@ export class SiblingRequests {
   }
 
   /** Returns undefined for other kinds of request, and resolves to undefined if no worker has such a client. */
-  handle({ code, extFields }: RemotingCommand, user: string | undefined): Promise<Response | undefined> | undefined {
-    if (!ABOUT_CLIENTS.has(code)) return undefined;
-    const request = commandOf({ code, header: extFields });
-    if (retainedBytes(extFields) > MAX_HEADER_BYTES)
+  handle(received: RemotingCommand, user: string | undefined): Promise<Response | undefined> | undefined {
+    if (!ABOUT_CLIENTS.has(received.code)) return undefined;
+    const request = commandOf({ code: received.code, header: relayedRequest(received).header ?? {} });
+    if (retainedBytes(request) > MAX_HEADER_BYTES)
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `the header takes more than ${MAX_HEADER_BYTES} B`);
     if (request.code === RequestCode.GET_CONSUMER_CONNECTION_LIST) return this.connections(request, user);
     return this.own.handle(request) ?? this.ask(request, user).then((all) => all.find(Boolean));

@@ -51,6 +51,13 @@ it('rejects property and header names that would collide in the string table', a
   expect(await modest.isServed()).toBe(true);
 });
 
+it('closes a connection that sends a numeric header name', async () => {
+  const { greedy, modest } = await setUp();
+  greedy.begin('SendMessage', { 1023: 'v' });
+  await greedy.closed;
+  expect(await modest.isServed()).toBe(true);
+});
+
 describe('a client that holds too much memory loses its connection, and no other does', () => {
   it.each(['grpc', 'remoting'] as const)('through unfinished requests on the %s port', async (which) => {
     const { greedy, modest, closed, repeat } = await setUp(which);

@@ -1,7 +1,7 @@
 import type { ExtFields, RemotingCommand } from './command';
 import { RemotingError } from './errors';
 import { LANGUAGES } from './language-code';
-import { MAX_KEY_LENGTH } from './long-keys';
+import { MAX_KEY_LENGTH, isLargeIndex } from './long-keys';
 
 const malformed = (what: string): RemotingError => new RemotingError('HEADER_MALFORMED', `binary header: ${what}`);
 
@@ -66,6 +66,7 @@ function readMap(bytes: Buffer, start: number, end: number): ExtFields {
     const valueBytes = bytes.readInt32BE(valueAt);
     if (valueBytes < 0 || end - valueAt - 4 < valueBytes) throw malformed(`value of ${valueBytes} B`);
     const name = textOf(at + 2, valueAt);
+    if (isLargeIndex(name)) throw malformed('a key is a number above 9');
     fields[name] = valueBytes === 0 ? undefined : textOf(valueAt + 4, valueAt + 4 + valueBytes);
     at = valueAt + 4 + valueBytes;
   }

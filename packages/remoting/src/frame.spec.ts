@@ -3,6 +3,7 @@ import * as fc from 'fast-check';
 import { binaryHeader } from './binary-header';
 import type { ExtFields, RemotingCommand } from './command';
 import { FrameReader, MAX_FRAME_BYTES, decodeFrame, encodeFrame, type OutgoingFrame } from './frame';
+import { isLargeIndex } from './long-keys';
 import { relayedRequest } from './relay';
 import { RequestSigner } from './signature';
 import { jsonHeaderText } from './json-header';
@@ -167,7 +168,9 @@ describe('bad frames (21.2 to 21.4)', () => {
 });
 
 describe('properties', () => {
-  const name = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 20 }).filter((text) => text !== '__proto__');
+  const name = fc
+    .string({ unit: 'grapheme', minLength: 1, maxLength: 20 })
+    .filter((text) => text !== '__proto__' && !isLargeIndex(text));
   /** The binary header has a 16-bit code, so these values decode as pop request codes. */
   const isShortForPop = (code: number): boolean => (code >= 3442 && code <= 3448) || code === 3543;
   const outgoing = fc.record({

@@ -1,7 +1,7 @@
 import { languageName } from './language-code';
 import type { ExtFields, RemotingCommand } from './command';
 import { RemotingError } from './errors';
-import { hasLongKey } from './long-keys';
+import { hasLongKey, isLargeIndex } from './long-keys';
 
 type Parsed = Record<string, unknown>;
 
@@ -58,6 +58,8 @@ function readExtFields(value: unknown): ExtFields {
   }
   const fields = value as Record<string, unknown>;
   for (const name in fields) {
+    if (isLargeIndex(name))
+      throw new RemotingError('HEADER_MALFORMED', 'the name of a header field is a number above 9');
     const item = fields[name];
     if (typeof item === 'string') continue;
     fields[name] =

@@ -16,3 +16,6 @@ export function hasLongKey(text: string): boolean {
   }
   return false;
 }
+
+/** Whether a name is a number above 9. V8 can allocate over 10 KiB for such a key of an object, and no header declares one. */
+export const isLargeIndex = (name: string): boolean => name.charCodeAt(0) <= 0x39 && /^[1-9]\d+$/.test(name);

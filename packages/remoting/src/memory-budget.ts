@@ -112,7 +112,12 @@ export function retainedBytes(value: unknown): number {
   if (ArrayBuffer.isView(value)) return 64 + value.buffer.byteLength + preparsedBytes(value as Buffer);
   let bytes = 64;
   if (Array.isArray(value)) for (const item of value) bytes += 8 + retainedBytes(item);
-  else for (const [key, item] of Object.entries(value)) bytes += 8 + key.length + retainedBytes(item);
+  else {
+    const entries = Object.entries(value);
+    // A large object is a hash table, with names of its own.
+    const slotBytes = entries.length > 64 ? 96 : 8;
+    for (const [key, item] of entries) bytes += slotBytes + key.length + retainedBytes(item);
+  }
   return bytes;
 }
 

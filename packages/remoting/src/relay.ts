@@ -73,6 +73,6 @@ export function setFields(command: RemotingCommand, fields: ExtFields | undefine
 /** The approximate size of what the sender of a command chose: its fields, remark and body. */
 export function contentBytesOf({ extFields, remark = '', body }: RemotingCommand): number {
   let bytes = remark.length + (body?.length ?? 0);
-  for (const [name, value] of Object.entries(extFields)) bytes += name.length + String(value).length;
+  for (const [name, value] of Object.entries(extFields)) bytes += 32 + name.length + String(value).length;
   return bytes;
 }

@@ -4,7 +4,8 @@ import { FLAG_RESPONSE, type ExtFields, type RemotingCommand } from './command';
 const NUMBER = '(0|-?[1-9]\\d{0,8})';
 /** The content of a JSON string without escapes. */
 const TEXT = '[^"\\\\\\x00-\\x1f]*';
-const FIELD = `"${TEXT}":"${TEXT}"`;
+/** Leaves the names that the parser rejects to the parser; see `isLargeIndex`. */
+const FIELD = `"(?![1-9]\\d+")${TEXT}":"${TEXT}"`;
 /** The JSON header of a response exactly as brokers write it; see `jsonHeaderText`. */
 const USUAL_HEADER = new RegExp(
   `^\\{"code":${NUMBER},"extFields":(\\{${FIELD}(?:,${FIELD})*\\}),"flag":${FLAG_RESPONSE},"language":"(JAVA|OTHER)",` +

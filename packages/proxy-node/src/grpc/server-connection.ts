@@ -188,5 +188,6 @@ function guard(session: ServerHttp2Session, drain: () => void): ServerHttp2Sessi
   return session;
 }
 
+/** A name that is an array index exceeds any limit: V8 can allocate over 10 KiB for it, which no budget would see. */
 const bytesOf = (namesAndValues: readonly string[]): number =>
-  namesAndValues.reduce((sum, text) => sum + text.length, 0);
+  namesAndValues.reduce((sum, text, at) => sum + (at % 2 === 0 && /^\d+$/.test(text) ? Infinity : text.length), 0);

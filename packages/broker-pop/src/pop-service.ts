@@ -125,7 +125,7 @@ export class PopService {
     this.suspendedNotifications = new SuspendedPops(host, settings);
     const { inFlightBatches, out, points, ordered, suspended, suspendedNotifications, retryTopics, counts } = this;
     // The log is first: in place of a removed message, a compacted queue reads the next one, which nobody was charged for.
-    const readers = [new MessageReader(store, host.checksums), queues];
+    const readers = [store, deps.queues].map((source) => new MessageReader(source, host.checksums, true));
     const onLoaded = (): void => this.revival.wake();
     this.revival = deps.state.add(
       reviveMachine(deps, this.reviveTopic, (log, progress) => this.leadRevival(log, progress)),

@@ -35,6 +35,8 @@ export class MessageReader implements QueueReader {
   constructor(
     private readonly source: QueueReader,
     private readonly checksums: Checksums,
+    /** For a caller that uses only some of the messages, and removes the handles of those. */
+    private readonly keepsHandles = false,
   ) {}
 
   minOffsetInQueue(topic: string, queueId: number): number {
@@ -87,7 +89,7 @@ export class MessageReader implements QueueReader {
         const singles =
           lmqOffset === undefined ? splitRecord(record, this.checksums, from) : [inLmq(record, topic, lmqOffset)];
         for (const single of singles)
-          yield single.includes(HANDLE_PROPERTY)
+          yield !this.keepsHandles && single.includes(HANDLE_PROPERTY)
             ? withEditedProperties(single, (text) => withoutProperty(text, 'POP_CK'))
             : single;
       }

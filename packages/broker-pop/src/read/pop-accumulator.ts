@@ -5,6 +5,8 @@ import { OffsetInfo } from '@batonmq/protocol/internals';
 export interface PopCall {
   readonly topic: string;
   readonly group: string;
+  /** Is charged for the downloads that the pop starts. */
+  readonly user?: string | undefined;
   /** Negative: any queue. */
   readonly queueId: number;
   readonly maxCount: number;

@@ -1,3 +1,4 @@
+import { NotLoaded } from '@batonmq/broker/internals';
 import { filterBudget } from '@batonmq/broker-store/internals';
 import type { Random } from '@batonmq/host';
 import { PopAccumulator, type PopCall } from './pop-accumulator';
@@ -49,6 +50,7 @@ export class TopicPopper {
         try {
           this.queuePopper.take(call, topic, id, popped);
         } catch (error) {
+          if (error instanceof NotLoaded) error.user = call.user;
           // The messages of the other queues are still delivered.
           popped.error ??= error;
         }

@@ -115,7 +115,7 @@ export class AckRequests {
     tenants.timers.add(
       user,
       popTime + invisibleTime,
-      () => nameWeight(topic, group) * renewalWeight(this.deps, topic, queueId, offset),
+      () => nameWeight(topic, group) * renewalWeight(this.deps, topic, queueId, offset, user),
     );
     const id = { topic, group, queueId, startOffset: offset, popTime, brokerName };
     const longer = { ...handle, startOffset: offset, popTime, invisibleTime, queueId, queueOffset: offset };

@@ -213,6 +213,7 @@ export class PopRequests {
       order,
       attemptId,
       filter,
+      user: charges.user,
       chargeOffset: (from, id) => charges.offset(from, group, id),
       chargeLock: (id, count) => {
         const key = keyOf(topic, group, id);

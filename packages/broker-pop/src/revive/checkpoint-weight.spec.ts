@@ -7,9 +7,11 @@ it('weighs names in bytes, and a retry topic like its original', () => {
 });
 
 it('charges for the renewal of a message that the log no longer has', () => {
+  const error = new NotLoaded(() => Promise.resolve());
   const getMessages = (): never => {
-    throw new NotLoaded(() => Promise.resolve());
+    throw error;
   };
   const sources = { store: { scan: () => ({ messages: [], minOffset: 5 }) as never }, queues: { getMessages } };
-  expect([4, 5].map((offset) => renewalWeight(sources, 'T', 0, offset))).toEqual([128, 1]);
+  expect([4, 5].map((offset) => renewalWeight(sources, 'T', 0, offset, 'shop'))).toEqual([128, 1]);
+  expect(error.user).toBe('shop');
 });

@@ -33,13 +33,15 @@ export function renewalWeight(
   topic: string,
   queueId: number,
   offset: number,
+  user?: string,
 ): number {
   const { messages, minOffset } = store.scan(topic, queueId, offset, 1, 1);
   if (offset >= minOffset) return checkpointWeight(messages);
   try {
     return checkpointWeight(queues.getMessages(topic, queueId, offset, 1, 1).messages);
   } catch (error) {
-    if (error instanceof NotLoaded) return UNKNOWN_WEIGHT;
-    throw error;
+    if (!(error instanceof NotLoaded)) throw error;
+    error.user = user;
+    return UNKNOWN_WEIGHT;
   }
 }

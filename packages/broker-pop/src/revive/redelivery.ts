@@ -159,7 +159,8 @@ export class Redelivery {
         this.deps.limits.of().offset(retryTopic, group, retryQueueId);
         offsets.commit(retryTopic, group, retryQueueId, retryTopics.initialOffset(retryTopic, group, retryQueueId));
       });
-    const retry = toRetryMessage(message, retryTopic, retryQueueId, point);
+    const properties = withoutProperty(message.properties, 'POP_CK');
+    const retry = toRetryMessage({ ...message, properties }, retryTopic, retryQueueId, point);
     let result = store.put(retry);
     if (result.status === 'PROPERTIES_SIZE_EXCEEDED')
       result = store.put({ ...retry, properties: withoutProperty(retry.properties, '1ST_POP_TIME') });

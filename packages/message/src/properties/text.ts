@@ -62,12 +62,14 @@ export function isPropertyValue(text: string): boolean {
 export function withoutProperty(properties: string, name: string): string {
   if (startOf(properties, name) < 0) return properties;
   const key = name + NAME_END;
-  let kept = '';
+  let [kept, from] = ['', 0];
   for (let start = 0, end: number; start < properties.length; start = end) {
     end = properties.indexOf(PAIR_END, start) + 1 || properties.length;
-    if (!properties.startsWith(key, start)) kept += properties.slice(start, end);
+    if (!properties.startsWith(key, start)) continue;
+    kept += properties.slice(from, start);
+    from = end;
   }
-  return kept;
+  return kept + properties.slice(from);
 }
 
 /** Where the value of `name` begins, -1 when it is absent. */

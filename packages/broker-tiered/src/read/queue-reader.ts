@@ -20,6 +20,8 @@ export interface QueueReaderDeps {
   readonly store: MessageStore;
   readonly catalog: Catalog;
   readonly reader: SegmentReader;
+  /** Who is charged for a read that has no user. */
+  readonly accountOf: (topic: string) => string;
   /** Starts a read unless too many of the user or topic are waiting. Reports its failure, and passes it on. */
   readonly watched: <T>(account: string, read: (reader: SegmentReader) => Promise<T>) => Promise<T>;
 }
@@ -85,7 +87,7 @@ export class QueueReader implements ArchivedQueue {
   }
 
   private notLoaded(load: (reader: SegmentReader) => Promise<unknown>): NotLoaded {
-    return new NotLoaded((user) => this.deps.watched(user ?? this.topic, load));
+    return new NotLoaded((user) => this.deps.watched(user ?? this.deps.accountOf(this.topic), load));
   }
 
   private async search(reader: SegmentReader, timestampMs: number): Promise<number> {
@@ -168,6 +170,11 @@ export class QueueReader implements ArchivedQueue {
     const others = this.spans().filter((span) => span.segment !== segment);
     const span: Span = { segment, runs, from, end: endOf(runs.at(-1) as Run), isFollowed: false };
     const spans = [span, ...others].slice(0, MAX_SPANS);
-    reader.cache.set(this.spansKey, spans, RUN_BYTES * spans.reduce((sum, one) => sum + one.runs.length, 0));
+    reader.cache.set(
+      this.spansKey,
+      spans,
+      RUN_BYTES * spans.reduce((sum, one) => sum + one.runs.length, 0),
+      reader.account,
+    );
   }
 }

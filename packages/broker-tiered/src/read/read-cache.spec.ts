@@ -9,6 +9,13 @@ it('evicts the least recently used values to stay within its limit', async () =>
   expect(cache.bytes).toBeLessThanOrEqual(35_000);
 });
 
+it("keeps the few values of one account while another's pass through", async () => {
+  const cache = new ReadCache(100_000);
+  cache.set('span', 'kept', 1000, 'modest');
+  for (let key = 0; key < 100; key++) await cache.load(`${key}`, 10_000, async () => key, 'greedy');
+  expect([cache.get('span'), cache.get('0'), cache.get('99')]).toEqual(['kept', undefined, 99]);
+});
+
 it('counts downloads in progress, and rejects those that do not fit', async () => {
   const cache = new ReadCache(35_000);
   cache.set('old', 'value', 10_000);

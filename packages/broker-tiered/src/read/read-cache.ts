@@ -5,10 +5,23 @@ import { TieredError } from '../errors';
 const ENTRY_BYTES = 512;
 const MAX_LOADS = 1024;
 
-/** A least-recently-used cache with a limit in bytes, which includes downloads in progress. */
+/** This part of an equal share of the cache is never evicted for others. */
+const KEPT_SHARE = 1 / 4;
+
+interface Entry {
+  readonly value: unknown;
+  readonly bytes: number;
+  readonly account: string | undefined;
+}
+
+/**
+ * A least-recently-used cache with a limit in bytes, which includes downloads in progress. A read needs several entries at
+ * once, so accounts that have little keep theirs, however fast another one loads.
+ */
 export class ReadCache {
   /** In order of use. */
-  private readonly entries = new Map<string, { readonly value: unknown; readonly bytes: number }>();
+  private readonly entries = new Map<string, Entry>();
+  private readonly bytesByAccount = new Map<string | undefined, number>();
   private readonly loads = new Map<string, Promise<unknown>>();
   private storedBytes = 0;
   private readonly loadingBytes = new SharedCount();
@@ -38,12 +51,12 @@ export class ReadCache {
     return entry.value as T;
   }
 
-  set(key: string, value: unknown, valueBytes: number): void {
+  set(key: string, value: unknown, valueBytes: number, account?: string): void {
     this.remove(key);
     const bytes = valueBytes + ENTRY_BYTES;
     this.makeRoom(bytes);
-    this.entries.set(key, { value, bytes });
-    this.storedBytes += bytes;
+    this.entries.set(key, { value, bytes, account });
+    this.count(account, bytes);
   }
 
   /**
@@ -74,19 +87,31 @@ export class ReadCache {
       this.loadingBytes.add(account, -bytes);
       this.loadCount.add(account, -1);
     }
-    this.set(key, value, bytes);
+    this.set(key, value, bytes, account);
     return value;
   }
 
   private makeRoom(bytes: number): void {
-    for (const key of this.entries.keys()) {
+    const { bytesByAccount } = this;
+    for (const [key, { account }] of this.entries) {
       if (this.bytes + bytes <= this.maxBytes) return;
-      this.remove(key);
+      // The largest account is never kept, so the loop ends although `get` appends.
+      const isKept = (bytesByAccount.get(account) ?? 0) < (KEPT_SHARE * this.storedBytes) / bytesByAccount.size;
+      if (isKept) this.get(key);
+      else this.remove(key);
     }
   }
 
   private remove(key: string): void {
-    this.storedBytes -= this.entries.get(key)?.bytes ?? 0;
+    const entry = this.entries.get(key);
+    if (entry !== undefined) this.count(entry.account, -entry.bytes);
     this.entries.delete(key);
+  }
+
+  private count(account: string | undefined, bytes: number): void {
+    const held = (this.bytesByAccount.get(account) ?? 0) + bytes;
+    if (held === 0) this.bytesByAccount.delete(account);
+    else this.bytesByAccount.set(account, held);
+    this.storedBytes += bytes;
   }
 }

@@ -35,7 +35,7 @@ export class SegmentReader {
   constructor(
     private readonly bucket: Bucket,
     readonly cache: ReadCache,
-    private readonly account?: string,
+    readonly account?: string,
     private readonly shares?: TimeShares,
   ) {}
 

@@ -42,7 +42,9 @@ export class TieredArchive implements Archive {
         this.waiting.add(account, -1);
       }
     };
-    this.deps = { store: core.store, catalog, reader, watched };
+    // Where users take turns, one of them must not get a share for each of its topics through the broker's own reads.
+    const accountOf = (topic: string): string => (core.host.network.timeShares === undefined ? topic : BY_OFFSET);
+    this.deps = { store: core.store, catalog, reader, watched, accountOf };
   }
 
   queue(topic: string, queueId: number): ArchivedQueue | undefined {

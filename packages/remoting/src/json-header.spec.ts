@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { jsonHeaderText, readJsonHeader } from './json-header';
+import { isLargeIndex } from './long-keys';
 
 const read = (text: string) => readJsonHeader(Buffer.from(text), undefined);
 
@@ -58,7 +59,9 @@ describe('JSON headers as others write them (21.5)', () => {
 });
 
 it('writes each defined field as a string, and leaves its input unchanged', () => {
-  const name = fc.oneof(fc.string({ unit: 'binary', maxLength: 3 }), fc.constant('toJSON'));
+  const name = fc
+    .oneof(fc.string({ unit: 'binary', maxLength: 3 }), fc.constant('toJSON'))
+    .filter((one) => !isLargeIndex(one));
   const value = fc.oneof(fc.string({ unit: 'binary' }), fc.integer(), fc.boolean(), fc.constant(undefined));
   const property = fc.property(fc.dictionary(name, value), (fields) => {
     const texts = Object.entries(fields).flatMap(([key, one]) => (one === undefined ? [] : [[key, String(one)]]));

@@ -19,12 +19,12 @@ export const textBody: BodyCodec<string> = {
 /** JSON that is too large to validate in one event-loop tick; its handler validates it in steps. */
 export const largeJsonBody = (maxMembers?: number): BodyCodec<Buffer> => ({ ...bytesBody, opaque: false, maxMembers });
 
-/** Lets authorization, routing and the handler share one parse. */
-const parsed = new WeakMap<Buffer, unknown>();
+/** Lets authorization, routing and the handler share one parse. Only of the latest body: it can take 50 times its size. */
+let parsed = new WeakMap<Buffer, unknown>();
 
 export function jsonOf(body: Buffer | undefined): unknown {
   if (body === undefined || body.length === 0) return undefined;
-  if (!parsed.has(body)) parsed.set(body, readJson(body));
+  if (!parsed.has(body)) parsed = new WeakMap([[body, readJson(body)]]);
   return parsed.get(body);
 }
 

@@ -1,7 +1,13 @@
 import { sendRequests } from '@batonmq/protocol';
 import { variantOf } from '@batonmq/protocol/internals';
 import { RequestCode, type Peer, type RemotingCommand } from '@batonmq/remoting';
-import { MemoryBudget, relayedRequest, retainedBytes, type Reservation } from '@batonmq/remoting/internals';
+import {
+  MemoryBudget,
+  preparsedBytes,
+  relayedRequest,
+  retainedBytes,
+  type Reservation,
+} from '@batonmq/remoting/internals';
 
 /** The promises, closures and timer of a relayed request. */
 const CALL_BYTES = 2048;
@@ -44,7 +50,7 @@ export class RequestsInFlight {
     const { header, body = [] } = relayedRequest(request);
     let bytes = CALL_BYTES + retainedBytes(header) + retainedBytes(request.remark);
     for (const chunk of Buffer.isBuffer(body) ? [body] : body)
-      bytes += sharesBuffer ? chunk.length : retainedBytes(chunk);
+      bytes += sharesBuffer ? chunk.length + preparsedBytes(chunk) : retainedBytes(chunk);
     return (isSettling ? this.settling : this.others).payer(user || undefined, id).reserve(bytes);
   }
 }

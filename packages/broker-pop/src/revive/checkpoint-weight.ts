@@ -1,6 +1,7 @@
 import { NotLoaded, timerWeightOf } from '@batonmq/broker/internals';
 import type { MessageStore } from '@batonmq/broker-store';
 import { decodeMessage } from '@batonmq/message';
+import { splitRecord } from '@batonmq/message/internals';
 import { originalTopic } from '@batonmq/protocol/internals';
 import { recordsOf } from '../read/pop-accumulator';
 
@@ -36,12 +37,18 @@ export function renewalWeight(
   user?: string,
 ): number {
   const { messages, minOffset } = store.scan(topic, queueId, offset, 1, 1);
-  if (offset >= minOffset) return checkpointWeight(messages);
+  if (offset >= minOffset) return weightAt(offset, messages);
   try {
-    return checkpointWeight(queues.getMessages(topic, queueId, offset, 1, 1).messages);
+    return weightAt(offset, queues.getMessages(topic, queueId, offset, 1, 1).messages);
   } catch (error) {
     if (!(error instanceof NotLoaded)) throw error;
     error.user = user;
     return UNKNOWN_WEIGHT;
   }
+}
+
+/** The properties of a message in an inner batch weigh more than as a part of the batch's body. */
+function weightAt(offset: number, records: readonly Buffer[]): number {
+  const [single] = records[0] === undefined ? [] : splitRecord(records[0], { crc32: () => 0 }, offset);
+  return Math.max(checkpointWeight(records), single === undefined ? 0 : checkpointWeight([single]));
 }

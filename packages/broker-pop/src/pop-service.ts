@@ -59,7 +59,6 @@ export interface PopSettings
     QueuePopperSettings,
     RedeliverySettings,
     RetryTopicSettings {
-  readonly timerMaxDelaySec: number;
   readonly brokerName: string;
   readonly brokerClusterName: string;
   readonly brokerPermission: number;

@@ -76,6 +76,30 @@ it('counts the whole inner batch that the retry of a small message would read', 
   expect((await Promise.all(pops)).map(({ code }) => code)).toEqual([SUCCESS, SYSTEM_BUSY]);
 });
 
+it.each([
+  ['pops', () => pop],
+  ['renewals', renewalOf],
+])('spreads the attempts of retries that keep failing after %s', async (_name, requestOf) => {
+  const keys = { timerCongestNumEachSlot: '100', maxMessageSize: '65536', mappedFileSizeCommitLog: '1048576' };
+  const { at, hostile, world } = await startTenants(keys);
+  // Decoding makes three bytes of each invalid one, so a retry's properties are too long.
+  const body = encodeBatch([{ body: Buffer.alloc(1), properties: `k\u0001${'v'.repeat(30_000)}` }]);
+  body.fill(0xff, body.length - 30_000);
+  const header = { ...send('hostile', '').header, m: true };
+  const nowMs = (): number => Math.round(at.clientHost.clock.wallMs());
+  const firstMs = nowMs() - (nowMs() % 1000) + 5500;
+  // The second failure of one message and the first of the other are both to be repeated 30 s after `firstMs`.
+  for (const [offset, dueMs] of [firstMs, firstMs + 20_000].entries()) {
+    await hostile.invoke({ code: RequestCode.SEND_BATCH_MESSAGE, header, body });
+    await world.run(100);
+    expect((await hostile.invoke(requestOf(offset)('hostile', dueMs, nowMs()))).code).toBe(SUCCESS);
+  }
+  await world.run(30_000);
+  const { messages } = at.cluster.master!.service!.store.scan('rmq_sys_wheel_timer', 0, 0, 32, 1 << 20);
+  const delays = [...String(Buffer.concat(messages)).matchAll(/"it":(\d+)[^}]*"rp"/g)].map(([, ms]) => Number(ms));
+  expect(delays).toEqual([10_000, 20_000, 11_000]);
+});
+
 it('limits the messages that are rolled together, although each is due in another slot', async () => {
   const { at, hostile, world } = await startTenants({ timerCongestNumEachSlot: '1', timerRollWindowSlot: '10' });
   const nowMs = Math.round(at.clientHost.clock.wallMs());

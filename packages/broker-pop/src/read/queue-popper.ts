@@ -134,6 +134,7 @@ export class QueuePopper {
         invisibleTime,
         offsets,
         rePutTimes: 0,
+        user: call.user,
       };
       const rejection = points.record(point, call.reviveQueueId, result.nextBeginOffset);
       if (rejection !== undefined) {

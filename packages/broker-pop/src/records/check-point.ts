@@ -22,6 +22,8 @@ export interface CheckPoint extends CheckpointId {
   readonly rePutTimes: number;
   /** The messages were deferred, so redelivery does not count as a retry (news-5.5.md 7.1). */
   readonly suspend?: boolean | undefined;
+  /** Who is charged for downloads and repeated attempts. Only with access control; Java ignores the field. */
+  readonly user?: string | undefined;
 }
 
 /** The ack bitmap is a Java int. */
@@ -43,11 +45,12 @@ export function encodeCheckPoint(point: CheckPoint): Buffer {
   const distances = offsets.map((offset) => offset - startOffset).join(',');
   const again = rePutTimes === 0 ? '' : `"rp":"${rePutTimes}",`;
   const suspend = point.suspend === true ? '"sp":true,' : '';
+  const user = point.user === undefined ? '' : `,"u":${JSON.stringify(point.user)}`;
   return Buffer.from(
     `{"bm":0,"bn":${JSON.stringify(brokerName)},"c":${JSON.stringify(group)},"d":[${distances}],` +
       `"it":${point.invisibleTime},"n":${offsets.length},"pt":${point.popTime},"q":${point.queueId},` +
       `"reviveTime":${reviveTime(point)},"ro":0,` +
-      `${again}"so":${startOffset},${suspend}"t":${JSON.stringify(topic)}}`,
+      `${again}"so":${startOffset},${suspend}"t":${JSON.stringify(topic)}${user}}`,
   );
 }
 
@@ -70,6 +73,7 @@ export function decodeCheckPoint(body: Buffer): CheckPoint | undefined {
     offsets: open.map((distance) => id.startOffset + distance),
     rePutTimes: nonNegativeInteger(Number(json['rp'] ?? 0)) ?? 127,
     suspend: json['sp'] === true || undefined,
+    user: typeof json['u'] === 'string' ? json['u'] : undefined,
   });
 }
 

@@ -17,9 +17,10 @@ it.each([
     offsets: { lastReset() {} },
     readers: [{ getMessages }],
     points: { putPoint },
+    tenants: { timers: { postpone: () => 1000 } },
     onLoaded() {},
   };
-  const settings = { skipWhenCKRePutReachMaxTimes: true, useSeparateRetryQueue: false };
+  const settings = { skipWhenCKRePutReachMaxTimes: true, useSeparateRetryQueue: false, timerMaxDelaySec: 7200 };
   const point = { topic: 'Orders', group: 'readers', queueId: 0, popTime: 0, invisibleTime: 1000, rePutTimes: 17 };
   new Redelivery(deps as never, () => settings).revive({ point, writtenAt: 0 } as never, 0, 0, {
     now: () => ({ wallMs: 60_000, monotonicMs: 0 }),

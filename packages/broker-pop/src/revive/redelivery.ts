@@ -10,6 +10,7 @@ import type { GroupOffsets } from '../in-flight/in-flight-batches';
 import type { PopCounts } from '../pop-metrics';
 import type { MessagesRead, QueueReader } from '../read/message-reader';
 import { reviveTime, type CheckPoint } from '../records/check-point';
+import { nameWeight } from './checkpoint-weight';
 import { toRetryMessage } from './retry-message';
 import type { RetryTopicDeps, RetryTopics } from './retry-topics';
 
@@ -20,6 +21,7 @@ export interface RedeliveryDeps extends Pick<RetryTopicDeps, 'topics' | 'groups'
   readonly readers: readonly QueueReader[];
   readonly offsets: GroupOffsets & History['offsets'];
   readonly limits: Pick<BrokerCore['limits'], 'of'>;
+  readonly tenants: Pick<BrokerCore['tenants'], 'timers'>;
   readonly retryTopics: RetryTopics;
   readonly points: CheckpointWriter;
   readonly counts: PopCounts;
@@ -31,6 +33,7 @@ export interface RedeliveryDeps extends Pick<RetryTopicDeps, 'topics' | 'groups'
 
 export interface RedeliverySettings {
   readonly skipWhenCKRePutReachMaxTimes: boolean;
+  readonly timerMaxDelaySec: number;
   /** A retry keeps its queue id, and so its priority. */
   readonly useSeparateRetryQueue: boolean;
 }
@@ -61,6 +64,8 @@ const BYTES_PER_TICK = 1 << 20;
 const MS_PER_TICK = 10;
 /** What handling a checkpoint or a message costs besides its bytes. */
 export const ENTRY_COST = 1024;
+/** In a timer share, a failed attempt counts as one message per this cost, as if all its bytes were properties. */
+const COST_PER_MESSAGE = 256;
 
 /** As many messages as one pop delivers. */
 const SPLIT_AT_ONCE = 32;
@@ -69,6 +74,8 @@ const SPLIT_AT_ONCE = 32;
 export class Redelivery {
   count = 0;
   private spentBytes = 0;
+  /** `spentBytes` before the current message. */
+  private attemptFrom = 0;
   private turnEndsMs = Infinity;
   /** The next messages of the inner batch that a checkpoint has read. */
   private readonly split = new WeakMap<CheckPoint, StoredMessage[]>();
@@ -99,6 +106,7 @@ export class Redelivery {
    *   or the message is being loaded
    */
   revive(expired: ExpiredCheckpoint, offset: number, reviveQueueId: number, time: Time): number | undefined {
+    this.attemptFrom = this.spentBytes;
     this.spend(ENTRY_COST);
     if (this.isObsolete(expired, offset)) return 0;
     try {
@@ -107,6 +115,7 @@ export class Redelivery {
     } catch (error) {
       if (!(error instanceof NotLoaded))
         return this.postpone(expired.point, offset, reviveQueueId, textOf(error), time);
+      error.user = expired.point.user;
       if (this.waitsFor(error, expired.point, time)) return undefined;
       // Never the last attempt: another group's backlog can be the cause.
       const rePutTimes = Math.min(expired.point.rePutTimes, BACKOFF_SECONDS.length - 1);
@@ -208,7 +217,7 @@ export class Redelivery {
     cause: string | NotLoaded,
     time: Time,
   ): number | undefined {
-    const { host, points } = this.deps;
+    const { host, points, tenants } = this.deps;
     const { topic, queueId, group, rePutTimes } = point;
     const isLoading = cause instanceof NotLoaded;
     if (!isLoading || rePutTimes > 0)
@@ -216,7 +225,9 @@ export class Redelivery {
     if (rePutTimes >= BACKOFF_SECONDS.length && this.settings().skipWhenCKRePutReachMaxTimes) return 0;
     const backoff = BACKOFF_SECONDS[Math.min(rePutTimes, BACKOFF_SECONDS.length - 1)] as number;
     // The load continues, and usually ends within a second.
-    const invisibleTime = (isLoading ? Math.min(2 ** rePutTimes, backoff) : backoff) * 1000;
+    const seconds = Math.min(backoff, isLoading ? 2 ** rePutTimes : Infinity, this.settings().timerMaxDelaySec);
+    const weight = nameWeight(topic, group) * Math.ceil((this.spentBytes - this.attemptFrom) / COST_PER_MESSAGE);
+    const invisibleTime = tenants.timers.postpone(point.user, seconds * 1000, weight);
     const times = { popTime: time.now().wallMs, invisibleTime, rePutTimes: rePutTimes + 1 };
     const end = points.putPoint({ ...point, ...times, startOffset: offset, offsets: [offset] }, reviveQueueId);
     return typeof end === 'string' ? undefined : end;

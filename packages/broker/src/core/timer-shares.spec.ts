@@ -1,4 +1,4 @@
-import { timerWeightOf } from './timer-shares';
+import { TimerShares, timerWeightOf } from './timer-shares';
 
 it.each([
   ['a small message', 10, 'a', 1],
@@ -6,4 +6,12 @@ it.each([
   ['properties in bytes', 0, '单'.repeat(256), 3],
 ])('weighs %s', (_, bodyBytes, properties, weight) => {
   expect(timerWeightOf({ body: Buffer.alloc(bodyBytes), properties })).toBe(weight);
+});
+
+it("spreads a user's postponed retries over the timer's range, and leaves room for its renewals and for others", () => {
+  const shares = new TimerShares({ wallMs: () => 0 });
+  shares.settings = { timerCongestNumEachSlot: 2, timerPrecisionMs: 1000, timerMaxDelaySec: 3 };
+  expect([1, 1, 9, 2, 2].map((weight) => shares.postpone('a', 1000, weight))).toEqual([1000, 1000, 2000, 3000, 3000]);
+  expect(() => shares.requireRoom('a', 2000, true)).not.toThrow();
+  expect(shares.postpone('b', 1000, 1)).toBe(1000);
 });

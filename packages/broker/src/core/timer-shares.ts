@@ -22,6 +22,7 @@ type Content = Pick<MessageInput, 'body' | 'properties'>;
 interface Usage {
   scheduled: number;
   completed: number;
+  postponed: number;
 }
 
 /** As how many small messages a message counts in {@link TimerShares}; at least one. */
@@ -43,6 +44,8 @@ export class TimerShares {
   rollWindowMs = Infinity;
   /** By user and slot number. */
   private readonly usage = new Map<string, Map<number, Usage>>();
+  /** By user: where the last search of `postpone` ended. */
+  private readonly overflowMs = new Map<string, number>();
   private sweptMs = 0;
 
   constructor(private readonly clock: Pick<Clock, 'wallMs'>) {}
@@ -81,6 +84,25 @@ export class TimerShares {
     return undefined;
   }
 
+  /**
+   * Counts the next attempt of a retry that failed. It cannot be rejected, so it moves to a later slot if its own is full.
+   * @returns the delay to use, in ms
+   */
+  postpone(user: string | undefined, delayMs: number, weight: number): number {
+    const { timerCongestNumEachSlot: limit, timerPrecisionMs, timerMaxDelaySec } = this.settings;
+    if (user === undefined || limit === UNLIMITED) return delayMs;
+    const nowMs = this.clock.wallMs();
+    this.sweep(nowMs);
+    const lastMs = nowMs + Math.min(timerMaxDelaySec * 1000, this.rollWindowMs);
+    let dueMs = nowMs + delayMs;
+    while (dueMs < lastMs && this.usageAt(user, dueMs).postponed >= limit) {
+      dueMs = Math.min(Math.max(dueMs + timerPrecisionMs, this.overflowMs.get(user) ?? 0), lastMs);
+      this.overflowMs.set(user, dueMs);
+    }
+    this.usageAt(user, dueMs).postponed += weight;
+    return Math.round(dueMs - nowMs);
+  }
+
   private rejection(): RequestRejected {
     this.rejections++;
     const limit = `timerCongestNumEachSlot (${this.settings.timerCongestNumEachSlot})`;
@@ -102,7 +124,7 @@ export class TimerShares {
   private usageAt(user: string, timeMs: number): Usage {
     const slot = Math.ceil(timeMs / this.settings.timerPrecisionMs);
     const slots = this.usage.get(user) ?? new Map<number, Usage>();
-    const usage = slots.get(slot) ?? { scheduled: 0, completed: 0 };
+    const usage = slots.get(slot) ?? { scheduled: 0, completed: 0, postponed: 0 };
     this.usage.set(user, slots.set(slot, usage));
     return usage;
   }
@@ -112,7 +134,9 @@ export class TimerShares {
     this.sweptMs = nowMs;
     for (const [user, slots] of this.usage) {
       for (const slot of slots.keys()) if (slot * this.settings.timerPrecisionMs < nowMs) slots.delete(slot);
-      if (slots.size === 0) this.usage.delete(user);
+      if (slots.size > 0) continue;
+      this.usage.delete(user);
+      this.overflowMs.delete(user);
     }
   }
 }

@@ -44,8 +44,7 @@ export interface PopDeps
   readonly timersPendingFrom: BrokerCore['timersPendingFrom'];
   readonly priorityFactor: PriorityFactor;
   readonly recordStarts: QueuePopperDeps['recordStarts'];
-  /** Creates a topic if it does not exist. */
-  readonly makeTopic: (name: string, queues: number) => void;
+  readonly makeTopic: RedeliveryDeps['makeTopic'];
   /** Stores a message, through the timer if it is scheduled. */
   readonly put: PutRecord;
   readonly whenSafe: (logEnd: number) => Promise<Response>;
@@ -172,7 +171,6 @@ export class PopService {
       clock,
       tenants,
       limits: deps.limits,
-      retryTopics,
       validator,
       topicPopper,
       suspended,

@@ -255,7 +255,7 @@ it('stores no group settings that would make the file of all groups unreadable',
   expect(codes).toEqual([INVALID_PARAMETER, INVALID_PARAMETER]);
 });
 
-it("creates a consumer's retry topic after a failover, although another tenant has filled the broker's share", async () => {
+it("creates a consumer's retry topic after a failover, although another tenant has filled its share", async () => {
   const { at, invoke } = await startTenants({ maxTopicEntries: '64' });
   const { cluster } = at;
   for (const user of ['honest', 'hostile']) await invoke(user, send(user));

@@ -15,8 +15,6 @@ const jsonBytes = (value: unknown): number => Buffer.byteLength(JSON.stringify(v
 /** Quadratic beyond 1,024: one pop or reset visits all queues, so a small table should not admit one huge topic. */
 const queueEntries = (queues: number): number => 1 + (queues >> 5) + 64 * (Math.max(0, queues - 1) >> 10) ** 2;
 
-export const RETRY_TOPIC_ENTRIES = queueEntries(MAX_RETRY_QUEUES);
-
 export const queueCount = (topic: TopicConfig | undefined): number =>
   Math.max(topic?.readQueueNums ?? 0, topic?.writeQueueNums ?? 0);
 

@@ -9,7 +9,6 @@ import { TableChanges } from './table-changes';
 import {
   OFFSET_ENTRY_BYTES,
   RESET_ENTRIES,
-  RETRY_TOPIC_ENTRIES,
   groupEntries,
   offsetEntries,
   queueCount,
@@ -111,9 +110,9 @@ export class TableLimits {
     });
   }
 
-  /** @param request an admitted one. Without it, the charges go to one share for all that the broker creates by itself */
-  of(request?: RemotingCommand): Charges {
-    return new Charges(this, this.deps, request);
+  /** @param payer an admitted request, or a user name. Without it, one share takes all that the broker creates by itself */
+  of(payer?: RemotingCommand | string): Charges {
+    return new Charges(this, this.deps, payer);
   }
 
   /**
@@ -139,16 +138,16 @@ export class TableLimits {
   }
 }
 
-/** Charges the sender of one request. Call each method before the change. They throw RequestRejected SYSTEM_BUSY. */
+/** Charges one user. Call each method before the change. They throw RequestRejected SYSTEM_BUSY. */
 export class Charges {
   constructor(
     private readonly limits: TableLimits,
     private readonly deps: Deps,
-    private readonly request: RemotingCommand | undefined,
+    private readonly payer: RemotingCommand | string | undefined,
   ) {}
 
   get user(): string | undefined {
-    return this.request && this.deps.tenants.access?.originOf(this.request);
+    return typeof this.payer === 'object' ? this.deps.tenants.access?.originOf(this.payer) : this.payer;
   }
 
   topics(topics: readonly TopicConfig[]): void {
@@ -157,17 +156,6 @@ export class Charges {
       this.user,
       topics.map((topic) => [topic.topicName, topicEntries(topic)]),
     );
-  }
-
-  /**
-   * Holds a place for a topic that the broker may have to create within `dueInMs`, if there is room. Does not throw.
-   * @param isLikely if false, only while the broker's own share is used up. Any user can cause that, and the place that an
-   *   earlier request held is lost in a failover
-   */
-  expectTopic(name: string, dueInMs: number, isLikely: boolean): void {
-    const { topics } = this.limits;
-    if (this.deps.tenants.access !== undefined && (isLikely || topics.lacksRoomForOwn(RETRY_TOPIC_ENTRIES)))
-      topics.tryCharge(this.user, [[name, 1]], dueInMs);
   }
 
   deletions(table: keyof TableLimits['deletions'], names: readonly string[]): void {

@@ -293,6 +293,7 @@ export class AccessInterceptor implements Publishers {
     if (code < RequestCode.AUTH_CREATE_USER || code > RequestCode.AUTH_DELETE_USER) return false;
     const { username } = Requests.AuthUpdateUser.header.of(request);
     if (this.accounts.account(username)?.user.userType === 'Super') return true;
+    if (code === RequestCode.AUTH_DELETE_USER) return false;
     return request.body !== undefined && readUserInfo(readJson(request.body)).userType === 'Super';
   }
 

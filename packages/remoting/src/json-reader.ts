@@ -1,3 +1,4 @@
+import { copyString } from '@batonmq/host/internals';
 import { pathOf, resolveReferences, type Reference } from './json-references';
 import { MAX_KEY_LENGTH } from './long-keys';
 
@@ -314,7 +315,7 @@ export class JsonReader {
       }
     }
     if (end - at > MAX_NONSTANDARD_STRING) throw this.error('string with nonstandard escapes too long');
-    return this.unescape(text.slice(at + 1, end), at);
+    return copyString(this.unescape(text.slice(at + 1, end), at));
   }
 
   private endOfText(quote: number): number {

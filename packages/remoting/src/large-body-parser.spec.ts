@@ -6,8 +6,11 @@ import { MAX_SYNC_JSON_BYTES, preparseJson } from './json';
 import { memberNames } from './json-reader';
 import { LargeBodyParser } from './large-body-parser';
 import { retainedBytes } from './memory-budget';
+import { contentBytesOf } from './relay';
 import type { RequestType } from './request-type';
 
+setFlagsFromString('--expose-gc');
+const heapBytes = (): number => (runInNewContext('gc()'), process.memoryUsage().heapUsed);
 const host = nodeHost(silentLog);
 const large = (text: string): Buffer => Buffer.from(text.repeat(Math.ceil((2 * 1024 * 1024) / text.length)));
 
@@ -47,18 +50,26 @@ describe('large JSON bodies', () => {
     const body = Buffer.from(JSON.stringify(Array(10_000).fill([[[[]]]])));
     readAhead(body);
     expect(retainedBytes({ body })).toBeGreaterThan(50 * body.length);
+    expect(contentBytesOf({ body, extFields: {} } as RemotingCommand)).toBeGreaterThan(50 * body.length);
   });
 
   it.each([
     ['integer keys', `[${Array(10_000).fill('{1023:0}')}]`],
     ['an error at the end', `[${Array(1900).fill('['.repeat(100) + ']'.repeat(100))}`],
   ])('with %s keep no more memory than they are charged', (_name, text) => {
-    setFlagsFromString('--expose-gc');
-    const heapBytes = (): number => (runInNewContext('gc()'), process.memoryUsage().heapUsed);
     const [body, before] = [Buffer.from(text), heapBytes()];
     readAhead(body);
     expect(heapBytes() - before).toBeLessThan(retainedBytes(body) + (8 << 20));
   });
+
+  it.each(["'a name in single quotes'", '"a name with a \t tab"', '"a name with a \\x41 escape"'])(
+    'are not kept alive by %s',
+    (name) => {
+      const before = heapBytes();
+      const kept = Array.from({ length: 30 }, () => readJson(Buffer.from(`[${name}${' '.repeat(900_000)}]`)));
+      expect(heapBytes() - before).toBeLessThan(retainedBytes(kept) + (8 << 20));
+    },
+  );
 
   it('must be objects or arrays: a long string is rejected without parsing', () => {
     expect(() => readJson(large('"a\\n"'))).toThrow(expect.objectContaining({ code: 'BODY_MALFORMED' }));

@@ -105,6 +105,9 @@ class Charge implements Reservation {
   }
 }
 
+/** V8 stores members with numeric names in an array, with up to 35 slots for each. */
+const INDEX_BYTES = 320;
+
 /** Estimates the memory that decoded data keeps alive. A slice counts as its whole buffer. `value` has no cycles. */
 export function retainedBytes(value: unknown): number {
   if (typeof value === 'string') return 16 + 2 * value.length;
@@ -116,7 +119,8 @@ export function retainedBytes(value: unknown): number {
     const entries = Object.entries(value);
     // A large object is a hash table, with names of its own.
     const slotBytes = entries.length > 64 ? 96 : 8;
-    for (const [key, item] of entries) bytes += slotBytes + key.length + retainedBytes(item);
+    for (const [key, item] of entries)
+      bytes += (/^\d+$/.test(key) ? INDEX_BYTES : slotBytes) + key.length + retainedBytes(item);
   }
   return bytes;
 }

@@ -1,6 +1,7 @@
 import { joined, unjoinedBodyOf } from './chunked-body';
 import type { ExtFields, OutgoingRequest, RemotingCommand, Response } from './command';
 import type { HeaderCodec } from './header';
+import { preparsedBytes } from './json';
 import { UnparsedResponse } from './unparsed-response';
 
 /**
@@ -72,7 +73,7 @@ export function setFields(command: RemotingCommand, fields: ExtFields | undefine
 
 /** The approximate size of what the sender of a command chose: its fields, remark and body. */
 export function contentBytesOf({ extFields, remark = '', body }: RemotingCommand): number {
-  let bytes = remark.length + (body?.length ?? 0);
+  let bytes = remark.length + (body === undefined ? 0 : body.length + preparsedBytes(body));
   for (const [name, value] of Object.entries(extFields)) bytes += 32 + name.length + String(value).length;
   return bytes;
 }

@@ -1,3 +1,4 @@
+import { copyString } from '@batonmq/host/internals';
 import type { BrokerCore } from '@batonmq/broker/internals';
 import { PROPERTY, decodeMessages } from '@batonmq/message';
 import type { MemoryBudget, Payer, Reservation } from '@batonmq/remoting/internals';
@@ -107,7 +108,7 @@ export class WildcardScan {
       (this.open.size < MIN_OPEN ? payer.tryReserve(bytes) : undefined);
     if (reservation === undefined) return false;
     // A copy: a slice would keep all properties of the message in memory.
-    const name = ` ${liteTopic}`.slice(1);
+    const name = copyString(liteTopic);
     this.open.set(name, { name, queueId, from, reservation });
     return true;
   }

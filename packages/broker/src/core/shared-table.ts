@@ -1,4 +1,5 @@
 import type { Clock } from '@batonmq/host';
+import { copyString } from '@batonmq/host/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { SharedCount } from '@batonmq/remoting/internals';
 
@@ -73,12 +74,7 @@ export class SharedTable {
       else this.uncharged -= this.table.entriesOf(key);
       this.count.add(user, entries);
       const keepUntilMs = Math.max(earlier?.keepUntilMs ?? 0, nowMs + dueInMs + KEEP_MS);
-      // A slice of a string would keep the whole request in memory. UTF-8 would change lone surrogates.
-      this.charges.set(earlier === undefined ? (JSON.parse(JSON.stringify(key)) as string) : key, {
-        user,
-        entries,
-        keepUntilMs,
-      });
+      this.charges.set(earlier === undefined ? copyString(key) : key, { user, entries, keepUntilMs });
     }
     this.check(CHECKED_PER_CHARGE * grown.length, nowMs);
     return true;

@@ -1,3 +1,5 @@
+import { copyString } from '@batonmq/host/internals';
+
 /**
  * Reads and edits a properties string (`name \x01 value \x02`, repeated) without parsing all of it. A send needs only a
  * few properties and stores the rest unchanged.
@@ -7,13 +9,10 @@ const PAIR_END = '\u0002';
 
 const MAX_SHARED_LENGTH = 1024;
 
-/**
- * Like `slice`. In V8 a slice keeps its whole source alive, so a table of short values would hold all that clients have sent
- * around them. A value of a long text is therefore copied, which the concatenation forces.
- */
+/** Like `slice`, but does not keep a long text alive. */
 export function valueIn(properties: string, start: number, end: number): string {
   const value = properties.slice(start, end);
-  return properties.length > MAX_SHARED_LENGTH ? ` ${value}`.slice(1) : value;
+  return properties.length > MAX_SHARED_LENGTH ? copyString(value) : value;
 }
 
 /** Returns the first value of a property; undefined if absent or empty. */

@@ -2,7 +2,7 @@ import { RemotingError, readJson, writeJson, type BodyCodec } from '@batonmq/rem
 import * as v from 'valibot';
 
 /** No body; one that arrives anyway is ignored. */
-export const noBody: BodyCodec<unknown> = { of: () => undefined, encode: () => undefined };
+export const noBody: BodyCodec<unknown> = { opaque: true, of: () => undefined, encode: () => undefined };
 
 const EMPTY = Buffer.alloc(0);
 

@@ -1,3 +1,4 @@
+import { copyString } from '@batonmq/host/internals';
 import { MAX_EXPRESSION_LENGTH } from '@batonmq/protocol/internals';
 import { StatusError } from '../errors';
 import { FilterType, type FilterExpression } from '../proto/messaging.gen';
@@ -11,8 +12,8 @@ const ALL = '*';
 
 /** @throws StatusError ILLEGAL_FILTER_EXPRESSION */
 export function readFilter(filter: FilterExpression | null | undefined): Filter {
-  // The concatenation forces a copy. A trimmed string keeps its padding alive, also in the caches of a broker in this process.
-  const expression = ` ${filter?.expression.trim() ?? ''}`.slice(1);
+  // A trimmed string keeps its padding alive, also in the caches of a broker in this process.
+  const expression = copyString(filter?.expression.trim() ?? '');
   if (expression.length > MAX_EXPRESSION_LENGTH) {
     const text = `the expression has ${expression.length} characters, at most ${MAX_EXPRESSION_LENGTH} are allowed`;
     throw new StatusError('ILLEGAL_FILTER_EXPRESSION', text);

@@ -18,6 +18,10 @@ describe('receipt handles', () => {
     expect(readHandle(TEXT.slice(0, -7)).commitLogOffset).toBe(-1);
   });
 
+  it('are rejected with padding, which their names would keep in memory', () => {
+    expect(() => readHandle(`${TEXT} lite ${'x'.repeat(1024)}`)).toThrow('invalid receipt handle');
+  });
+
   it.each([
     '',
     'x',

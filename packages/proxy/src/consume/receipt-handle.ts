@@ -1,3 +1,4 @@
+import { copyString } from '@batonmq/host/internals';
 import { parsePopHandle, type PopHandle } from '@batonmq/protocol';
 import { formatPopHandle, markedTopic } from '@batonmq/protocol/internals';
 import { StatusError } from '../errors';
@@ -14,6 +15,9 @@ export interface ReceiptHandle extends PopHandle {
   readonly liteTopic?: string | undefined;
 }
 
+/** Seven numbers and two names of at most 255 characters. A parsed handle keeps its whole text alive. */
+const MAX_LENGTH = 1024;
+
 export const writeHandle = (handle: ReceiptHandle): string =>
   `${formatPopHandle(handle)} ${handle.commitLogOffset}${handle.liteTopic === undefined ? '' : ` ${handle.liteTopic}`}`;
 
@@ -22,7 +26,7 @@ export const writeHandle = (handle: ReceiptHandle): string =>
  * @throws StatusError INVALID_RECEIPT_HANDLE, which clients do not retry
  */
 export function readHandle(text: string, commitLogOffset = ninthOf(text)): ReceiptHandle {
-  const handle = parsePopHandle(text);
+  const handle = text.length > MAX_LENGTH ? undefined : parsePopHandle(text);
   const { queueOffset } = handle ?? {};
   if (handle === undefined || queueOffset === undefined) {
     throw new StatusError('INVALID_RECEIPT_HANDLE', 'invalid receipt handle', {
@@ -30,6 +34,7 @@ export function readHandle(text: string, commitLogOffset = ninthOf(text)): Recei
     });
   }
   const { startOffset, popTime, invisibleTime, reviveQueueId, retry, brokerName, queueId } = handle;
+  const liteTopic = text.split(' ', 10)[9];
   return {
     startOffset,
     popTime,
@@ -40,7 +45,8 @@ export function readHandle(text: string, commitLogOffset = ninthOf(text)): Recei
     queueId,
     queueOffset,
     commitLogOffset,
-    liteTopic: text.split(' ', 10)[9],
+    // A broker in this process keeps the name.
+    liteTopic: liteTopic && copyString(liteTopic),
   };
 }
 

@@ -1,3 +1,4 @@
+import { copyString } from '@batonmq/host/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { MAX_KEY_LENGTH } from '@batonmq/remoting/internals';
 import { describeRule, isAllowed, type AttributeRule } from '../attribute-rule';
@@ -74,7 +75,7 @@ export function readAttributeChanges(text = ''): Record<string, string> {
     items.map((item) => {
       const [name = '', value = ''] = item.split('=');
       if (name.length > MAX_KEY_LENGTH) throw rejected(`the name of an attribute has ${name.length} characters`);
-      if (/^-./.test(name) || (/^\+./.test(name) && value !== '')) return [name, value];
+      if (/^-./.test(name) || (/^\+./.test(name) && value !== '')) return [name, copyString(value)];
       throw rejected(`attribute "${item}" must be +key=value or -key`);
     }),
   );

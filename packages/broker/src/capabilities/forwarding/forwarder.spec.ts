@@ -83,6 +83,12 @@ describe('Forwarder', () => {
     expect(group.forwarder.openCount).toBe(0);
   });
 
+  it('does not repeat a request that is too large to forward', async () => {
+    group.now = b;
+    group.responses = [new RemotingError('HEADER_TOO_LARGE', 'too large')];
+    expect(await group.forwarder.forward(request(QUERY))).toMatchObject({ code: 14 });
+  });
+
   it('charges a poll for the buffer that its body keeps alive', async () => {
     group.now = b;
     const body = Buffer.alloc(40 << 20).subarray(0, 1);

@@ -233,6 +233,9 @@ export class Forwarder {
       return relayedResponse(response);
     } catch (error) {
       if (codeOf(error) === 'CONNECT_FAILED') return textOf(error);
+      // The forwarding fields made it too large, and would do so again.
+      if (codeOf(error) === 'HEADER_TOO_LARGE' || codeOf(error) === 'FRAME_TOO_LARGE')
+        return unavailable(textOf(error));
       const reason = `${UNKNOWN}: ${textOf(error)}`;
       return isRepeatable ? reason : unavailable(reason);
     }

@@ -2,6 +2,7 @@ import type { Host } from '@batonmq/host';
 
 interface CacheEntry<T> {
   value: T;
+  user: string | undefined;
   loadedMs: number;
   /** The age at which the next refresh starts. */
   staleMs: number;
@@ -15,13 +16,14 @@ export interface RefreshingCacheOptions {
   readonly staleMs: number;
   /** Older entries are not returned. */
   readonly expiredMs: number;
-  /** The least recently loaded entry is evicted first. */
+  /** The least recently loaded entry of the user who has the most is evicted first. */
   readonly maxEntries: number;
 }
 
 /** A stale-while-revalidate cache. Failures are not cached. */
 export class RefreshingCache<T> {
   private readonly known = new Map<string, CacheEntry<T>>();
+  private readonly keysByUser = new Map<string | undefined, Set<string>>();
   private readonly inFlight = new Map<string, Promise<T>>();
 
   constructor(
@@ -38,6 +40,9 @@ export class RefreshingCache<T> {
 
   /** Removes an entry, so that the next `get` loads it. */
   invalidate(key: string): void {
+    const user = this.known.get(key)?.user;
+    const keys = this.keysByUser.get(user);
+    if (keys?.delete(key) && keys.size === 0) this.keysByUser.delete(user);
     this.known.delete(key);
   }
 
@@ -60,21 +65,24 @@ export class RefreshingCache<T> {
     const running = this.inFlight.get(key);
     if (running !== undefined) return running;
     const loading = this.load(key, user)
-      .then((value) => this.keep(key, value))
+      .then((value) => this.keep(key, value, user))
       .finally(() => this.inFlight.delete(key));
     this.inFlight.set(key, loading);
     return loading;
   }
 
-  private keep(key: string, value: T): T {
-    this.known.delete(key);
-    if (this.known.size >= this.options.maxEntries) {
-      for (const oldest of this.known.keys()) {
-        this.known.delete(oldest);
-        break;
-      }
-    }
-    this.known.set(key, { value, staleMs: this.options.staleMs, loadedMs: this.host.clock.monotonicMs() });
+  private keep(key: string, value: T, user: string | undefined): T {
+    this.invalidate(key);
+    if (this.known.size >= this.options.maxEntries) this.evict();
+    this.known.set(key, { value, user, staleMs: this.options.staleMs, loadedMs: this.host.clock.monotonicMs() });
+    this.keysByUser.set(user, (this.keysByUser.get(user) ?? new Set<string>()).add(key));
     return value;
+  }
+
+  private evict(): void {
+    let most = new Set<string>();
+    for (const keys of this.keysByUser.values()) if (keys.size > most.size) most = keys;
+    const [oldest] = most;
+    if (oldest !== undefined) this.invalidate(oldest);
   }
 }

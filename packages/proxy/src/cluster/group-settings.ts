@@ -20,6 +20,9 @@ const SECOND = 1000;
 const MINUTE = 60 * SECOND;
 const HOUR = 60 * MINUTE;
 
+/** Settings are cached by count. Later attempts repeat the last step. */
+const MAX_STEPS = 256;
+
 /** @source CustomizedRetryPolicy */
 const DEFAULT_STEPS: readonly number[] = [
   ...[1, 5, 10, 30].map((s) => s * SECOND),
@@ -35,39 +38,48 @@ export const DEFAULT_GROUP: GroupSettings = {
   retry: { kind: 'customized', nextMs: DEFAULT_STEPS },
 };
 
+/** Brokers store a retry policy as they received it, so it can hold any JSON. */
 interface StoredGroup {
   readonly attributes?: Readonly<Record<string, string>> | undefined;
   readonly consumeMessageOrderly?: boolean;
   readonly retryMaxTimes?: number;
   readonly groupRetryPolicy?: {
     readonly type?: string;
-    readonly customizedRetryPolicy?: { readonly next?: readonly number[] };
+    readonly customizedRetryPolicy?: { readonly next?: unknown };
     readonly exponentialRetryPolicy?: {
-      readonly initial?: number;
-      readonly max?: number;
-      readonly multiplier?: number;
+      readonly initial?: unknown;
+      readonly max?: unknown;
+      readonly multiplier?: unknown;
     };
   };
 }
 
 /** @param stored the broker's JSON (SubscriptionGroupConfig) */
 export function groupSettings(stored: unknown): GroupSettings {
-  const { consumeMessageOrderly = false, retryMaxTimes = 16, groupRetryPolicy = {} } = stored as StoredGroup;
+  const { consumeMessageOrderly = false, retryMaxTimes = 16, groupRetryPolicy } = stored as StoredGroup;
   const lite = liteGroupOf((stored as StoredGroup).attributes);
   return {
     isOrdered: consumeMessageOrderly && !lite,
     maxAttempts: retryMaxTimes + 1,
-    retry: steps(groupRetryPolicy),
+    retry: steps(groupRetryPolicy ?? {}),
     lite,
   };
 }
 
+const isAmount = (value: unknown): value is number => Number.isFinite(value) && (value as number) >= 0;
+
 function steps(policy: NonNullable<StoredGroup['groupRetryPolicy']>): RetryBackoff {
   if (policy.type === 'EXPONENTIAL') {
-    const { initial = 5 * SECOND, max = 2 * HOUR, multiplier = 2 } = policy.exponentialRetryPolicy ?? {};
-    return { kind: 'exponential', initialMs: initial, maxMs: max, multiplier };
+    const { initial, max, multiplier } = policy.exponentialRetryPolicy ?? {};
+    return {
+      kind: 'exponential',
+      initialMs: isAmount(initial) ? initial : 5 * SECOND,
+      maxMs: isAmount(max) ? max : 2 * HOUR,
+      multiplier: isAmount(multiplier) ? multiplier : 2,
+    };
   }
-  const next = policy.customizedRetryPolicy?.next ?? [];
+  const listed = policy.customizedRetryPolicy?.next;
+  const next = Array.isArray(listed) ? listed.slice(0, MAX_STEPS).filter(isAmount) : [];
   return { kind: 'customized', nextMs: next.length > 0 ? next : DEFAULT_STEPS };
 }
 

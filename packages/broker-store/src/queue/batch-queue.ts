@@ -5,7 +5,7 @@ import type { OpenFiles } from '../open-files';
 
 /** Number of newest files scanned by recovery. Older files are trusted. */
 const RECOVER_FILES = 3;
-const VIEW_UNITS = 64;
+const VIEW_BYTES = 64 * BATCH_UNIT_BYTES;
 
 /**
  * The consume queue of a topic with `queue.type=BatchCQ`. It has one unit per record, stored sequentially regardless of
@@ -30,7 +30,8 @@ export class BatchQueue {
   private end = 0;
   private readonly unit = new BatchUnit();
   private readonly one = Buffer.alloc(BATCH_UNIT_BYTES);
-  private readonly view = Buffer.alloc(VIEW_UNITS * BATCH_UNIT_BYTES);
+  /** Start of the first record, cached by recovery until a unit is removed or replaced; -1 if unknown. */
+  private firstPhy = -1;
 
   constructor(
     files: Files,
@@ -63,6 +64,7 @@ export class BatchQueue {
       if (unit.base !== 0) return 'present';
       this.series.truncate(0, false);
       this.end = 0;
+      this.firstPhy = -1;
     }
     this.hasGap ||= unit.base > this.maxOffset && !this.isEmpty;
     const start = this.series.startOf(this.end);
@@ -82,7 +84,7 @@ export class BatchQueue {
   resetToEmpty(): void {
     this.series.truncate(0, false);
     this.end = this.minOffset = this.maxOffset = this.nextOffset = 0;
-    this.lastPhy = this.maxPhysic = -1;
+    this.firstPhy = this.lastPhy = this.maxPhysic = -1;
   }
 
   /** Units are numbered by their place in the files. */
@@ -109,6 +111,7 @@ export class BatchQueue {
     const { series, one } = this;
     const position = index * BATCH_UNIT_BYTES;
     if (!series.has(series.startOf(position))) series.fillGaps([series.startOf(position)]);
+    this.firstPhy = -1;
     writeBatchUnit(one, unit);
     series.write(one, 0, BATCH_UNIT_BYTES, position);
     this.unsyncedFrom = Math.min(this.unsyncedFrom, position);
@@ -136,7 +139,8 @@ export class BatchQueue {
 
   /** Visits units from an index on, until `visit` returns false or one is invalid. @returns the index of that one */
   from(index: number, visit: (unit: BatchUnit) => boolean): number {
-    const { series, unit, view } = this;
+    const { series, unit } = this;
+    const view = Buffer.allocUnsafe(VIEW_BYTES);
     let position = index * BATCH_UNIT_BYTES;
     while (position < this.end && series.has(series.startOf(position))) {
       const length = series.read(view, 0, Math.min(view.length, this.end - position), position);
@@ -169,19 +173,13 @@ export class BatchQueue {
     return unit !== undefined && unit.base <= offset ? unit.storeTimestamp : -1;
   }
 
-  /** Scans the newest files to find the end of the queue. */
+  /** Finds the end of the queue. @param clean the units are contiguous, so a binary search can skip most of them */
   recover(clean: boolean, log: Logger): void {
-    const { series, unit } = this;
-    const starts = series.starts.slice(-RECOVER_FILES);
-    this.end = starts[0] ?? 0;
-    const older = this.end - BATCH_UNIT_BYTES;
-    let lastPhy = older >= 0 && series.has(series.startOf(older)) && this.readAt(older) ? unit.phy : -1;
+    const { series } = this;
     const limit = series.last === undefined ? 0 : series.last + series.fileSize;
-    while (this.end < limit && series.has(series.startOf(this.end))) {
-      if (!this.readAt(this.end) || unit.phy <= lastPhy) break;
-      lastPhy = unit.phy;
-      this.end += BATCH_UNIT_BYTES;
-    }
+    const start = series.starts.slice(-RECOVER_FILES)[0] ?? 0;
+    this.end = limit;
+    this.end = this.endOfAscending(clean && !series.hasGap ? this.nearEnd(start) : start);
     if (!clean && series.first !== undefined) {
       series.truncate(this.end, false);
       this.unsyncedFrom = Math.min(this.unsyncedFrom, this.end);
@@ -192,7 +190,28 @@ export class BatchQueue {
         'units of a batch queue are out of order',
       );
     this.takeEnd(0);
-    this.minOffset = this.at(this.first)?.base ?? this.maxOffset;
+    const first = this.at(this.first);
+    this.minOffset = first?.base ?? this.maxOffset;
+    this.firstPhy = first?.phy ?? -1;
+  }
+
+  /** `start`, or the position of a valid unit that is at most one read before the end of contiguous units. */
+  private nearEnd(start: number): number {
+    let [position, step] = [start, VIEW_BYTES];
+    for (; this.at(position + step) !== undefined; step *= 2) position += step;
+    for (step /= 2; step >= VIEW_BYTES; step /= 2) if (this.at(position + step) !== undefined) position += step;
+    return position;
+  }
+
+  /** Position of the first invalid or out-of-order unit from `start` on. */
+  private endOfAscending(start: number): number {
+    let lastPhy = this.at(start - BATCH_UNIT_BYTES)?.phy ?? -1;
+    const index = this.from(start / BATCH_UNIT_BYTES, ({ phy }) => {
+      const ascends = phy > lastPhy;
+      lastPhy = phy;
+      return ascends;
+    });
+    return index * BATCH_UNIT_BYTES;
   }
 
   private readAt(position: number): boolean {
@@ -211,7 +230,8 @@ export class BatchQueue {
 
   /** Removes units of records at and above `phy`. Not synced. @throws HostError */
   truncateAbove(phy: number): void {
-    const position = this.search((unit) => unit.phy >= phy);
+    const endsBelow = this.lastPhy >= 0 && this.lastPhy < phy;
+    const position = endsBelow ? this.end : this.search((unit) => unit.phy >= phy);
     if (position >= this.end) {
       this.nextOffset = this.maxOffset;
       return;
@@ -219,6 +239,7 @@ export class BatchQueue {
     const next = this.at(position)?.base ?? this.maxOffset;
     this.series.truncate(position, false);
     this.end = position;
+    this.firstPhy = -1;
     this.unsyncedFrom = Math.min(this.unsyncedFrom, position);
     this.takeEnd(next);
     if (this.isEmpty) this.minOffset = this.maxOffset = this.nextOffset = next;
@@ -226,6 +247,7 @@ export class BatchQueue {
 
   /** Sets minOffset to the first record that is not below the log's beginning. */
   correctMin(minPhy: number): void {
+    if (this.firstPhy >= Math.max(0, minPhy)) return;
     const position = this.search((unit) => unit.phy >= minPhy);
     // A damaged unit must not hide the messages before it.
     const isExpired = (at: number): boolean => at < this.first || (this.at(at)?.phy ?? Infinity) < minPhy;
@@ -240,6 +262,7 @@ export class BatchQueue {
       const last = this.at(this.first + this.series.fileSize - BATCH_UNIT_BYTES);
       if (last !== undefined && last.phy >= minPhy) break;
       this.series.removeFirst();
+      this.firstPhy = -1;
       count++;
     }
     return count;

@@ -6,7 +6,11 @@ import { BatchQueue } from '../queue/batch-queue';
 import type { QueueEnd } from '../queue/queue-ends';
 import type { QueueTable } from '../queue/queue-table';
 import type { Contents } from './manifest';
+import { queuedTopic } from './queued-topic';
 import type { LogScanner } from './scan-log';
+
+/** Read size for records that may be far apart. */
+const SINGLE_RECORD_BYTES = 4096;
 
 export interface ExpectedQueue extends QueueEnd {
   /** An offset at or below which the queue must begin; Infinity if unknown. */
@@ -31,11 +35,13 @@ export function incompleteQueues(
     const minOffset = Math.min(min, names.get(name)?.minOffset ?? Infinity);
     names.set(name, { topic, queueId, minOffset, maxOffset, isBatch: false });
   };
+  const single = scanner.withWindow(SINGLE_RECORD_BYTES);
   // The last unit decides which records the queue accepts next, and in a batch queue their offsets.
-  for (const queue of queues.all())
+  // In log order, so that each page of checksums is loaded once.
+  for (const queue of [...queues, ...[...queues.batch].sort((a, b) => a.lastPhy - b.lastPhy)])
     if (
       queue.maxPhysic > log.end ||
-      (queue instanceof BatchQueue && (queue.hasGap || !endsWithItsRecord(queue, log, scanner, damage)))
+      (queue instanceof BatchQueue && (queue.hasGap || !endsWithItsRecord(queue, log, single, damage)))
     )
       add(queue.topic, queue.queueId, Infinity, 0);
   if (position > dispatched || position < log.min) return names;
@@ -49,11 +55,9 @@ export function incompleteQueues(
     if (max > 0 && queues.topic(topic).ignoreBelow <= position)
       expect(topic, queueId, logStart === log.min ? min : Infinity, max);
   const visit = (): void => {
-    const { queueId, queueOffset, physicalOffset, sysFlag, topicStart, topicEnd } = scanner.header;
-    const { name, usable, ignoreBelow } = queues.topicOfBytes(scanner.cursor.buffer, topicStart, topicEnd);
-    const isQueued = takesQueueOffset(sysFlag) && usable && queueId >= 0 && queueOffset >= 0;
-    if (isQueued && physicalOffset >= ignoreBelow && !queues.lmq.owns(name, queueId))
-      expect(name, queueId, queueOffset, queueOffset + 1);
+    const { queueId, queueOffset } = scanner.header;
+    const topic = queuedTopic(queues, scanner);
+    if (topic !== undefined) expect(topic, queueId, queueOffset, queueOffset + 1);
   };
   scanner.cursor.reset();
   for (let at = position; at < dispatched;)

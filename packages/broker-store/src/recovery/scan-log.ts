@@ -26,6 +26,13 @@ export class LogScanner {
     this.cursor = new LogCursor(log, windowBytes, true);
   }
 
+  /** A scanner with the same checks and another read size. */
+  withWindow(bytes: number): LogScanner {
+    const scanner = new LogScanner(this.log, this.check, bytes);
+    scanner.tornFrom = this.tornFrom;
+    return scanner;
+  }
+
   /** @returns the size of the valid record at `offset`, or a `FOUND` value */
   at(offset: number, limit: number): number {
     const { cursor, header } = this;

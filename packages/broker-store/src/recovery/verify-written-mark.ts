@@ -1,7 +1,7 @@
-import { takesQueueOffset } from '@batonmq/message/internals';
 import type { LogDamage } from '../damage/log-damage';
 import type { CommitLog } from '../log/commit-log';
 import type { QueueTable } from '../queue/queue-table';
+import { queuedTopic } from './queued-topic';
 import type { LogScanner } from './scan-log';
 
 /** Log bytes below the mark that are compared with the queues. */
@@ -23,19 +23,27 @@ export function verifyWrittenMark(
   const { log, queues, damage } = deps;
   if (mark <= from || mark > log.writtenEnd) return false;
   for (const { series } of queues.all()) if (series.hasGap) return false;
-  const begin = queues.recordNear(Math.max(from, mark - COMPARE_BYTES));
-  if (begin < 0 || begin >= mark) return false;
+  const near = queues.recordNear(Math.max(from, mark - COMPARE_BYTES));
+  if (near < 0) return false;
+  // The newest queue may have begun after the mark, or have only expired records.
+  const begin = near >= from && near < mark ? near : lastQueueEnd(queues, from, mark - COMPARE_BYTES);
   let missing = 0;
   const visit = (size: number): void => {
-    const { header, cursor } = scanner;
-    if (!takesQueueOffset(header.sysFlag)) return;
-    const topic = queues.topicOfBytes(cursor.buffer, header.topicStart, header.topicEnd);
-    if (queues.lmq.owns(topic.name, header.queueId)) return;
-    const queue = queues.find(topic.name, header.queueId) ?? queues.batch.find(topic.name, header.queueId);
+    const { header } = scanner;
+    const topic = queuedTopic(queues, scanner);
+    if (topic === undefined) return;
+    const queue = queues.find(topic, header.queueId) ?? queues.batch.find(topic, header.queueId);
     if (queue === undefined || queue.maxPhysic < header.physicalOffset + size) missing++;
   };
   let end = scanner.run(begin, mark, visit);
   // Below the durable end mark, an invalid record says nothing about the queues.
   while (end < Math.min(mark, scanner.tornFrom)) end = scanner.run(damage.finder.next(end, mark), mark, visit);
   return end === mark && missing === 0;
+}
+
+/** The highest log offset up to `atMost` at which a queue ends, and therefore a record begins; at least `from`. */
+function lastQueueEnd(queues: QueueTable, from: number, atMost: number): number {
+  let end = from;
+  for (const { maxPhysic } of queues.all()) if (maxPhysic <= atMost) end = Math.max(end, maxPhysic);
+  return end;
 }

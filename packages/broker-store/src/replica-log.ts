@@ -18,7 +18,7 @@ export interface ReplicaLogHooks {
   /** Called after an append, to schedule the end-of-tick work. */
   appended(): void;
   onAppended(listener: (maxOffset: number) => void): () => void;
-  /** Resolves when all written data is synced. */
+  /** Resolves when the written log is synced. */
   settle(): Promise<void>;
   heldOffset(): number;
   diskWaitMs(): number;
@@ -30,8 +30,8 @@ export interface ReplicaLogHooks {
   observeTimestamp(timestamp: number): void;
   /** Backs up the data after `offset` before it is truncated. @throws HostError */
   backUp(offset: number): void;
-  /** Runs a truncation with no flush in progress, then updates the state that depends on the log end. */
-  runTruncation(work: () => Promise<void>, offset: number): Promise<void>;
+  /** Runs a truncation with no log sync in progress, then updates the state that depends on the log end. */
+  runTruncation(work: (removesUnits: boolean) => Promise<void>, offset: number): Promise<void>;
 }
 
 /** The commit log interface for replication, available as `MessageStore.log`. Offsets are physical, in bytes. */
@@ -253,10 +253,10 @@ export class ReplicaLog {
   }
 
   private async truncateUnchecked(offset: number, backUp = (): void => {}): Promise<void> {
-    await this.hooks.runTruncation(async () => {
+    await this.hooks.runTruncation(async (removesUnits) => {
       this.dispatcher.truncateTo(offset);
       this.queues.truncateAbove(offset);
-      await this.queues.sync();
+      await (removesUnits ? this.queues.sync() : this.queues.syncShared());
       await this.deps.checksums.truncate(offset);
       this.appendCheck.reset();
       this.reads.reset();

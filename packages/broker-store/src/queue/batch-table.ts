@@ -2,11 +2,10 @@ import type { Files, Logger } from '@batonmq/host';
 import { BATCH_UNIT_BYTES } from '../format/batch-unit';
 import { OpenFiles } from '../open-files';
 import { BatchQueue } from './batch-queue';
+import { syncQueueFiles } from './sync-queues';
 import type { Trash } from '../store/trash';
 
 const MAX_OPEN_FILES = 64;
-/** The topic directory, `batchconsumequeue` and the store root. */
-const DIRECTORIES_ABOVE_A_QUEUE = 3;
 
 /** All batch queues of the store: `batchconsumequeue/`. @source ConsumeQueueStore */
 export class BatchTable {
@@ -21,7 +20,7 @@ export class BatchTable {
     private readonly files: Files,
     private readonly log: Logger,
     private readonly trash: Trash,
-    private readonly directory: string,
+    readonly directory: string,
     fileSize: number,
   ) {
     this.open = new OpenFiles(files, MAX_OPEN_FILES);
@@ -80,12 +79,7 @@ export class BatchTable {
 
   /** Syncs all written units and their directories. @throws HostError */
   async sync(): Promise<void> {
-    const directories = new Set<string>();
-    for (const queue of this) {
-      if (queue.unsyncedFrom === Infinity) continue;
-      await queue.sync();
-      queue.series.takeUnsyncedDirs(DIRECTORIES_ABOVE_A_QUEUE, directories);
-    }
+    const directories = await syncQueueFiles([...this].filter((queue) => queue.unsyncedFrom !== Infinity));
     if (this.removalsUnsynced) directories.add(this.directory);
     this.removalsUnsynced = false;
     await this.files.syncDirs(directories);

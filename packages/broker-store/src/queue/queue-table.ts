@@ -8,17 +8,14 @@ import type { BatchTable } from './batch-table';
 import { ConsumeQueue } from './consume-queue';
 import type { ExtUnits } from './ext-units';
 import type { ReadableQueue } from './readable-queue';
+import { syncQueueFiles } from './sync-queues';
 import { isUsableTopic } from './topic-name';
 import { UnitView } from './unit-view';
 import type { Trash } from '../store/trash';
 
 const MAX_OPEN_FILES = 512;
-/** The topic directory, `consumequeue` and the store root. */
-const DIRECTORIES_ABOVE_A_QUEUE = 3;
 /** Maximum queues written per event-loop tick by the periodic flush. */
 const FLUSH_PER_TICK = 64;
-/** Concurrent syncs can share one file system journal commit. */
-const MAX_CONCURRENT_SYNCS = 8;
 const CACHED_TOPICS = 1 << 16;
 /** As many as a broker remembers across a restart. */
 const MAX_DELETED_TOPICS = 210_000;
@@ -261,9 +258,19 @@ export class QueueTable {
   }
 
   /** Syncs all written units and their directories. @throws HostError */
-  async sync(): Promise<void> {
+  sync(): Promise<void> {
+    return this.countFailure(this.syncAll());
+  }
+
+  /** Syncs topic deletions and the LMQ journal, but no file of a single queue. May overlap `sync`. @throws HostError */
+  async syncShared(): Promise<void> {
+    await this.countFailure(this.files.syncDirs([this.directory, this.batch.directory]));
+    await this.countFailure(this.lmq.sync());
+  }
+
+  private async countFailure(sync: Promise<void>): Promise<void> {
     try {
-      await this.syncAll();
+      await sync;
     } catch (error) {
       this.syncFailures++;
       throw error;
@@ -273,13 +280,7 @@ export class QueueTable {
   private async syncAll(): Promise<void> {
     const queues = [...this.unsynced];
     this.unsynced.clear();
-    const directories = new Set<string>();
-    for (let at = 0; at < queues.length; at += MAX_CONCURRENT_SYNCS) {
-      const some = queues.slice(at, at + MAX_CONCURRENT_SYNCS);
-      const results = await Promise.allSettled(some.map((queue) => queue.sync()));
-      for (const result of results) if (result.status === 'rejected') throw result.reason;
-      for (const queue of some) queue.series.takeUnsyncedDirs(DIRECTORIES_ABOVE_A_QUEUE, directories);
-    }
+    const directories = await syncQueueFiles(queues);
     // Recovery trusts units after a clean shutdown and below the checkpoint, so directory entries must be durable.
     if (this.removalsUnsynced) directories.add(this.directory);
     this.removalsUnsynced = false;

@@ -132,7 +132,12 @@ export class ReadService {
   }
 
   queueOffsetAt(topic: string, queueId: number, logOffset: number): number {
-    const queue = this.deps.table.bounds(topic, queueId);
+    const { table, dispatcher } = this.deps;
+    const inFiles = table.find(topic, queueId) ?? table.batch.find(topic, queueId);
+    // A truncation asks this of every compacted queue, and must not read them all.
+    if (inFiles !== undefined && logOffset >= Math.max(dispatcher.position, inFiles.maxPhysic))
+      return inFiles.maxOffset;
+    const queue = table.bounds(topic, queueId);
     let [low, high] = [queue?.minOffset ?? 0, queue?.maxOffset ?? 0];
     while (low < high) {
       const middle = Math.floor((low + high) / 2);

@@ -122,6 +122,9 @@ export async function recover(
   // Rebuilt units are not durable until synced again, so the checkpoint must stop covering them.
   if (way !== 'stopped' && checkpoint.lowerTimestamps(trustedTimestamp(deps, start))) await checkpoint.save();
   const known = knownEnd(deps, way, mark);
+  const unitsEnd = queues.lastDispatched().end;
+  // Only these units show how far dispatch had come. If the replay is interrupted, their removal must be synced.
+  if (way === 'killed' && controllerMode && unitsEnd > Math.max(mark, checkpoint.confirmOffset)) deps.invalidateMark();
   const replay = prepareReplay(deps, scanner, start, mark);
   if (way === 'lost') rewindIndex(deps, scanner, from);
   else completeIndex(deps, scanner, replay.readFrom);
@@ -146,7 +149,8 @@ export async function recover(
   // Rebuilt units are still in memory, where a sync does not reach them.
   queues.flushAll();
   // After a kill the queues are intact and left to the periodic sync; the checkpoint advances only after it.
-  if (way !== 'killed') await queues.sync();
+  // A truncation relies on the disk having no removed unit beyond the dispatched offset.
+  if (way !== 'killed' || isWaiting || dispatcher.position < unitsEnd) await queues.sync();
   const queuesSyncedTo = way === 'killed' ? from : dispatcher.position;
   const lmqFilesCompleteTo = damaged.size > 0 ? 0 : way === 'stopped' ? Math.max(0, replay.dispatchFrom) : from;
   const reindexedFrom = way === 'lost' ? from : Infinity;

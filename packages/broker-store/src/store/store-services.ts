@@ -33,6 +33,8 @@ export class StoreServices {
   readonly indexRepair: IndexRepair | undefined;
   readonly scrubber: Scrubber;
   private stopScrubber = (): void => {};
+  /** Stays set if the truncation fails: the units are then gone from memory, but maybe not from the disk. */
+  private isRemovingUnits = false;
   readonly truncateListeners: Listeners<[offset: number]>;
   readonly rewinders = new Set<(offset: number) => void | Promise<void>>();
 
@@ -143,12 +145,15 @@ export class StoreServices {
     this.dispatchService.run();
   }
 
-  private async runTruncation(work: () => Promise<void>, offset: number): Promise<void> {
+  private async runTruncation(work: (removesUnits: boolean) => Promise<void>, offset: number): Promise<void> {
     const { state } = this;
     if (state.truncating) throw new StoreError('NOT_A_MESSAGE_BOUNDARY', 'a log truncation is already in progress');
     state.truncating = true;
     try {
+      // Syncing many queues takes seconds, and a failover normally removes only records that were never dispatched.
+      this.isRemovingUnits ||= this.hasDispatchedFrom(offset);
       await this.settle();
+      if (this.isRemovingUnits) await this.housekeeping.whenIdle();
       for (const rewind of this.rewinders) await rewind(offset);
       // Lower the checkpoint first, or a power loss could leave it covering different records.
       await this.dispatchService.lowerCheckpoint(offset, this.log.timestampBelow(offset));
@@ -158,7 +163,8 @@ export class StoreServices {
       this.housekeeping.truncateTo(offset);
       if (offset <= Math.max(this.deps.dispatcher.position - 1, this.deps.index?.lastPhyOffset ?? 0))
         this.deps.manifest.discardDurably();
-      await work();
+      await work(this.isRemovingUnits);
+      this.isRemovingUnits = false;
       this.damage.truncated();
       this.scrubber.truncateTo(offset);
       this.housekeeping.advanceWrittenMark(written);
@@ -173,11 +179,18 @@ export class StoreServices {
     }
   }
 
-  /** Syncs the written log and waits for any queue sync in flight. @throws StoreError STORE_FAILED */
+  /** Queues and index can be ahead of a dispatcher that has failed or waits at damage. */
+  private hasDispatchedFrom(offset: number): boolean {
+    const { dispatcher, table, index } = this.deps;
+    if (offset < dispatcher.position || offset <= (index?.lastPhyOffset ?? -1)) return true;
+    for (const { maxPhysic } of table.all()) if (offset < maxPhysic) return true;
+    return false;
+  }
+
+  /** Syncs the written log. @throws StoreError STORE_FAILED */
   private async settle(): Promise<void> {
     const { commitLog } = this.deps;
     await this.putService.flusher.flushNow();
-    await this.housekeeping.whenIdle();
     if (commitLog.failed !== undefined) throw commitLog.failed;
   }
 }

@@ -31,6 +31,10 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
     super(owner, incoming);
   }
 
+  protected override get responseBytes(): number {
+    return this.stream.writableLength + this.unsent * MESSAGE_BYTES;
+  }
+
   override start(): void {
     super.start();
     this.deliver().catch((error: unknown) => this.fail(error));

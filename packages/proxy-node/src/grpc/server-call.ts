@@ -70,6 +70,10 @@ export abstract class ServerCall implements GrpcCall {
   /** Memory held for complete messages of the client. */
   protected abstract readonly requestBytes: number;
 
+  protected get responseBytes(): number {
+    return this.stream.writableLength;
+  }
+
   get remote(): string {
     return this.owner.remote;
   }
@@ -124,7 +128,7 @@ export abstract class ServerCall implements GrpcCall {
   /** Updates the connection's memory use. */
   protected meter(): void {
     const { stream, chargedBytes } = this;
-    const bytes = this.ownBytes + this.reader.heldBytes + this.requestBytes + stream.writableLength;
+    const bytes = this.ownBytes + this.reader.heldBytes + this.requestBytes + this.responseBytes;
     this.chargedBytes = stream[CALL] === undefined ? 0 : bytes;
     this.owner.charge(this.chargedBytes - chargedBytes);
   }

@@ -1,4 +1,4 @@
-import type { Host, Logger } from '@batonmq/host';
+import type { Host } from '@batonmq/host';
 import { SharedCount } from '@batonmq/remoting/internals';
 import type { ClientAuthenticator } from '../access/client-authenticator';
 import type { Call } from '../call';
@@ -8,7 +8,7 @@ import type { RequestReader } from './service';
 import type { GrpcCall } from './transport';
 
 const MAX_DECODED_BYTES = 256 * 1024 * 1024;
-/** Smaller requests, such as the acks of one receive, are limited by their number alone. */
+/** Enough for the acks of one receive. */
 const SMALL_REQUEST_BYTES = 40 * 1024;
 
 /** Authenticates calls, limits their concurrency and runs them in their user's turn. No user may run more calls than remain free. */
@@ -18,15 +18,13 @@ export class AdmissionControl {
   private readonly decodedBytes = new SharedCount();
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'log' | 'network'>,
+    readonly host: Pick<Host, 'clock' | 'log' | 'network'>,
     /** Undefined if authentication is off. */
     private readonly identity: Pick<ClientAuthenticator, 'check'> | undefined,
     private readonly maxRunning: number,
+    /** This much of each decoded request is limited by `maxRunning` alone. */
+    private readonly unchargedBytes = SMALL_REQUEST_BYTES,
   ) {}
-
-  get log(): Logger {
-    return this.host.log;
-  }
 
   /** @throws StatusError TOO_MANY_REQUESTS, CLIENT_ID_REQUIRED, UNAUTHORIZED, and what `serve` throws */
   async admit<T>(call: GrpcCall, serve: (call: Call) => Promise<T>): Promise<T> {
@@ -56,22 +54,23 @@ export class AdmissionControl {
   decode<Q, T>(caller: Call, read: RequestReader<Q>, encoded: Buffer, serve: (request: Q) => Promise<T>): Promise<T> {
     let bytes = 0;
     const request = read(encoded, (decodedBytes) => (bytes = decodedBytes));
-    return bytes <= SMALL_REQUEST_BYTES ? serve(request) : this.holding(caller, bytes, () => serve(request));
+    return bytes <= this.unchargedBytes ? serve(request) : this.holding(caller, bytes, () => serve(request));
   }
 
   private async holding<T>({ credentials }: Call, bytes: number, serve: () => Promise<T>): Promise<T> {
     const user = credentials?.accessKey;
-    if (!this.decodedBytes.allows(user, MAX_DECODED_BYTES, bytes)) {
+    const charged = bytes - this.unchargedBytes;
+    if (!this.decodedBytes.allows(user, MAX_DECODED_BYTES, charged)) {
       this.rejections++;
       throw new StatusError('TOO_MANY_REQUESTS', `there is no room for a request that decodes to ${bytes} B`, {
         hint: 'send fewer or smaller batches at once',
       });
     }
-    this.decodedBytes.add(user, bytes);
+    this.decodedBytes.add(user, charged);
     try {
       return await serve();
     } finally {
-      this.decodedBytes.add(user, -bytes);
+      this.decodedBytes.add(user, -charged);
     }
   }
 

@@ -1,4 +1,4 @@
-import { textOf } from '@batonmq/host';
+import { textOf, type Clock } from '@batonmq/host';
 import type { Call } from '../call';
 import type { TelemetryChannel } from '../clients/sessions';
 import { statusOf } from '../errors';
@@ -8,8 +8,12 @@ import type { CallLatencies } from './call-latencies';
 import { readerOf, writerOf } from './service';
 import { GrpcStatus, type GrpcMethod, type GrpcStream } from './transport';
 
-/** A telemetry stream is reset at this many unread commands. The client reconnects when it recovers. */
+/**
+ * A telemetry stream with this many unread commands is reset if it has stalled. The client reconnects when it recovers. One round of
+ * transaction checks can queue thousands for a healthy client, so their memory is left to the transport's budget.
+ */
 const MAX_UNREAD = 64;
+const STALLED_MS = 10_000;
 
 /**
  * Adapts a unary handler. Errors go in the response status, because clients treat gRPC errors as connection failures.
@@ -75,7 +79,7 @@ export function telemetry(admission: AdmissionControl, handler: TelemetryHandler
   return {
     requestStream: true,
     async open(stream) {
-      const channel = channelOf(new WeakRef(stream), encode);
+      const channel = channelOf(new WeakRef(stream), encode, admission.host.clock);
       const caller = await admission.authenticate(stream).catch((error: unknown) => {
         channel.send({ status: statusOf(error) });
         channel.end();
@@ -94,14 +98,18 @@ export function telemetry(admission: AdmissionControl, handler: TelemetryHandler
 }
 
 /** @param open weak, because a session outlives its stream, whose headers and connection are then no longer charged */
-function channelOf(open: WeakRef<GrpcStream>, encode: (command: object) => Buffer): TelemetryChannel {
+function channelOf(open: WeakRef<GrpcStream>, encode: (command: object) => Buffer, clock: Clock): TelemetryChannel {
+  let lastUnsent = 0;
+  let progressMs = 0;
   return {
     send(command) {
       const stream = open.deref();
       if (stream === undefined) return false;
-      if (stream.unsent >= MAX_UNREAD) stream.reset();
+      if (stream.unsent < Math.max(lastUnsent, MAX_UNREAD)) progressMs = clock.monotonicMs();
+      else if (clock.monotonicMs() - progressMs > STALLED_MS) stream.reset();
       if (stream.cancelled) return false;
       stream.write(encode(command));
+      lastUnsent = stream.unsent;
       return true;
     },
     end: () => open.deref()?.end(),
@@ -112,7 +120,7 @@ function channelOf(open: WeakRef<GrpcStream>, encode: (command: object) => Buffe
 function fail(stream: GrpcStream, admission: AdmissionControl, error: unknown): void {
   if (stream.cancelled) return;
   const { code, message } = statusOf(error);
-  admission.log.debug({ remote: stream.remote, error: textOf(error) }, 'telemetry stream failed');
+  admission.host.log.debug({ remote: stream.remote, error: textOf(error) }, 'telemetry stream failed');
   const isClients = code >= 40_000 && code < 50_000;
   stream.end(isClients ? GrpcStatus.INVALID_ARGUMENT : GrpcStatus.INTERNAL, message);
 }

@@ -1,6 +1,6 @@
 import type { Host } from '@batonmq/host';
 import type { TimeOwner } from '@batonmq/host/internals';
-import type { CallContext } from './access/call-context';
+import { withDeadline, type CallContext } from './access/call-context';
 
 /** The caller and deadline of one RPC. */
 export interface Call extends CallContext {
@@ -17,6 +17,14 @@ export interface Call extends CallContext {
   /** Resolves when its user has time on the event loop. Undefined if that is not shared. */
   readonly nextTurn?: (() => Promise<void>) | undefined;
 }
+
+const POLL_GRACE_MS = 3000;
+
+/** For a long poll that ends at `endMs` (monotonic). It is not retried much longer, or after its client has gone. */
+export const pollContext = (call: Call, endMs: number): CallContext => ({
+  ...withDeadline(call, Math.min(call.deadlineMs, endMs + POLL_GRACE_MS)),
+  isAbandoned: () => call.cancelled,
+});
 
 /** Undefined without access control. */
 export const userOf = ({ user, credentials }: Pick<Call, 'user' | 'credentials'>): string | undefined =>

@@ -30,6 +30,8 @@ export interface ProxyOptions {
 /** Limits on concurrent unary calls and concurrent long polls. */
 const MAX_CALLS = 10_000;
 const MAX_WAITING = 100_000;
+/** A decoded receive with a short filter. */
+const SMALL_POLL_BYTES = 8 * 1024;
 /** These end or extend what a client holds, so its other calls must not displace them. */
 const SETTLING = new Set([
   'AckMessage',
@@ -61,7 +63,7 @@ export class Proxy implements Lifecycle {
     const messaging = (this.messaging = new Messaging(host, config, () => this.port, local, catalog));
     const calls = new AdmissionControl(host, messaging.identity, MAX_CALLS);
     const settling = new AdmissionControl(host, messaging.identity, MAX_CALLS);
-    const waiting = new AdmissionControl(host, messaging.identity, MAX_WAITING);
+    const waiting = new AdmissionControl(host, messaging.identity, MAX_WAITING, SMALL_POLL_BYTES);
     this.admissions = [calls, settling, waiting];
     const methods = new Map([[pathOf('Telemetry'), telemetry(waiting, messaging.telemetry)]]);
     for (const [name, handler] of Object.entries(messaging.unaryHandlers))

@@ -18,7 +18,7 @@ export async function releasePopped(
   response: RemotingCommand,
   brokerName: string,
   invoke: (request: OutgoingRequest) => Promise<unknown>,
-): Promise<void> {
+): Promise<unknown> {
   const isLite = request.code === RequestCode.POP_LITE_MESSAGE;
   if (!isLite && request.code !== RequestCode.POP_MESSAGE) return;
   if (response.code !== ResponseCode.SUCCESS || !response.body) return;
@@ -26,10 +26,10 @@ export async function releasePopped(
   const popped: readonly { handle: string; liteTopic?: string }[] = isLite
     ? poppedLiteMessages(response, brokerName)
     : withHandles(decodeMessages(response.body), PopMessage.response.header.of(response), brokerName);
-  const releases = popped.map(async ({ handle: extraInfo, liteTopic }) => {
+  const releases = popped.flatMap(({ handle: extraInfo, liteTopic }) => {
     const handle = parsePopHandle(extraInfo);
-    if (handle?.queueOffset === undefined) return;
-    const release = ChangeMessageInvisibleTime.request({
+    if (handle?.queueOffset === undefined) return [];
+    return ChangeMessageInvisibleTime.request({
       consumerGroup,
       topic: markedTopic(topic, consumerGroup, handle.retry),
       queueId: handle.queueId,
@@ -39,7 +39,7 @@ export async function releasePopped(
       suspend: true,
       liteTopic,
     });
-    await invoke(release);
   });
-  await Promise.all(releases);
+  // Not awaited, which would keep the decoded messages in memory.
+  return Promise.all(releases.map((release) => invoke(release)));
 }

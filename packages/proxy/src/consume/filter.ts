@@ -12,8 +12,10 @@ const ALL = '*';
 
 /** @throws StatusError ILLEGAL_FILTER_EXPRESSION */
 export function readFilter(filter: FilterExpression | null | undefined): Filter {
+  const given = filter?.expression ?? '';
+  const trimmed = given.trim();
   // A trimmed string keeps its padding alive, also in the caches of a broker in this process.
-  const expression = copyString(filter?.expression.trim() ?? '');
+  const expression = trimmed.length === given.length ? given : copyString(trimmed);
   if (expression.length > MAX_EXPRESSION_LENGTH) {
     const text = `the expression has ${expression.length} characters, at most ${MAX_EXPRESSION_LENGTH} are allowed`;
     throw new StatusError('ILLEGAL_FILTER_EXPRESSION', text);

@@ -1,16 +1,16 @@
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
-import { decodeMessages, encodeProperties } from '@batonmq/message';
+import { decodeMessages, encodeProperties, type ReceivedMessage } from '@batonmq/message';
 import { lmqOffsetOf } from '@batonmq/message/internals';
-import type { Call } from '../call';
+import { pollContext, type Call } from '../call';
 import type { Brokers } from '../cluster/brokers';
 import { OK, StatusError, brokerError, statusOf } from '../errors';
 import { groupName } from '../names';
 import type { PullMessageRequest } from '../proto/messaging.gen';
 import type { ProxySettings } from '../settings';
 import { millisOf, numberOf } from '../time';
-import { matcherOf, readFilter } from './filter';
+import { matcherOf, readFilter, type Filter } from './filter';
 import { queueNamed } from './offsets';
 import type { ClientBodies } from './client-bodies';
 import { receivedMessage } from './received-message';
@@ -56,6 +56,9 @@ export class PullMessage {
     const filter = readFilter(request.filterExpression);
     const leftMs = call.deadlineMs - host.clock.monotonicMs() - RESERVE_MS;
     const wantedMs = millisOf(request.longPollingTimeout) ?? 0;
+    const pollMs = Math.floor(
+      Math.max(0, Math.min(wantedMs, leftMs, config.grpcClientConsumerMaxLongPollingTimeoutMillis)),
+    );
     const outgoing = Requests.PullMessage.request({
       consumerGroup: groupName(request.group),
       topic,
@@ -64,20 +67,16 @@ export class PullMessage {
       maxMsgNums: Math.min(Math.max(1, request.batchSize), MAX_BATCH_SIZE),
       sysFlag: SUSPEND_AND_SUBSCRIPTION,
       commitOffset: 0,
-      suspendTimeoutMillis: Math.floor(
-        Math.max(0, Math.min(wantedMs, leftMs, config.grpcClientConsumerMaxLongPollingTimeoutMillis)),
-      ),
+      suspendTimeoutMillis: pollMs,
       subscription: filter.expression,
       subVersion: 0,
       expressionType: filter.type,
     });
-    const response = await brokers.invoke(brokerName, outgoing, call);
+    const response = await brokers.invoke(brokerName, outgoing, pollContext(call, host.clock.monotonicMs() + pollMs));
     const isEmpty = EMPTY.has(response.code);
     if (!isEmpty && response.code !== ResponseCode.SUCCESS) throw brokerError(response, `messages of ${topic}`);
     const { nextBeginOffset, offsetDelta = 0 } = Requests.PullMessage.response.header.of(response);
-    const matches = matcherOf(filter);
-    const found = isEmpty ? [] : decodeMessages(response.body ?? Buffer.alloc(0));
-    const messages = found.filter(({ properties }) => matches(properties.get('TAGS')));
+    const messages = isEmpty || response.body === undefined ? [] : matching(response.body, filter);
     const nothing = new StatusError('MESSAGE_NOT_FOUND', `nothing in queue ${queueId} of ${topic} yet`);
     const bodies = await this.deps.clientBodies.of(messages, call);
     write({ status: messages.length === 0 ? statusOf(nothing) : OK });
@@ -91,4 +90,10 @@ export class PullMessage {
     }
     write({ nextOffset: nextBeginOffset });
   }
+}
+
+/** Not inlined, because a waiting call would keep the other decoded messages in memory. */
+function matching(records: Buffer, filter: Filter): ReceivedMessage[] {
+  const matches = matcherOf(filter);
+  return decodeMessages(records).filter(({ properties }) => matches(properties.get('TAGS')));
 }

@@ -3,7 +3,7 @@ import type { Host } from '@batonmq/host';
 import { ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import { withDeadline, type CallContext } from '../access/call-context';
 import type { ProxyAccess } from '../access/proxy-access';
-import { clientKeyOf, userOf, type Call } from '../call';
+import { clientKeyOf, pollContext, userOf, type Call } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import type { GroupSettings } from '../cluster/group-settings';
@@ -81,7 +81,12 @@ export class ReceiveMessage {
     write({ deliveryTimestamp: timeOf(this.deps.host.clock.wallMs()) });
   };
 
-  private async receive(request: ReceiveMessageRequest, call: Call, write: (element: object) => void): Promise<void> {
+  /** Never awaits a broker while it holds decoded messages, which are charged to nobody and can take 15 times their size. */
+  private async receive(
+    request: ReceiveMessageRequest,
+    call: Call,
+    write: (element: object) => void,
+  ): Promise<unknown> {
     const params = await this.read(request, call);
     const brokerName = await this.brokerFor(params.topic, request.messageQueue?.broker?.name);
     await call.nextTurn?.();
@@ -95,9 +100,9 @@ export class ReceiveMessage {
       throw noMessageError(params);
     }
     if (response.code !== ResponseCode.SUCCESS) throw popError(response, params);
-    const popped = await this.forThisClient(popper.decode(response, brokerName), params, context);
+    const { popped, discarded } = this.forThisClient(() => popper.decode(response, brokerName), params, context);
     // Decompression can outlast the deadline of `context`.
-    const release = (unsent: readonly Popped[], afterMs?: number): Promise<void> =>
+    const release = (unsent: readonly Popped[], afterMs?: number): Promise<unknown> =>
       this.release(unsent, params, withDeadline(call, this.deps.host.clock.monotonicMs() + CALL_MS), afterMs);
     const messages = popped.map(({ message }) => message);
     const bodies = await this.deps.clientBodies.of(messages, call).catch((error: unknown) => {
@@ -105,7 +110,10 @@ export class ReceiveMessage {
       throw error;
     });
     if (call.cancelled) return release(popped);
-    if (popped.length === 0) throw noMessageError(params);
+    if (popped.length === 0) {
+      write({ status: statusOf(noMessageError(params)) });
+      return discarded;
+    }
     void release(popped.splice(bodies.length), 0);
     write({ status: OK });
     const isAllowed = this.deps.access?.receiveCheck(call, params);
@@ -119,6 +127,7 @@ export class ReceiveMessage {
         message: receivedMessage(this.deps.host, one.message, topic, given, attempt, bodies[index] as ClientBody),
       });
     }
+    return undefined;
   }
 
   private async read(request: ReceiveMessageRequest, call: Call): Promise<ReceiveParams> {
@@ -157,11 +166,9 @@ export class ReceiveMessage {
     const { host } = this.deps;
     const nowMs = host.clock.monotonicMs();
     const pollMs = this.pollMs(request, call, call.deadlineMs - nowMs);
-    const deadlineMs = Math.min(call.deadlineMs, nowMs + pollMs + CALL_MS);
-    const context = { ...withDeadline(call, deadlineMs), isAbandoned: () => call.cancelled };
     return popper.pop(
       { ...params, clientId: call.clientId, brokerName, pollMs, attemptId: request.attemptId || undefined },
-      context,
+      pollContext(call, nowMs + pollMs),
     );
   }
 
@@ -181,20 +188,28 @@ export class ReceiveMessage {
     return Math.floor(Math.max(0, Math.min(Math.max(min, Math.min(max, wantedMs)), leftMs - RESERVE_MS)));
   }
 
-  /** Acks messages that matched only by tag hash, dead-letters those past maxAttempts, and returns the rest. */
-  private async forThisClient(all: readonly Popped[], params: ReceiveParams, context: CallContext): Promise<Popped[]> {
+  /** Starts to ack messages that matched only by tag hash and to dead-letter those past maxAttempts, and returns the rest. */
+  private forThisClient(
+    decode: () => readonly Popped[],
+    params: ReceiveParams,
+    context: CallContext,
+  ): { popped: Popped[]; discarded: Promise<void> } {
     const matches = matcherOf(params.filter);
-    const chosen: Popped[] = [];
+    const popped: Popped[] = [];
     const discards: Promise<void>[] = [];
-    for (const one of all) {
+    for (const one of decode()) {
       const { properties } = one.message;
       if (!matches(properties.get('TAGS'))) {
         discards.push(this.deps.deliveries.ack(deliveryOf(one, params), context));
       } else if (one.reconsumeTimes >= params.settings.maxAttempts) {
         const id = properties.get('UNIQ_KEY') ?? '';
         discards.push(this.deps.deliveries.deadLetter(deliveryOf(one, params), id, context));
-      } else chosen.push(one);
+      } else popped.push(one);
     }
+    return { popped, discarded: this.logFailures(discards) };
+  }
+
+  private async logFailures(discards: readonly Promise<void>[]): Promise<void> {
     for (const outcome of await Promise.allSettled(discards)) {
       if (outcome.status === 'rejected')
         this.deps.host.log.warn(
@@ -202,20 +217,18 @@ export class ReceiveMessage {
           'failed to ack or dead-letter message; retrying on redelivery',
         );
     }
-    return chosen;
   }
 
   /** Returns messages that no client has seen, without counting a delivery attempt. */
-  private async release(
+  private release(
     popped: readonly Popped[],
     params: ReceiveParams,
     context: CallContext,
     afterMs = this.deps.config.invisibleTimeMillisWhenClear,
-  ): Promise<void> {
-    const back = popped.map((one) =>
-      this.deps.deliveries.changeInvisibleTime(deliveryOf(one, params), afterMs, context, true),
+  ): Promise<unknown> {
+    return Promise.allSettled(
+      popped.map((one) => this.deps.deliveries.changeInvisibleTime(deliveryOf(one, params), afterMs, context, true)),
     );
-    await Promise.allSettled(back);
   }
 }
 

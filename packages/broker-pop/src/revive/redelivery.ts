@@ -66,6 +66,11 @@ const MS_PER_TICK = 10;
 export const ENTRY_COST = 1024;
 /** In a timer share, a failed attempt counts as one message per this cost, as if all its bytes were properties. */
 const COST_PER_MESSAGE = 256;
+/** And this many more for its error, and for the new checkpoint's way through the timer. */
+const FAILURE_WEIGHT = 16;
+
+/** A user can make thousands of its retries fail per second. */
+const WARNINGS_PER_SECOND = 20;
 
 /** As many messages as one pop delivers. */
 const SPLIT_AT_ONCE = 32;
@@ -80,6 +85,7 @@ export class Redelivery {
   /** The next messages of the inner batch that a checkpoint has read. */
   private readonly split = new WeakMap<CheckPoint, StoredMessage[]>();
   private loadFailedMs = -Infinity;
+  private warnings = { sinceMs: -Infinity, count: 0 };
 
   constructor(
     private readonly deps: RedeliveryDeps,
@@ -211,6 +217,14 @@ export class Redelivery {
     return undefined;
   }
 
+  private warn(fields: Record<string, string | number>, time: Time): void {
+    const { monotonicMs } = time.now();
+    const suppressed = Math.max(0, this.warnings.count - WARNINGS_PER_SECOND);
+    if (monotonicMs - this.warnings.sinceMs >= 1000) this.warnings = { sinceMs: monotonicMs, count: 0 };
+    if (++this.warnings.count <= WARNINGS_PER_SECOND)
+      this.deps.host.log.warn({ ...fields, suppressed }, 'failed to revive popped message');
+  }
+
   private postpone(
     point: CheckPoint,
     offset: number,
@@ -218,17 +232,16 @@ export class Redelivery {
     cause: string | NotLoaded,
     time: Time,
   ): number | undefined {
-    const { host, points, tenants } = this.deps;
+    const { points, tenants } = this.deps;
     const { topic, queueId, group, rePutTimes } = point;
     const isLoading = cause instanceof NotLoaded;
-    if (!isLoading || rePutTimes > 0)
-      host.log.warn({ topic, queueId, offset, group, reason: textOf(cause) }, 'failed to revive popped message');
+    if (!isLoading || rePutTimes > 0) this.warn({ topic, queueId, offset, group, reason: textOf(cause) }, time);
     if (rePutTimes >= BACKOFF_SECONDS.length && this.settings().skipWhenCKRePutReachMaxTimes) return 0;
     const backoff = BACKOFF_SECONDS[Math.min(rePutTimes, BACKOFF_SECONDS.length - 1)] as number;
     // The load continues, and usually ends within a second.
     const seconds = Math.min(backoff, isLoading ? 2 ** rePutTimes : Infinity, this.settings().timerMaxDelaySec);
     const weight = nameWeight(topic, group) * Math.ceil((this.spentBytes - this.attemptFrom) / COST_PER_MESSAGE);
-    const invisibleTime = tenants.timers.postpone(point.user, seconds * 1000, weight);
+    const invisibleTime = tenants.timers.postpone(point.user, seconds * 1000, FAILURE_WEIGHT + weight);
     const times = { popTime: time.now().wallMs, invisibleTime, rePutTimes: rePutTimes + 1 };
     const end = points.putPoint({ ...point, ...times, startOffset: offset, offsets: [offset] }, reviveQueueId);
     return typeof end === 'string' ? undefined : end;

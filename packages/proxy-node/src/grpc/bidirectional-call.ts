@@ -1,6 +1,7 @@
 import { constants } from 'node:http2';
 import type { GrpcMethod, GrpcStream } from '@batonmq/proxy';
 import { GrpcError, frame } from './framing';
+import { OutputBuffer } from './output-buffer';
 import { ServerCall, type CallOwner, type IncomingCall } from './server-call';
 
 /**
@@ -17,6 +18,7 @@ const MESSAGE_BYTES = 256;
  */
 export class BidirectionalCall extends ServerCall implements GrpcStream {
   unsent = 0;
+  private readonly output = new OutputBuffer();
   private readonly queue: Buffer[] = [];
   /** Includes the messages that are being handled. */
   protected requestBytes = 0;
@@ -32,7 +34,7 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
   }
 
   protected override get responseBytes(): number {
-    return this.stream.writableLength + this.unsent * MESSAGE_BYTES;
+    return this.stream.writableLength + this.output.capacity;
   }
 
   override start(): void {
@@ -42,12 +44,26 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
 
   write(message: Buffer): void {
     if (this.cancelled) return;
-    this.unsent += 1;
-    this.responding().write(frame([message]), () => {
-      this.unsent -= 1;
+    this.output.append(frame([message]));
+    if (++this.unsent === 1) this.flush();
+    this.meter();
+  }
+
+  override end(status?: number, details?: string): void {
+    this.flush();
+    super.end(status, details);
+  }
+
+  /** One write at a time: when a stream is destroyed, Node.js creates an error for each of its pending writes. */
+  private flush(): void {
+    const count = this.unsent;
+    const bytes = this.output.take();
+    if (bytes.length === 0 || this.cancelled) return;
+    this.responding().write(bytes, () => {
+      this.unsent -= count;
+      this.flush();
       this.meter();
     });
-    this.meter();
   }
 
   reset(): void {
@@ -74,6 +90,7 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
   protected override closed(): void {
     super.closed();
     this.queue.length = 0;
+    this.output.take();
     this.wake?.();
   }
 

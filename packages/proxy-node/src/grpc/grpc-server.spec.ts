@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { constants, type ClientHttp2Stream, type IncomingHttpHeaders } from 'node:http2';
 import { connect } from 'node:net';
+import { Duplex } from 'node:stream';
 import { Client, Metadata, compressionAlgorithms, credentials, status, type ChannelOptions } from '@grpc/grpc-js';
 import { nodeHost, silentLog } from '@batonmq/host';
 import type { GrpcCall, GrpcMethod, GrpcStream } from '@batonmq/proxy';
@@ -125,6 +126,19 @@ describe.each(MODES)('with grpc-js as the client, %s', (_mode, setUp) => {
     const failure = { code: status.INTERNAL, details: expect.not.stringContaining('secret') };
     await expect(invoke('/defect', HELLO)).rejects.toMatchObject(failure);
     expect(errors).toEqual(['gRPC method failed']);
+  });
+
+  it('joins a burst of messages into few writes, and sends them all before the status', async () => {
+    const { clientWith, opened } = await setUp();
+    const call = clientWith().makeBidiStreamRequest('/chat', same, String, new Metadata());
+    const stream = await opened;
+    const texts = Array.from({ length: 1000 }, (_, index) => String(index));
+    const write = jest.spyOn(Duplex.prototype, 'write');
+    cleanups.push(() => write.mockRestore());
+    for (const text of texts) stream.write(Buffer.from(text));
+    stream.end();
+    expect(write).toHaveBeenCalledTimes(2);
+    expect(await call.toArray()).toEqual(texts);
   });
 
   it('delivers details with any characters, shortened', async () => {

@@ -20,6 +20,7 @@ type Change = Pick<LiteSubscriptionChange, 'action' | 'liteTopicSet' | 'offsetOp
 export class LiteSubscriptions {
   /** The confirmed subscriptions. Delete a name when a broker reports a takeover. */
   readonly names = new Set<string>();
+  isClosed = false;
   /** The last request to each broker. They run one after another, so that a full list does not overtake a change. */
   private readonly tails = new Map<string, Promise<unknown>>();
   private readonly queued = new Map<string, number>();
@@ -39,7 +40,7 @@ export class LiteSubscriptions {
   ): Promise<void> {
     return this.change(route, names, async (brokerName, own) => {
       await this.send(route, brokerName, { action: 'PARTIAL_ADD', liteTopicSet: names, offsetOption }, invoke);
-      for (const name of own) this.names.add(name);
+      if (!this.isClosed) for (const name of own) this.names.add(name);
     });
   }
 
@@ -63,6 +64,12 @@ export class LiteSubscriptions {
     const send = (brokerName: string) =>
       this.send(route, brokerName, { action: 'COMPLETE_REMOVE', liteTopicSet: [] }, invoke);
     await Promise.allSettled(brokersOf(route).map((brokerName) => this.inOrder(brokerName, () => send(brokerName))));
+  }
+
+  /** Frees the names. Queued and later changes fail with ClientError STOPPED; `unregister` still works. */
+  close(): void {
+    this.isClosed = true;
+    this.names.clear();
   }
 
   private async change(
@@ -92,7 +99,9 @@ export class LiteSubscriptions {
     return done;
   }
 
-  private send(route: TopicRoute, brokerName: string, change: Change, invoke: InvokeBroker): Promise<unknown> {
+  private async send(route: TopicRoute, brokerName: string, change: Change, invoke: InvokeBroker): Promise<unknown> {
+    if (this.isClosed && change.action !== 'COMPLETE_REMOVE')
+      throw new ClientError('STOPPED', `the subscriptions of ${this.consumer.clientId} were dropped; send them again`);
     const batonForeignSet = change.liteTopicSet.filter((name) => !isAt(route, name, brokerName));
     const subscriptionSet = [{ ...this.consumer, ...change, batonForeignSet }];
     return invoke(brokerName, Requests.LiteSubscriptionCtl.request({ bname: brokerName }, { subscriptionSet }));

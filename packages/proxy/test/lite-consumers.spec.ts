@@ -1,5 +1,6 @@
 import { MemoryBudget } from '@batonmq/remoting/internals';
 import { World } from '@batonmq/simulator';
+import type { CallContext } from '../src/access/call-context';
 import { LiteConsumers } from '../src/lite/lite-consumers';
 import { holdTurns } from './held-turns';
 
@@ -36,4 +37,31 @@ it("charges a user for its consumers' changes in the background", async () => {
     for (const respond of waiting.splice(0)) respond();
     await world.run(1);
   }
+});
+
+it('frees the names of a removed consumer, ends its retries, and sends no emptied list', async () => {
+  const world = new World({ seed: 1 });
+  const attempts: { context: CallContext; respond(response: object): void }[] = [];
+  const consumers = new LiteConsumers({
+    host: world.machine('proxy').boot(),
+    memory: new MemoryBudget(1 << 20),
+    routes: { of: async () => undefined },
+    brokers: {
+      invoke: (_name: string, _request: object, context: CallContext) =>
+        new Promise((respond) => attempts.push({ context, respond })),
+    },
+  } as never);
+  const route = { queues: [{ brokerName: 'a', readQueueNums: 1, perm: 6 }] } as never;
+  const call = { deadlineMs: Infinity };
+  const { subscriptions } = consumers.touch('c', 'g', 't', call);
+  const invoke = consumers.invoker(call, subscriptions);
+  subscriptions.names.add('old');
+  void subscriptions.add(route, ['new'], undefined, invoke);
+  const queued = subscriptions.register(route, invoke);
+  await world.run(1);
+  await consumers.remove({ clientId: 'c', group: 'g' });
+  expect(attempts[0]?.context.mayRetry?.()).toBe(false);
+  attempts[0]?.respond({ code: 0 });
+  await expect(queued).rejects.toMatchObject({ code: 'STOPPED' });
+  expect(subscriptions.names.size).toBe(0);
 });

@@ -13,6 +13,8 @@ const MAX_CONSUMERS = 100_000;
 /** Clients send their full list every 30 s. */
 const IDLE_MS = 180_000;
 const SWEEP_MS = 30_000;
+/** By then the next full list has come. */
+const MAX_RETRY_MS = 30_000;
 const UNREGISTER_MS = 3000;
 /** A name of the maximum length in a set. */
 const NAME_BYTES = 128;
@@ -143,9 +145,11 @@ export class LiteConsumers {
     session?.channel?.send({ notifyUnsubscribeLiteCommand: { liteTopic } });
   }
 
-  invoker(call: CallContext): InvokeBroker {
+  /** @param subscriptions if given, retries end when these are closed, because nobody is charged for them any longer */
+  invoker(call: CallContext, subscriptions?: LiteSubscriptions): InvokeBroker {
+    const deadlineMs = Math.min(call.deadlineMs, this.deps.host.clock.monotonicMs() + MAX_RETRY_MS);
     // A background change outlives its call, and must not keep that call's headers.
-    const context = withDeadline(call, call.deadlineMs);
+    const context = { ...withDeadline(call, deadlineMs), mayRetry: () => !subscriptions?.isClosed };
     return async (brokerName, request) => {
       const response = await this.deps.brokers.invoke(brokerName, request, context).catch(async (error: unknown) => {
         // Thousands of expired requests can be queued behind this one. Each serializes its list, and then fails without any I/O.
@@ -158,8 +162,12 @@ export class LiteConsumers {
 
   private forget(key: string): void {
     const consumer = this.known.get(key);
-    if (consumer !== undefined) this.count.add(consumer.user, -1);
-    consumer?.reservation?.release();
+    if (consumer === undefined) return;
+    this.count.add(consumer.user, -1);
+    // Pending calls and polls still refer to the consumer.
+    consumer.subscriptions.close();
+    consumer.changedMs.clear();
+    consumer.reservation?.release();
     this.known.delete(key);
   }
 }

@@ -39,7 +39,11 @@ export const litePopper = ({ host, brokers, routes, liteConsumers }: Deps): Popp
       const request = PopLiteMessage.request({ ...header, pollTime, bornTime: 0, hasSubscriptions });
       const response = await brokers.invoke(brokerName, request, context);
       if (hasSubscriptions && PopLiteMessage.response.header.field(response, 'needsSubscriptions'))
-        await consumer.subscriptions.register(await routes.of(topic), liteConsumers.invoker(context), [brokerName]);
+        await consumer.subscriptions.register(
+          await routes.of(topic),
+          liteConsumers.invoker(context, consumer.subscriptions),
+          [brokerName],
+        );
       else if (response.code !== ResponseCode.POLLING_TIMEOUT || pollTime === leftMs) return response;
     }
   },

@@ -50,7 +50,7 @@ export class SyncLiteSubscription {
     await call.nextTurn?.();
     const consumer = liteConsumers.touch(call.clientId, group, topic, call);
     const { subscriptions, changedMs } = consumer;
-    const invoke = liteConsumers.invoker(call);
+    const invoke = liteConsumers.invoker(call, subscriptions);
     const nowMs = host.clock.monotonicMs();
     for (const [name, ms] of changedMs) {
       if (nowMs - ms <= RACE_MS) break;
@@ -97,8 +97,13 @@ export class SyncLiteSubscription {
     return { status: OK };
   }
 
-  private async change({ changedMs }: LiteConsumer, names: readonly string[], work: Promise<void>): Promise<void> {
+  private async change(
+    { changedMs, subscriptions }: LiteConsumer,
+    names: readonly string[],
+    work: Promise<void>,
+  ): Promise<void> {
     await work;
+    if (subscriptions.isClosed) return;
     for (const name of names) {
       changedMs.delete(name);
       changedMs.set(name, this.deps.host.clock.monotonicMs());

@@ -1,4 +1,4 @@
-import type { Timers } from './host';
+import type { Network, TimeOwner, Timers } from './host';
 
 /** A long-running task that yields every few milliseconds. */
 export type Steps<T> = Generator<undefined, T, undefined>;
@@ -13,7 +13,14 @@ export class TaskScheduler {
   private readonly queue: Task[] = [];
   private isWorking = false;
 
-  constructor(private readonly timers: Pick<Timers, 'after'>) {}
+  /**
+   * @param share where users take turns, the steps fill this owner's turns instead. Use it for work that a request waits for:
+   * one short step per tick is next to no time while others fill the ticks
+   */
+  constructor(
+    private readonly timers: Pick<Timers, 'after'>,
+    private readonly share?: { readonly network: Pick<Network, 'timeShares'>; readonly owner: TimeOwner },
+  ) {}
 
   /**
    * Queues a task.
@@ -44,7 +51,10 @@ export class TaskScheduler {
   }
 
   private runStep(work: Task): void {
-    this.timers.after(0, () => (work.runStep() ? this.next() : this.runStep(work)));
+    const { share } = this;
+    if (share?.network.timeShares === undefined)
+      this.timers.after(0, () => (work.runStep() ? this.next() : this.runStep(work)));
+    else share.network.timeShares.run(share.owner, () => (work.runStep() ? this.next() : true));
   }
 }
 

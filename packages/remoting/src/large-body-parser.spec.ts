@@ -2,7 +2,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { RemotingClient, RemotingServer, RequestCode, readJson, type RemotingCommand, type Response } from './index';
-import { MAX_SYNC_JSON_BYTES, preparseJson } from './json';
+import { MAX_SYNC_JSON_BYTES, preparsedBytes, preparseJson } from './json';
 import { memberNames } from './json-reader';
 import { LargeBodyParser } from './large-body-parser';
 import { retainedBytes } from './memory-budget';
@@ -139,8 +139,27 @@ describe('large JSON bodies', () => {
     });
   });
 
+  it("are parsed for as long as their user's turn lasts, not one step per tick", async () => {
+    const run = jest.fn(
+      (_owner: unknown, task: () => boolean | void) =>
+        void setImmediate(() => {
+          while (task() === true);
+        }),
+    );
+    const after = jest.fn((ms: number, task: () => void) => host.timers.after(ms, task));
+    const bodies = new LargeBodyParser({
+      timers: { after },
+      network: { timeShares: { run, turn: jest.fn(), charge: jest.fn() } },
+    });
+    const requests = [1, 2].map(() => ({ body: Buffer.from(`[${' '.repeat(1 << 20)}]`) }) as RemotingCommand);
+    await Promise.all(requests.map(async (request) => bodies.read(request, () => true, undefined, 'brokers')));
+    expect(run.mock.calls.map(([owner]) => owner)).toEqual(['brokers', 'brokers']);
+    expect(after).not.toHaveBeenCalled();
+    for (const { body } of requests) expect(preparsedBytes(body as Buffer)).toBeGreaterThan(0);
+  });
+
   it('returns SYSTEM_BUSY when a user has queued too many bytes, but not to others', () => {
-    const bodies = new LargeBodyParser({ after: () => () => {} }, 7 * 1024 * 1024);
+    const bodies = new LargeBodyParser({ timers: { after: () => () => {} }, network: {} }, 7 * 1024 * 1024);
     const request = { code: RequestCode.HEART_BEAT, body: large('[1],') } as RemotingCommand;
     const read = (user?: string) => bodies.read(request, () => true, undefined, user);
     expect(read('hostile')).toBeInstanceOf(Promise);

@@ -1,4 +1,4 @@
-import type { Timers } from '@batonmq/host';
+import type { Network, Timers } from '@batonmq/host';
 import { TaskScheduler } from '@batonmq/host/internals';
 import type { RemotingCommand } from './command';
 import { RequestRejected } from './errors';
@@ -12,6 +12,9 @@ import { ResponseCode } from './response-code';
  */
 const MAX_MEMBERS = 10_000;
 
+/** Owns the time of connections without a user. */
+export const ANONYMOUS = Symbol('anonymous');
+
 /** The bodies of one user that are being parsed, or wait for it. */
 interface Backlog {
   readonly scheduler: TaskScheduler;
@@ -19,7 +22,7 @@ interface Backlog {
 }
 
 /**
- * Parses large JSON request bodies before dispatch, one per user at a time and incrementally, so that they do not block the
+ * Parses large JSON request bodies before dispatch, one per user at a time and in that user's turns, so that they do not block the
  * event loop. Handlers still call `readJson`.
  */
 export class LargeBodyParser {
@@ -27,7 +30,7 @@ export class LargeBodyParser {
   private readonly backlogs = new Map<string | undefined, Backlog>();
 
   constructor(
-    private readonly timers: Pick<Timers, 'after'>,
+    private readonly host: { readonly timers: Pick<Timers, 'after'>; readonly network: Pick<Network, 'timeShares'> },
     private readonly maxWaitingBytes = 128 * 1024 * 1024,
   ) {}
 
@@ -47,7 +50,11 @@ export class LargeBodyParser {
     if (body === undefined || body.length <= MAX_SYNC_JSON_BYTES || !looksLikeJson(body)) {
       return undefined;
     }
-    const backlog = this.backlogs.get(user) ?? { scheduler: new TaskScheduler(this.timers), bytes: 0 };
+    const { timers, network } = this.host;
+    const backlog = this.backlogs.get(user) ?? {
+      scheduler: new TaskScheduler(timers, { network, owner: user ?? ANONYMOUS }),
+      bytes: 0,
+    };
     if (backlog.bytes + body.length > this.maxWaitingBytes - this.waitingBytes - body.length) {
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, `${this.waitingBytes} B of other requests are being read`);
     }

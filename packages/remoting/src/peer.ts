@@ -12,7 +12,7 @@ import {
 import { RemotingError, type RequestRejected } from './errors';
 import { FrameReader, MAX_FRAME_BYTES, encodeFrame } from './frame';
 import type { FrameHolder, BufferBudget } from './buffer-budget';
-import type { LargeBodyParser } from './large-body-parser';
+import { ANONYMOUS, type LargeBodyParser } from './large-body-parser';
 import { retainedBytes, type MemoryBudget, type Reservation } from './memory-budget';
 import { ResponseCode } from './response-code';
 import type { RequestRouter } from './router';
@@ -96,7 +96,6 @@ const SMALL_OUTPUT_BYTES = 32 * 1024;
 const SMALL_HEADER_BYTES = 1024;
 /** A first frame with a small header has a queue of its own, so that anonymous traffic cannot keep new clients waiting. */
 const NEW_CONNECTION = Symbol('new connection');
-const ANONYMOUS = Symbol('anonymous');
 
 let lastPeerId = 0;
 export const nextPeerId = (): number => (lastPeerId += 1);

@@ -75,7 +75,7 @@ export class RemotingServer implements Lifecycle {
       inputBudget: new BufferBudget(UNFINISHED_BYTES),
       outputBudget: new BufferBudget(OUTPUT_BYTES, 'unread responses'),
       pushBudget: new MemoryBudget(UNREAD_BYTES),
-      largeBodyParser: new LargeBodyParser(host.timers),
+      largeBodyParser: new LargeBodyParser(host),
       ...options,
     };
     this.idleMs = options.idleMs ?? 120_000;

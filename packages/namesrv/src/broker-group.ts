@@ -25,6 +25,8 @@ export class BrokerGroup {
   readonly members = new Map<number, RegisteredBroker>();
   /** Topics with queues in this group. */
   readonly topics = new Map<string, QueueEntry>();
+  /** Those of `topics` that the broker deleted, oldest first. Their routes wait for request 216. */
+  readonly deletedTopics = new Set<string>();
   /** The broker's version of `topics`; {@link NO_TOPICS} if they were changed by any other means. */
   topicsVersion = NO_TOPICS;
   /** Topics received so far during a chunked full registration. */

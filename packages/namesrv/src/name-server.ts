@@ -65,7 +65,7 @@ export class NameServer implements Lifecycle {
     this.config = runtimeConfig(host, config);
     const { bindAddress, listenPort, kvConfigPath, serverChannelMaxIdleTimeSeconds } = this.config.values;
     this.kv = new KvConfig(host.files, kvConfigPath);
-    const scheduler = new TaskScheduler(host.timers);
+    const scheduler = new TaskScheduler(host.timers, { network: host.network, owner: Symbol('registrations') });
     this.table = new RouteTable({
       topicChanged: (topic) => this.cache.drop(topic),
       allChanged: () => this.cache.clear(),

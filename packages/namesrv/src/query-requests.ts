@@ -3,7 +3,7 @@ import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
 import type { RequestHeader } from '@batonmq/remoting/internals';
 import { ORDER_TOPIC_CONFIG, type KvConfig } from './kv-config';
-import { routeBody, type RouteView } from './route-responses';
+import { routeBody, zoneKey, type RouteView } from './route-responses';
 import type { RouteCache } from './route-cache';
 import type { RouteTable } from './route-table';
 import type { RuntimeConfig } from './runtime-config';
@@ -73,7 +73,7 @@ function routeResponse(
 
   const zone = zoneMode && zoneName?.trim() ? zoneName : undefined;
   const encode = (name: string): Buffer | undefined => routeBody(deps.table, name, { ...viewOf(deps, name), zone });
-  const response = zone === undefined ? deps.cache.get(topic, encode) : bodyResponse(encode(topic));
+  const response = deps.cache.get(topic, zone && zoneKey(deps.table, topic, zone), encode);
   return (
     response ?? {
       code: ResponseCode.TOPIC_NOT_EXIST,
@@ -81,8 +81,6 @@ function routeResponse(
     }
   );
 }
-
-const bodyResponse = (body: Buffer | undefined): Response | undefined => body && { code: ResponseCode.SUCCESS, body };
 
 /** The tables are empty after startup, so needWaitForService rejects route queries for a while. */
 function isReady({ host, config, startedMs }: QueryRequestDeps): boolean {

@@ -44,10 +44,11 @@ export function routeBody(table: RouteTable, topic: string, view: RouteView): Bu
   const brokerDatas: BrokerDataJson[] = [];
   const queueDatas: QueueDataJson[] = [];
   const filterServers = new Map<string, readonly string[]>();
-  const mappings = table.mappingsOf(topic);
+  const mappings = new Map<string, unknown>();
   for (const entry of entries.sort((one, other) => (one.group.name < other.group.name ? -1 : 1))) {
-    const { group, readQueueNums, writeQueueNums, topicSysFlag } = entry;
+    const { group, readQueueNums, writeQueueNums, topicSysFlag, mapping } = entry;
     const { name } = group;
+    if (mapping !== undefined) mappings.set(mapping.brokerName, mapping.info);
     if (view.zone !== undefined && group.members.has(MASTER_ID) && !isSameZone(group.zoneName, view.zone)) continue;
     const perm = permOf(entry);
     queueDatas.push({ brokerName: name, perm, readQueueNums, topicSysFlag, writeQueueNums });
@@ -63,9 +64,20 @@ export function routeBody(table: RouteTable, topic: string, view: RouteView): Bu
     filterServerTable: filterServers,
     orderTopicConf: view.orderTopicConf,
     queueDatas,
-    topicQueueMappingByBroker: mappings === undefined ? undefined : new Map(mappings),
+    topicQueueMappingByBroker: mappings.size === 0 ? undefined : mappings,
   });
 }
+
+/** Equal for zones that get the same route, so that invented names cannot bypass the cache. */
+export const zoneKey = (table: RouteTable, topic: string, zone: string): string => {
+  const wanted = zone.toLowerCase();
+  return (
+    table
+      .queuesOf(topic)
+      .map(({ group }) => group.zoneName?.toLowerCase())
+      .find((name) => name === wanted) ?? ''
+  );
+};
 
 /** Id of the member that a client is to take for the master, should there be none. */
 function actingMasterOf(group: BrokerGroup, perm: number, view: RouteView): number | undefined {

@@ -3,13 +3,7 @@ import { NO_TOPICS } from '@batonmq/protocol/internals';
 import { runToCompletion, type Steps } from '@batonmq/host/internals';
 import { BrokerGroup, type RegisteredBroker } from './broker-group';
 import { isSameBroker, type Caller } from './caller';
-import {
-  DEFAULT_BROKER_TIMEOUT_MS,
-  MASTER_ID,
-  type Registration,
-  type TopicMapping,
-  type TopicRegistration,
-} from './registration';
+import { DEFAULT_BROKER_TIMEOUT_MS, MASTER_ID, type Registration, type TopicRegistration } from './registration';
 import { applyDelta } from './topic-delta';
 import { type QueueEntry, inSteps, TOPICS_PER_STEP, TopicTable } from './topic-table';
 
@@ -74,8 +68,6 @@ export class RouteTable {
   private readonly groups = new Map<string, BrokerGroup>();
   private readonly clusters = new Map<string, Set<string>>();
   private readonly brokers = new Map<string, RegisteredBroker>();
-  /** topic -> brokerName -> mapping of a static topic. */
-  private readonly mappings = new Map<string, Map<string, unknown>>();
   readonly topics: TopicTable;
 
   constructor(private readonly listener: RouteTableListener) {
@@ -112,7 +104,6 @@ export class RouteTable {
     if (group.routeFingerprint() !== before) this.topics.touchAll(group);
     if (isTopicOwner(group, from))
       yield* this.applyTopics(group, from, resetsOverrides, options.deleteUnnamedTopics === true);
-    if (isNew && !group.isGone) this.putMappings(from.table.mappings);
     const master = from.brokerId === MASTER_ID ? undefined : group.members.get(MASTER_ID);
     return { outcome: 'registered', master };
   }
@@ -181,9 +172,8 @@ export class RouteTable {
       const { name } = entry.group;
       if (clusterName !== undefined && names?.has(name) !== true) continue;
       // Force a full registration, so that a broker that still has the topic restores it, as in RocketMQ.
-      if (!entry.isGone) entry.group.topicsVersion = NO_TOPICS;
+      if (!entry.group.deletedTopics.has(topic)) entry.group.topicsVersion = NO_TOPICS;
       this.topics.remove(entry.group, topic);
-      this.removeMapping(topic, name);
     }
   }
 
@@ -207,10 +197,6 @@ export class RouteTable {
 
   queuesOf(topic: string): readonly QueueEntry[] {
     return this.topics.entries(topic);
-  }
-
-  mappingsOf(topic: string): ReadonlyMap<string, unknown> | undefined {
-    return this.mappings.get(topic);
   }
 
   get brokerCount(): number {
@@ -283,6 +269,10 @@ export class RouteTable {
       // The group may have been removed between steps.
       if (!group.isGone) this.topics.put(group, topic, version);
     });
+    yield* inSteps(mappings, (mapping) => {
+      if (isNew || group.topics.get(mapping.topic)?.mapping === undefined)
+        this.topics.setMapping(group, mapping.topic, mapping);
+    });
     if (deleteUnnamed && mappings.length === 0) yield* this.topics.removeUnnamed(group, version);
   }
 
@@ -302,7 +292,6 @@ export class RouteTable {
 
   private removeGroup(group: BrokerGroup): void {
     this.groups.delete(group.name);
-    for (const topic of [...this.mappings.keys()]) this.removeMapping(topic, group.name);
     if (group.topics.size > TOPICS_PER_STEP) {
       this.listener.allChanged();
       this.listener.runInBackground(this.topics.removeAll(group));
@@ -316,19 +305,6 @@ export class RouteTable {
     const names = this.clusters.get(cluster);
     if (names === undefined) this.clusters.set(cluster, new Set([brokerName]));
     else names.add(brokerName);
-  }
-
-  private putMappings(mappings: readonly TopicMapping[]): void {
-    for (const { topic, brokerName, info } of mappings) {
-      const known = this.mappings.get(topic) ?? new Map<string, unknown>();
-      this.mappings.set(topic, known.set(brokerName, info));
-      this.listener.topicChanged(topic);
-    }
-  }
-
-  private removeMapping(topic: string, brokerName: string): void {
-    const known = this.mappings.get(topic);
-    if (known?.delete(brokerName) === true && known.size === 0) this.mappings.delete(topic);
   }
 
   private announceSmaller(newest: RegisteredBroker): void {

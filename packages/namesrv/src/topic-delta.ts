@@ -12,17 +12,19 @@ import { inSteps, type TopicTable } from './topic-table';
 export function* applyDelta(
   table: TopicTable,
   group: BrokerGroup,
-  { topics, gone, version }: TopicTableRegistration,
+  { topics, gone, mappings, version }: TopicTableRegistration,
   { since, upTo, more }: TopicDelta,
   deletes: boolean,
 ): Steps<void> {
   if (since === NO_TOPICS) group.named = new Set();
   else if (since !== group.topicsVersion) return;
   const { named } = group;
+  const mappingOf = new Map(mappings.map((mapping) => [mapping.topic, mapping]));
   yield* inSteps(topics, (topic) => {
     // The group may have been removed between steps.
     if (group.isGone) return;
     table.put(group, topic, version);
+    table.setMapping(group, topic.topic, mappingOf.get(topic.topic));
     named?.add(topic.topic);
   });
   yield* inSteps(gone, (topic) => table.left(group, topic, deletes));

@@ -1,10 +1,13 @@
 import { type DataVersion, sameVersion } from '@batonmq/message/internals';
 import type { Steps } from '@batonmq/host/internals';
 import { type BrokerGroup } from './broker-group';
-import { PERM_READ, PERM_WRITE, type TopicRegistration } from './registration';
+import { PERM_READ, PERM_WRITE, type TopicMapping, type TopicRegistration } from './registration';
 
 /** Topics that can be applied or removed in a few milliseconds. */
 export const TOPICS_PER_STEP = 2000;
+
+/** Per group. Tools delete the route right after the topic, but nothing obliges a client to. */
+const MAX_DELETED_TOPICS = 10_000;
 
 /** Visits all topics, yielding after every TOPICS_PER_STEP. */
 export function* inSteps<T>(topics: Iterable<T>, visit: (topic: T) => void): Steps<void> {
@@ -30,8 +33,8 @@ export interface QueueEntry {
   permOverride: number | undefined;
   /** Version of the last registration that included it; undefined if added by request 217. */
   version: DataVersion | undefined;
-  /** The broker deleted the topic. The route stays until request 216 deletes it. */
-  isGone: boolean;
+  /** Of a static topic. */
+  mapping: TopicMapping | undefined;
   /** The same topic's entry in the next group. */
   next: QueueEntry | undefined;
 }
@@ -87,7 +90,7 @@ export class TopicTable {
         topicSysFlag: topicSysFlag ?? 0,
         permOverride: undefined,
         version,
-        isGone: false,
+        mapping: undefined,
         next: undefined,
       };
       // Replace a leftover entry from a removed group of the same name.
@@ -98,7 +101,7 @@ export class TopicTable {
       return;
     }
     known.version = version;
-    known.isGone = false;
+    group.deletedTopics.delete(topic);
     const flags = topicSysFlag ?? known.topicSysFlag;
     if (
       known.readQueueNums === readQueueNums &&
@@ -117,10 +120,19 @@ export class TopicTable {
     this.changed(topic);
   }
 
+  /** Has no effect unless the group has the topic, so a mapping never outlives its route. */
+  setMapping(group: BrokerGroup, topic: string, mapping: TopicMapping | undefined): void {
+    const entry = group.topics.get(topic);
+    if (entry === undefined || entry.mapping === mapping) return;
+    entry.mapping = mapping;
+    this.changed(topic);
+  }
+
   remove(group: BrokerGroup, topic: string): void {
     const entry = group.topics.get(topic);
     if (entry === undefined) return;
     group.topics.delete(topic);
+    group.deletedTopics.delete(topic);
     const entries = this.entries(topic);
     // A new group of the same name may have replaced the entry.
     if (entries.includes(entry))
@@ -144,13 +156,17 @@ export class TopicTable {
   }
 
   /**
-   * Records that the broker deleted a topic.
+   * Records that the broker deleted a topic, and drops its mapping, which no longer counts against any limit there.
    * @param isOver also remove the route
    */
   left(group: BrokerGroup, topic: string, isOver: boolean): void {
-    const entry = group.topics.get(topic);
-    if (isOver) this.remove(group, topic);
-    else if (entry !== undefined) entry.isGone = true;
+    group.named?.delete(topic);
+    if (isOver) return this.remove(group, topic);
+    if (!group.topics.has(topic)) return;
+    this.setMapping(group, topic, undefined);
+    if (group.deletedTopics.add(topic).size <= MAX_DELETED_TOPICS) return;
+    const [oldest = topic] = group.deletedTopics;
+    this.remove(group, oldest);
   }
 
   /** Invalidates the routes of all the group's topics. */

@@ -6,6 +6,7 @@ import { World } from '@batonmq/simulator';
 import { NameServer } from '../src';
 import { readRegistrationBody } from '../src/registration-body';
 import { listResponse } from '../src/topic-lists';
+import { RouteCache } from '../src/route-cache';
 import { RouteTable } from '../src/route-table';
 
 /** A large registration takes about a second, and must not block other requests. */
@@ -34,9 +35,10 @@ function inPieces<T>(steps: Steps<T>): { pieces: number; value: T } {
 class Fixture {
   readonly world = new World({ seed: 1, network: { lossRate: 0 } });
   readonly client = this.newClient('client');
+  readonly host = this.world.machine('namesrv', { address: '10.9.9.9' }).boot();
 
   async start(): Promise<void> {
-    await this.finish(new NameServer(this.world.machine('namesrv', { address: '10.9.9.9' }).boot()).start());
+    await this.finish(new NameServer(this.host).start());
   }
 
   newClient(name: string): RemotingClient {
@@ -57,8 +59,8 @@ class Fixture {
   }
 
   /** Of the last topic; undefined when there is no route. */
-  async queuesOf(topic: string): Promise<number | undefined> {
-    const request = { code: RequestCode.GET_ROUTEINFO_BY_TOPIC, header: { topic } };
+  async queuesOf(topic: string, more = {}): Promise<number | undefined> {
+    const request = { code: RequestCode.GET_ROUTEINFO_BY_TOPIC, header: { topic, ...more } };
     const { code, body } = await this.finish(this.client.invoke(ADDRESS, request, 5000));
     if (code !== 0) return undefined;
     return (readJson(body as Buffer) as { queueDatas: { readQueueNums: number }[] }).queueDatas[0]?.readQueueNums;
@@ -113,6 +115,30 @@ describe('a registration with many topics', () => {
     const { body } = await listResponse({ after }, nothing);
     expect([Buffer.concat(body as Buffer[]).toString(), scheduler > 1]).toEqual(['{"topicList":[]}', true]);
     expect(await fixture.topicCount()).toBe(MANY);
+  });
+
+  it('is applied in turns of its own where users take turns', async () => {
+    await fixture.topicCount();
+    const owners: string[] = [];
+    const run = (owner: symbol, task: () => boolean): void => {
+      owners.push(String(owner));
+      fixture.host.timers.after(0, () => {
+        while (task());
+      });
+    };
+    Object.defineProperty(fixture.host.network, 'timeShares', { value: { run } });
+    expect(await fixture.finish(fixture.register(fixture.client, MANY, 1))).toBe(0);
+    expect(owners).toContain('Symbol(registrations)');
+  });
+
+  it('has each route encoded once for all unknown zones', async () => {
+    await fixture.finish(fixture.register(fixture.client, MANY, 1));
+    const get = jest.spyOn(RouteCache.prototype, 'get');
+    for (const zone of ['x', 'y', 'z'])
+      expect(await fixture.queuesOf('T0', { __ZONE_MODE: 'true', __ZONE_NAME: zone })).toBeUndefined();
+    expect(await fixture.queuesOf('T0')).toBe(4);
+    expect(new Set(get.mock.results.map(({ value }): unknown => value)).size).toBe(2);
+    get.mockRestore();
   });
 
   it('is not overtaken by a later one of the same group', async () => {

@@ -30,6 +30,15 @@ describe.each(readdirSync(directory))('%s', (file) => {
   if (isRewriting) writeFileSync(path, `${rewritten.join('\n\n')}\n`);
 });
 
+it('keeps the routes of only the last 10,000 topics that a broker deleted', () => {
+  const script = new RouteScript();
+  const many = Array.from({ length: 10_001 }, (_, at) => `T${at}`).join();
+  script.run(`register b/0 A topics=again,${many} since=none up-to=1`);
+  script.run('register b/0 A gone=again since=1 up-to=2');
+  script.run(`register b/0 A topics=again gone=${many} since=2 up-to=3`);
+  expect(['again', 'T0', 'T1'].filter((topic) => script.run(`route ${topic}`) === 'no route')).toEqual(['T0']);
+});
+
 function readBlock(block: string): { comments: string[]; command: string; expected: string } {
   const all = block.trimEnd().split('\n');
   const lines = all.filter((line) => !line.startsWith('#'));

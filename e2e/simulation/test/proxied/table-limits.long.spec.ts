@@ -1,6 +1,6 @@
 import { pair } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
-import { RequestCode, ResponseCode, writeJson, type OutgoingRequest } from '@batonmq/remoting';
+import { RemotingClient, RequestCode, ResponseCode, writeJson, type OutgoingRequest } from '@batonmq/remoting';
 import { SecuredProxy } from './secured-proxy';
 
 const { SUCCESS, SYSTEM_BUSY, SYSTEM_ERROR, INVALID_PARAMETER, TOPIC_NOT_EXIST } = ResponseCode;
@@ -215,7 +215,8 @@ it('keeps static topic mappings and the names in offsets small enough for a fram
   // A name server also limits their number, so these count for more than their size. Otherwise a fourth large one would fit.
   for (let index = 0; index < 20; index += 1)
     expect(await invoke('hostile', staticTopic(`hostile-${index}`, brokerName))).toBe(SUCCESS);
-  const large = (topic: string) => invoke('hostile', staticTopic(topic, brokerName, { scope: 'x'.repeat(1_046_250) }));
+  const large = (topic: string) =>
+    invoke('hostile', staticTopic(topic, brokerName, { hostedQueues: { 0: [{ bname: 'x'.repeat(1_046_250) }] } }));
   for (const index of [1, 2, 3]) expect(await large(`hostile${index}`)).toBe(SUCCESS);
   expect(await large('hostile4')).toBe(SYSTEM_BUSY);
   expect(await invoke('honest', staticTopic('honest1', brokerName))).toBe(SUCCESS);
@@ -227,13 +228,38 @@ it('stores no static topic mapping for which name servers would reject the regis
   const codes: number[] = [];
   for (const id of ['x', '0.5', '-1', '01', '65536'])
     codes.push(await invoke('hostile', staticTopic('hostile-s', bname, { hostedQueues: { [id]: [{ bname }] } })));
-  for (const more of [{ totalQueues: -1 }, { hostedQueues: { 0: [{ bname, queueId: 2 ** 31 }] } }])
+  for (const more of [
+    { totalQueues: -1 },
+    { scope: 'x'.repeat(256) },
+    { hostedQueues: { 0: [{ bname, queueId: 2 ** 31 }] } },
+  ])
     codes.push(await invoke('hostile', staticTopic('hostile-s', bname, more)));
   at.cluster.restart('namesrv-1');
   await at.cluster.world.run(15_000);
   const route = { code: RequestCode.GET_ROUTEINFO_BY_TOPIC, header: { topic: 'honest' } };
   expect(await at.invoke('cluster', route, at.cluster.namesrvAddress)).toBe(SUCCESS);
   expect(new Set(codes)).toEqual(new Set([SYSTEM_ERROR]));
+});
+
+it('registers a static topic mapping only when it has changed or the name server lacks it', async () => {
+  const { at, invoke, core } = await startTenants({});
+  // Either replica may be the first to reach a restarted name server.
+  const sent = jest.spyOn(RemotingClient.prototype, 'invoke');
+  const registersMapping = async (change: () => unknown): Promise<boolean> => {
+    sent.mockClear();
+    await change();
+    await at.cluster.world.run(15_000);
+    const registrations = sent.mock.calls.filter(([, { code }]) => code === RequestCode.REGISTER_BROKER);
+    expect(registrations).not.toEqual([]);
+    return registrations.some(([, { body }]) => String(body).includes('currIdMap'));
+  };
+  for (const epoch of [1, 2])
+    expect(
+      await registersMapping(() => invoke('hostile', staticTopic('hostile-s', core.config.brokerName, { epoch }))),
+    ).toBe(true);
+  expect(await registersMapping(() => invoke('hostile', createTopic('hostile1')))).toBe(false);
+  expect(await registersMapping(() => at.cluster.restart('namesrv-1'))).toBe(true);
+  sent.mockRestore();
 });
 
 it('stores no group settings that would make the file of all groups unreadable', async () => {

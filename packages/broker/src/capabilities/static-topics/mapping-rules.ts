@@ -1,6 +1,9 @@
 import { MAX_QUEUES } from '../../handlers/topic-requests';
 import type { Mapping, LogicQueueMappingItem } from './mapping';
 
+/** Clients make a broker name of it, and it is in every route of the topic. */
+const MAX_SCOPE_LENGTH = 255;
+
 /**
  * Validates a mapping update, which must not change the location of existing messages.
  * @returns the problem; undefined if the update is valid
@@ -8,6 +11,7 @@ import type { Mapping, LogicQueueMappingItem } from './mapping';
  */
 export function mappingProblem(brokerName: string, known: Mapping | undefined, wanted: Mapping): string | undefined {
   if (wanted.bname !== brokerName) return `the mapping is for the broker ${wanted.bname}, this is ${brokerName}`;
+  if (wanted.scope.length > MAX_SCOPE_LENGTH) return `a scope may have at most ${MAX_SCOPE_LENGTH} characters`;
   if (wanted.totalQueues < 0 || wanted.totalQueues > MAX_QUEUES)
     return `a topic may have from 0 to ${MAX_QUEUES} queues`;
   for (const [queueId, items] of Object.entries(wanted.hostedQueues)) {

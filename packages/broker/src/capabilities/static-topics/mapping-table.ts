@@ -6,7 +6,7 @@ import type { SharedTable } from '../../core/shared-table';
 import { toMapping, type LeaderQueue, type Mapping, type LogicQueueMappingItem } from './mapping';
 import { mappingProblem } from './mapping-rules';
 
-/** All mappings are in each registration and each page of topics, so together they must fit in a frame. */
+/** All mappings are in a registration with a Java name server and in each page of topics, so together they must fit in a frame. */
 const MAX_MAPPING_BYTES = 8 * 1024 * 1024;
 /** What a smaller mapping counts for, because a name server accepts at most 20,000 per registration. */
 const MIN_MAPPING_BYTES = 512;
@@ -50,15 +50,19 @@ export class MappingTable {
       size: () => [...this.all()].reduce((sum, mapping) => sum + this.bytesOf(mapping), 0),
       entriesOf: (topic) => this.bytesOf(this.get(topic)),
     });
-    this.table.onChange(() => {
+    this.table.onChange(({ key }) => {
       this.version = nextVersion(this.version, this.version.stateVersion, host.clock);
-      topics.extensionChanged();
+      topics.extensionChanged(key);
     });
     topics.onDeleted((topic, logOffset) => this.table.apply(topic, null, logOffset));
   }
 
   get isEmpty(): boolean {
     return this.table.isEmpty;
+  }
+
+  get digest(): string {
+    return this.table.digest;
   }
 
   get(topic: string): Mapping | undefined {
@@ -112,8 +116,9 @@ export class MappingTable {
   }
 
   /** The queues that this broker leads, for name server registration. */
-  infos(): Record<string, unknown> {
-    return Object.fromEntries([...this.mappings].map(([topic, mapping]) => [topic, this.infoOf(mapping)]));
+  infos(topics: readonly string[] = [...this.mappings.keys()]): Record<string, unknown> {
+    const mappings = topics.flatMap((topic) => this.mappings.get(topic) ?? []);
+    return Object.fromEntries(mappings.map((mapping) => [mapping.topic, this.infoOf(mapping)]));
   }
 
   private bytesOf(mapping: Mapping | undefined): number {

@@ -79,7 +79,8 @@ export const staticTopics = standardCapability(declaration, (core: Core, setting
   topics.extensions.push({
     all: () => table.details(),
     one: (topic) => ({ mappingDetail: table.get(topic) }),
-    registered: () => ({ topicQueueMappingInfoMap: table.infos() }),
+    registered: (names) => ({ topicQueueMappingInfoMap: table.infos(names) }),
+    digest: () => table.digest,
     movesQueues: (topic) => table.get(topic) !== undefined,
   });
 

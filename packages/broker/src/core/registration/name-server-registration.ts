@@ -8,6 +8,7 @@ import {
   type RemotingClient,
   type RemotingCommand,
 } from '@batonmq/remoting';
+import { MAX_SYNC_JSON_BYTES } from '@batonmq/remoting/internals';
 import type { BrokerRole } from '../role';
 import type { TopicTable } from '../topics/topic-table';
 import { RegisteredTopics } from './registered-topics';
@@ -31,6 +32,11 @@ export interface RegistrationOptions {
 }
 
 const TIMEOUT_MS = 3000;
+/**
+ * A large body waits for those of other brokers, and a timeout does not withdraw it: a retry would only lengthen the queue.
+ * @source BrokerConfig.registerBrokerTimeoutMills
+ */
+const LARGE_BODY_TIMEOUT_MS = 24_000;
 const RETRY_MS = 1000;
 
 interface NameServer {
@@ -235,7 +241,11 @@ export class NameServerRegistration {
     const { brokerName, brokerAddr, brokerClusterName: clusterName, haServerAddr } = options;
     const who = (): ExtFields => ({ brokerName, brokerAddr, clusterName, brokerId: String(role.brokerId) });
     const invoke = (code: number, more: ExtFields, body: Buffer): Promise<RemotingCommand> =>
-      client.invoke(address, { code, header: { ...who(), ...more }, body }, TIMEOUT_MS);
+      client.invoke(
+        address,
+        { code, header: { ...who(), ...more }, body },
+        body.length > MAX_SYNC_JSON_BYTES ? LARGE_BODY_TIMEOUT_MS : TIMEOUT_MS,
+      );
     const register = async (more: ExtFields, body: Buffer): Promise<RemotingCommand> => {
       const zone = options.zoneName ? { __ZONE_NAME: options.zoneName } : {};
       const about = { haServerAddr, enableActingMaster: 'false', compressed: 'false', bodyCrc32: '0', ...zone };

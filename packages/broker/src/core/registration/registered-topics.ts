@@ -57,13 +57,21 @@ export class RegisteredTopics {
     const known = state.startsWith(permission) ? state.slice(permission.length) : NO_TOPICS;
     const { keys, token, more, fromStart } = this.topics.changes.since(known, MAX_DELTA_TOPICS);
     if (fromStart && !this.isMaster && state !== NO_TOPICS) return this.delta(state, state, [], false);
-    const rows = keys.map((name) => `${JSON.stringify(name)}:${this.row(this.topics.confirmed.get(name))}`);
-    return this.delta(fromStart ? NO_TOPICS : state, `${permission}${token}`, rows, more);
+    return this.delta(fromStart ? NO_TOPICS : state, `${permission}${token}`, keys, more);
   }
 
-  private delta(since: string, upTo: string, rows: readonly string[], more: boolean): TopicDelta {
+  private delta(since: string, upTo: string, names: readonly string[], more: boolean): TopicDelta {
+    const rows = names.map((name) => {
+      const topic = this.topics.confirmed.get(name);
+      return `${JSON.stringify(name)}:${JSON.stringify(topic === undefined ? null : this.queuesOf(topic))}`;
+    });
     const header = { [TOPICS_SINCE]: since, [TOPICS_UP_TO]: upTo, [TOPICS_MORE]: String(more) };
-    return { header, body: this.bodyOf([Buffer.from(rows.join(), 'utf8')], this.topics.dataVersion), upTo, more };
+    return {
+      header,
+      body: this.bodyOf([Buffer.from(rows.join(), 'utf8')], this.topics.dataVersion, names),
+      upTo,
+      more,
+    };
   }
 
   /**
@@ -105,28 +113,33 @@ export class RegisteredTopics {
     const topics = keys
       .flatMap((name) => this.topics.confirmed.get(name) ?? [])
       .map((topic) => {
-        const { readQueueNums, writeQueueNums, topicSysFlag } = topic;
-        const queues = { brokerName, readQueueNums, writeQueueNums, perm: this.permOf(topic), topicSysFlag };
+        const queues = { brokerName, ...this.queuesOf(topic) };
         return { topic: topic.topicName, body: writeJson({ queueDatas: [queues], brokerDatas: [] }) };
       });
     return { topics, upTo: token };
   }
 
-  private row(topic: TopicConfig | undefined): string {
-    return JSON.stringify(topic === undefined ? null : { ...topic, perm: this.permOf(topic) });
+  /** All that a route needs. The size of the other fields is up to the topic's creator. */
+  private queuesOf(topic: TopicConfig): Record<string, number> {
+    const { readQueueNums, writeQueueNums, topicSysFlag } = topic;
+    return { readQueueNums, writeQueueNums, perm: this.permOf(topic), topicSysFlag };
+  }
+
+  private row(topic: TopicConfig): string {
+    return JSON.stringify({ ...topic, perm: this.permOf(topic) });
   }
 
   private permOf({ perm }: TopicConfig): number {
     return perm & this.options.brokerPermission;
   }
 
-  private bodyOf(rows: readonly Buffer[], dataVersion: DataVersion): Buffer {
+  private bodyOf(rows: readonly Buffer[], dataVersion: DataVersion, names?: readonly string[]): Buffer {
     const rest = {
       dataVersion,
       mappingDataVersion: NO_VERSION,
       topicQueueMappingDetailMap: {},
       topicQueueMappingInfoMap: {},
-      ...Object.assign({}, ...this.topics.extensions.map((one) => one.registered())),
+      ...Object.assign({}, ...this.topics.extensions.map((one) => one.registered(names))),
     };
     return Buffer.concat([
       Buffer.from('{"filterServerList":[],"topicConfigSerializeWrapper":{"topicConfigTable":{'),

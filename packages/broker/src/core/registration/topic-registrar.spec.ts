@@ -133,6 +133,14 @@ describe('registration with a BatonMQ name server', () => {
     expect(await Promise.all(costs)).toEqual([1, 1]);
   });
 
+  it('sends only the fields of a route', async () => {
+    const { table, to } = broker(0);
+    table.put({ ...topicConfig('T', 4, 6), topicFilterType: 'x'.repeat(1000), attributes: { note: 'x' } });
+    const server = new BatonNameServer();
+    await register(to(server), server);
+    expect(server.topics.get('T')).toEqual({ readQueueNums: 4, writeQueueNums: 4, perm: 6, topicSysFlag: 0 });
+  });
+
   it("resumes from the previous master's state after a failover", async () => {
     const [former, next] = [broker(2500), broker(0)];
     const server = new BatonNameServer();

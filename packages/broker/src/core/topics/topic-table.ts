@@ -32,8 +32,10 @@ export interface TopicExtension {
   all(): Readonly<Record<string, unknown>>;
   /** Fields for the GET_TOPIC_CONFIG response. */
   one(topic: string): Readonly<Record<string, unknown>>;
-  /** Fields for the name server registration. */
-  registered(): Readonly<Record<string, unknown>>;
+  /** Fields for the name server registration of these topics; by default, of all. */
+  registered(topics?: readonly string[]): Readonly<Record<string, unknown>>;
+  /** A hash that changes with those fields and is the same on all replicas. */
+  digest(): string;
   /** Whether the topic's queues can continue those of another broker. */
   movesQueues(topic: string): boolean;
 }
@@ -85,7 +87,9 @@ export class TopicTable {
       },
       () => this.defaults().map((topic) => [topic.topicName, topic]),
     );
-    this.changes = new TopicChanges(host.random, () => this.table.digest);
+    this.changes = new TopicChanges(host.random, () =>
+      [this.table.digest, ...this.extensions.map((one) => one.digest())].join('.'),
+    );
     this.table.onChange(({ key, value }) => {
       if (value === undefined) {
         this.changes.log.remove(key);
@@ -209,7 +213,8 @@ export class TopicTable {
   }
 
   /** Call from a metadata listener, so that name servers and Java slaves pick up an extension's change. */
-  extensionChanged(): void {
+  extensionChanged(topic: string): void {
+    this.changes.log.repeat(topic);
     this.hasOtherChanges = true;
   }
 

@@ -149,8 +149,14 @@ describe('a proxy on its port', () => {
     });
   });
 
-  it('resets the stream of a client that never reads, at once', async () => {
-    const session = connectHttp2(`http://127.0.0.1:${proxy.port}`);
+  it('resets the stream of a client that never reads', async () => {
+    let nowMs = 0;
+    const hurried = new NodeProxy(
+      { ...host, clock: { ...host.clock, monotonicMs: () => (nowMs += 1000) } },
+      settings(),
+    );
+    await hurried.start();
+    const session = connectHttp2(`http://127.0.0.1:${hurried.port}`);
     const { path, requestSerialize } = messagingService['Telemetry'] as (typeof messagingService)[string];
     const type = { 'content-type': 'application/grpc', 'x-mq-client-id': 'blind' };
     const stream = session.request({ ':method': 'POST', ':path': path, ...type }).on('error', () => {});
@@ -158,11 +164,12 @@ describe('a proxy on its port', () => {
     const prefix = Buffer.alloc(5);
     prefix.writeUInt32BE(command.length, 1);
     const closed = new Promise((resolve) => stream.once('close', resolve));
-    // Each response is equally large. About 6 fit in the HTTP/2 window, and 64 are buffered.
+    // Each response is equally large. About 6 fit in the HTTP/2 window.
     for (let left = 100; left > 0; left -= 1) stream.write(Buffer.concat([prefix, command]));
     await closed;
     expect(stream.rstCode).toBe(constants.NGHTTP2_CANCEL);
     session.destroy();
+    await hurried.stop();
   });
 
   it('does not wait for streams that would never end when it stops', async () => {

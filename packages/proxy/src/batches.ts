@@ -1,9 +1,11 @@
-import type { Call } from './call';
+import { userOf, type Call } from './call';
 import { StatusError } from './errors';
 
 const MAX_ENTRIES = 1024;
 /** As many as one receive returns. Each can be a request on a broker connection that all calls of the user share. */
 const WINDOW = 32;
+/** Each takes about 10 KB while it waits for a broker. Beyond this, or its user's share, a call proceeds one entry at a time. */
+const MAX_PARALLEL_ENTRIES = 10_000;
 
 /** @throws StatusError BAD_REQUEST */
 export function checkBatchSize(entries: readonly unknown[], what: string): void {
@@ -18,15 +20,23 @@ export function checkBatchSize(entries: readonly unknown[], what: string): void 
  * shared lookup, whose time is charged to nobody.
  */
 export async function mapInTurns<T, R>(
-  call: Pick<Call, 'nextTurn'>,
+  call: Pick<Call, 'nextTurn' | 'parallelEntries' | 'user' | 'credentials'>,
   entries: readonly T[],
   map: (entry: T) => Promise<R>,
   window = WINDOW,
 ): Promise<R[]> {
   const results: R[] = [];
-  for (let at = 0; at < entries.length; at += window) {
+  const user = userOf(call);
+  for (let at = 0; at < entries.length; at = results.length) {
     if (entries.length > 1) await call.nextTurn?.();
-    results.push(...(await Promise.all(entries.slice(at, at + window).map(map))));
+    const wanted = Math.min(window, entries.length - at) - 1;
+    const extra = call.parallelEntries?.allows(user, MAX_PARALLEL_ENTRIES, wanted) === false ? 0 : wanted;
+    call.parallelEntries?.add(user, extra);
+    try {
+      results.push(...(await Promise.all(entries.slice(at, at + 1 + extra).map(map))));
+    } finally {
+      call.parallelEntries?.add(user, -extra);
+    }
   }
   return results;
 }

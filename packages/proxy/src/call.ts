@@ -1,5 +1,6 @@
 import type { Host } from '@batonmq/host';
 import type { TimeOwner } from '@batonmq/host/internals';
+import type { SharedCount } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from './access/call-context';
 
 /** The caller and deadline of one RPC. */
@@ -16,6 +17,8 @@ export interface Call extends CallContext {
   readonly cancelled: boolean;
   /** Resolves when its user has time on the event loop. Undefined if that is not shared. */
   readonly nextTurn?: (() => Promise<void>) | undefined;
+  /** By user: the entries of batches that are in progress, beyond one per call. @internal */
+  readonly parallelEntries?: SharedCount | undefined;
 }
 
 const POLL_GRACE_MS = 3000;

@@ -17,7 +17,7 @@ export class FakeCall implements GrpcStream {
   readonly remote = '10.0.0.66:1';
   cancelled = false;
   wasReset = false;
-  unsent = 0;
+  unsentBytes = 0;
 
   constructor(
     readonly deadlineMs: number,

@@ -6,7 +6,7 @@ import { FakeCall } from './fake-transport';
 
 describe('a telemetry stream', () => {
   it('takes a burst of commands, and is closed once the client has stopped reading', async () => {
-    const stream: FakeCall = new FakeCall(Infinity, () => (stream.unsent += 1));
+    const stream: FakeCall = new FakeCall(Infinity, () => (stream.unsentBytes += 300));
     let nowMs = 0;
     const clock = { monotonicMs: () => nowMs, wallMs: () => 0 };
     const gate = new AdmissionControl({ ...nodeHost(silentLog), clock }, undefined, 1);
@@ -18,7 +18,7 @@ describe('a telemetry stream', () => {
     while (send({ settings: {} }) && sent < 1000) sent += 1;
     expect(sent).toBe(1000);
     nowMs += 11_000;
-    stream.unsent -= 1;
+    stream.unsentBytes -= 1;
     expect(send({ settings: {} })).toBe(true);
     nowMs += 11_000;
     expect(send({ settings: {} })).toBe(false);

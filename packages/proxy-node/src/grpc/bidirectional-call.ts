@@ -11,13 +11,14 @@ import { ServerCall, type CallOwner, type IncomingCall } from './server-call';
 const MAX_QUEUED_BYTES = 8 * 1024 * 1024;
 /** Approximate memory of a Buffer and its ArrayBuffer, so that empty messages count too. */
 const MESSAGE_BYTES = 256;
+/** Small enough for the progress of a slow reader to show. */
+const WRITE_BYTES = 64 * 1024;
 
 /**
  * A long-lived call that streams in both directions. Its deadline is left to the client; the Java client sets 60
  * years.
  */
 export class BidirectionalCall extends ServerCall implements GrpcStream {
-  unsent = 0;
   private readonly output = new OutputBuffer();
   private readonly queue: Buffer[] = [];
   /** Includes the messages that are being handled. */
@@ -33,6 +34,10 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
     super(owner, incoming);
   }
 
+  get unsentBytes(): number {
+    return this.stream.writableLength + this.output.length;
+  }
+
   protected override get responseBytes(): number {
     return this.stream.writableLength + this.output.capacity;
   }
@@ -45,22 +50,20 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
   write(message: Buffer): void {
     if (this.cancelled) return;
     this.output.append(frame([message]));
-    if (++this.unsent === 1) this.flush();
+    if (this.stream.writableLength === 0) this.flush();
     this.meter();
   }
 
   override end(status?: number, details?: string): void {
-    this.flush();
+    this.flush(Infinity);
     super.end(status, details);
   }
 
   /** One write at a time: when a stream is destroyed, Node.js creates an error for each of its pending writes. */
-  private flush(): void {
-    const count = this.unsent;
-    const bytes = this.output.take();
+  private flush(maxBytes = WRITE_BYTES): void {
+    const bytes = this.output.take(maxBytes);
     if (bytes.length === 0 || this.cancelled) return;
     this.responding().write(bytes, () => {
-      this.unsent -= count;
       this.flush();
       this.meter();
     });
@@ -90,7 +93,7 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
   protected override closed(): void {
     super.closed();
     this.queue.length = 0;
-    this.output.take();
+    this.output.clear();
     this.wake?.();
   }
 

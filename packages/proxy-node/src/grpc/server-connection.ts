@@ -56,6 +56,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
   bytes = 0;
   private readonly session: ServerHttp2Session;
   private openCalls = 0;
+  private socketBytes = 0;
   private isDraining = false;
   private awaitsPingResponse = false;
   private idleSinceMs: number;
@@ -75,9 +76,11 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     this.closed = new Promise((resolve) => socket.on('error', () => socket.destroy()).once('close', resolve)).then(
       () => {
         stopPings();
+        this.meterSocket();
         this.cancelIdleTimer();
       },
     );
+    socket.on('drain', () => this.meterSocket());
     this.session = guard(performServerHandshake(socket, SESSION_OPTIONS), () => this.drain())
       .on('error', (error) => this.log.debug({ remote: this.remote, error: textOf(error) }, 'HTTP/2 session failed'))
       .on('stream', (stream, headers, _flags, raw: string[] = []) => this.accept(stream, headers, bytesOf(raw)))
@@ -104,9 +107,19 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
   }
 
   callClosed(): void {
+    // The session would wait for the client to read the responses of the calls that it has cancelled.
+    if (this.session.destroyed) this.socket.destroy();
+    this.meterSocket();
     if (--this.openCalls > 0) return;
     this.idleSinceMs = this.deps.host.clock.monotonicMs();
     if (this.isDraining) this.session.destroy();
+  }
+
+  /** The response of a closed call can still be in the socket. */
+  private meterSocket(): void {
+    const before = this.socketBytes;
+    this.socketBytes = this.socket.destroyed ? 0 : this.socket.writableLength;
+    this.charge(this.socketBytes - before);
   }
 
   private accept(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, headerBytes: number): void {

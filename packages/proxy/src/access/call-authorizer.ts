@@ -56,6 +56,7 @@ class CallWithCredentials implements Call {
   readonly remote: string;
   readonly deadlineMs: number;
   readonly nextTurn: Call['nextTurn'];
+  readonly parallelEntries: Call['parallelEntries'];
 
   constructor(
     private readonly call: Call,
@@ -68,6 +69,7 @@ class CallWithCredentials implements Call {
     this.remote = call.remote;
     this.deadlineMs = call.deadlineMs;
     this.nextTurn = call.nextTurn;
+    this.parallelEntries = call.parallelEntries;
   }
 
   get cancelled(): boolean {

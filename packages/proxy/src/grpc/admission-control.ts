@@ -15,6 +15,7 @@ const SMALL_REQUEST_BYTES = 40 * 1024;
 export class AdmissionControl {
   rejections = 0;
   private readonly running = new SharedCount();
+  private readonly parallelEntries = new SharedCount();
   private readonly decodedBytes = new SharedCount();
 
   constructor(
@@ -38,6 +39,7 @@ export class AdmissionControl {
       });
     }
     this.running.add(user, 1);
+    caller.parallelEntries = this.parallelEntries;
     try {
       if (caller.nextTurn !== undefined) await caller.nextTurn();
       return await serve(caller);
@@ -80,7 +82,7 @@ export class AdmissionControl {
   };
 
   /** Authenticates without counting towards the limit, as long-lived streams need. */
-  async authenticate(call: GrpcCall): Promise<Call> {
+  async authenticate(call: GrpcCall): Promise<Caller> {
     const caller = new Caller(call, this.host.clock);
     if (this.identity !== undefined) {
       caller.credentials = await this.identity.check(caller.header('authorization'), caller.header('x-mq-date-time'));

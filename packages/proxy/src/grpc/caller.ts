@@ -19,6 +19,7 @@ export class Caller implements Call {
   readonly remote: string;
   credentials: Credentials | undefined = undefined;
   nextTurn: Call['nextTurn'] = undefined;
+  parallelEntries: Call['parallelEntries'] = undefined;
 
   /** @throws StatusError CLIENT_ID_REQUIRED, BAD_REQUEST */
   constructor(

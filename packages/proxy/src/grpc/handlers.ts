@@ -9,10 +9,10 @@ import { readerOf, writerOf } from './service';
 import { GrpcStatus, type GrpcMethod, type GrpcStream } from './transport';
 
 /**
- * A telemetry stream with this many unread commands is reset if it has stalled. The client reconnects when it recovers. One round of
- * transaction checks can queue thousands for a healthy client, so their memory is left to the transport's budget.
+ * A telemetry stream with this much unread output is reset if it has stalled. The client reconnects when it recovers. One round of
+ * transaction checks can queue megabytes for a healthy client, so the memory is left to the transport's budget.
  */
-const MAX_UNREAD = 64;
+const MAX_UNREAD_BYTES = 16 * 1024;
 const STALLED_MS = 10_000;
 
 /**
@@ -105,11 +105,11 @@ function channelOf(open: WeakRef<GrpcStream>, encode: (command: object) => Buffe
     send(command) {
       const stream = open.deref();
       if (stream === undefined) return false;
-      if (stream.unsent < Math.max(lastUnsent, MAX_UNREAD)) progressMs = clock.monotonicMs();
+      if (stream.unsentBytes < Math.max(lastUnsent, MAX_UNREAD_BYTES)) progressMs = clock.monotonicMs();
       else if (clock.monotonicMs() - progressMs > STALLED_MS) stream.reset();
       if (stream.cancelled) return false;
       stream.write(encode(command));
-      lastUnsent = stream.unsent;
+      lastUnsent = stream.unsentBytes;
       return true;
     },
     end: () => open.deref()?.end(),

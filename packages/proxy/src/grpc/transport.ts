@@ -26,8 +26,8 @@ export interface GrpcCall {
 
 /** A call that streams in both directions. Its methods do nothing once it is `cancelled`. */
 export interface GrpcStream extends GrpcCall {
-  /** Number of written messages that flow control still holds back. */
-  readonly unsent: number;
+  /** Written, but not yet accepted by the client. */
+  readonly unsentBytes: number;
   write(message: Buffer): void;
   /** Ends the call after the messages written so far. @param status a {@link GrpcStatus}; default OK */
   end(status?: number, details?: string): void;

@@ -42,9 +42,13 @@ export class TopicChanges {
   }
 
   since(token: string, limit: number): TopicChangePage {
-    const known = token.startsWith(this.prefix) ? Number(token.slice(this.prefix.length)) : this.states.get(token);
-    const fromStart = known === undefined || !this.log.knows(known);
+    const [known, begun = 0] = token.startsWith(this.prefix)
+      ? token.slice(this.prefix.length).split('-').map(Number)
+      : [this.states.get(token)];
+    // A listing of the whole table needs only the deletions since it began.
+    const fromStart = known === undefined || !this.log.knows(Math.max(known, begun));
     const { keys, position, more } = this.log.after(fromStart ? 0 : known, limit);
-    return { keys, token: more ? `${this.prefix}${position}` : this.mark(), more, fromStart };
+    const next = `${this.prefix}${position}-${fromStart ? this.log.position : begun}`;
+    return { keys, token: more ? next : this.mark(), more, fromStart };
   }
 }

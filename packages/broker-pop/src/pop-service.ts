@@ -44,7 +44,8 @@ export interface PopDeps
   readonly timersPendingFrom: BrokerCore['timersPendingFrom'];
   readonly priorityFactor: PriorityFactor;
   readonly recordStarts: QueuePopperDeps['recordStarts'];
-  readonly makeTopic: RedeliveryDeps['makeTopic'];
+  /** Creates a topic if it does not exist. */
+  readonly makeTopic: (name: string, queues: number) => void;
   /** Stores a message, through the timer if it is scheduled. */
   readonly put: PutRecord;
   readonly whenSafe: (logEnd: number) => Promise<Response>;
@@ -171,6 +172,7 @@ export class PopService {
       clock,
       tenants,
       limits: deps.limits,
+      retryTopics,
       validator,
       topicPopper,
       suspended,

@@ -172,13 +172,18 @@ function partsOf(core: Core): PopDeps {
         ? Number(groups.get(group)?.attributes['priority.factor'] ?? 100)
         : 0,
     recordStarts: (starts) => core.offsetChanges.start(starts),
-    makeTopic: (name, queues, charges = core.limits.of()) => {
-      // A rejection postpones the retry, which stays in the log.
-      const topic = ensureTopic(topics, name, queues, charges);
+    makeTopic: (name, queues) => {
+      // The pop has normally charged its user. A rejection postpones the retry, which stays in the log.
+      const topic = ensureTopic(
+        topics,
+        name,
+        queues,
+        core.limits.topics.isCharged(name) ? undefined : core.limits.of(),
+      );
       // The creator of the topic may have left it without the queue that this record needs.
       if (queues <= topic.readQueueNums) return;
       const wider = { ...topic, readQueueNums: queues, writeQueueNums: Math.max(queues, topic.writeQueueNums) };
-      if (!topics.isSystem(name)) charges.topics([wider]);
+      if (!topics.isSystem(name)) core.limits.of().topics([wider]);
       topics.put(wider);
     },
     // Without a controller no slave takes over, so a dead one must not stop consumers.

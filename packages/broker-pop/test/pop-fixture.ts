@@ -144,7 +144,7 @@ export class PopFixture {
         timersPendingFrom: (logEnd) =>
           logEnd <= store.dispatchedOffset() ? Math.min(...this.pendingSlots.values()) : undefined,
         tenants: new Tenants(1 << 28, host.clock),
-        limits: { of: () => ({ offset: () => {} }) as never },
+        limits: { of: () => ({ offset: () => {}, expectTopic: () => {} }) as never },
         recordStarts: () => {},
         makeTopic: (name, queues) => this.makeTopic(name, queues),
         put: (message) => this.put(message),

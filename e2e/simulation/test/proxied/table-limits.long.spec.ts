@@ -281,7 +281,7 @@ it('stores no group settings that would make the file of all groups unreadable',
   expect(codes).toEqual([INVALID_PARAMETER, INVALID_PARAMETER]);
 });
 
-it("creates a consumer's retry topic after a failover, although another tenant has filled its share", async () => {
+it("creates a consumer's retry topic after a failover, although another tenant has filled the broker's share", async () => {
   const { at, invoke } = await startTenants({ maxTopicEntries: '64' });
   const { cluster } = at;
   for (const user of ['honest', 'hostile']) await invoke(user, send(user));
@@ -296,6 +296,17 @@ it("creates a consumer's retry topic after a failover, although another tenant h
     code = await invoke('honest', pop('honest', 'honest'));
   }
   expect(code).toBe(SUCCESS);
+});
+
+it('retries a message of a user with many topics, although another has filled its share since the pop', async () => {
+  const { at, invoke } = await startTenants({ maxTopicEntries: '100' });
+  await invoke('honest', createTopic('honest-wide', { readQueueNums: 1024 }));
+  await invoke('honest', send('honest'));
+  expect(await invoke('honest', pop('honest', 'honest', 30_000))).toBe(SUCCESS);
+  for (let index = 0; index < 40; index++) await invoke('hostile', createTopic(`hostile${index}`));
+  expect(await invoke('honest', createTopic('honest-new'))).toBe(SYSTEM_BUSY);
+  await at.cluster.world.run(35_000);
+  expect(await invoke('honest', pop('honest', 'honest'))).toBe(SUCCESS);
 });
 
 it('rejects statistics of more queues than a response can hold', async () => {

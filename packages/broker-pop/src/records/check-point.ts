@@ -22,7 +22,7 @@ export interface CheckPoint extends CheckpointId {
   readonly rePutTimes: number;
   /** The messages were deferred, so redelivery does not count as a retry (news-5.5.md 7.1). */
   readonly suspend?: boolean | undefined;
-  /** Who is charged for the retries and their topic. Only with access control; Java ignores the field. */
+  /** Who is charged for downloads and repeated attempts. Only with access control; Java ignores the field. */
   readonly user?: string | undefined;
 }
 

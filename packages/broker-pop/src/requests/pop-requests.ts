@@ -25,6 +25,7 @@ import type { SuspendedPops } from '../long-polling/suspended-pops';
 import type { PopAccumulator, PopCall } from '../read/pop-accumulator';
 import type { TopicPopper } from '../read/topic-popper';
 import { checkpointWeight, nameWeight } from '../revive/checkpoint-weight';
+import type { RetryTopics } from '../revive/retry-topics';
 import type { RequestValidator } from './request-validator';
 import { lockBytes, type OrderInfo } from '../ordered/order-info';
 import type { OrderedQueues } from '../ordered/ordered-queues';
@@ -44,6 +45,7 @@ export interface PopRequestDeps {
   readonly clock: Clock;
   readonly tenants: Tenants;
   readonly limits: Pick<BrokerCore['limits'], 'of'>;
+  readonly retryTopics: Pick<RetryTopics, 'of'>;
   readonly validator: RequestValidator;
   readonly topicPopper: TopicPopper;
   readonly suspended: SuspendedPops;
@@ -156,7 +158,7 @@ export class PopRequests {
 
   /** Charges the user for what follows after the invisible time: the checkpoint, and an ack or a retry of each message. */
   private popWithRetries(call: PopCall, charges: Charges): PopAccumulator {
-    const { topicPopper, tenants } = this.deps;
+    const { topicPopper, retryTopics, tenants } = this.deps;
     const dueMs = call.popTime + call.invisibleTime;
     tenants.timers.requireRoom(charges.user, dueMs);
     const popped = topicPopper.pop(call);
@@ -166,6 +168,7 @@ export class PopRequests {
         dueMs,
         () => nameWeight(call.topic, call.group) * checkpointWeight(popped.messages, popped.rereadBytes),
       );
+    charges.expectTopic(retryTopics.of(call.topic, call.group)[0], call.invisibleTime, popped.count > 0);
     return popped;
   }
 

@@ -1,5 +1,5 @@
 import type { LeaderLog } from '@batonmq/broker';
-import { NotLoaded, ifRoom, isForeignRetry, type BrokerCore, type Charges } from '@batonmq/broker/internals';
+import { NotLoaded, ifRoom, isForeignRetry, type BrokerCore } from '@batonmq/broker/internals';
 import type { MessageStore } from '@batonmq/broker-store';
 import { textOf, type Host } from '@batonmq/host';
 import { decodeMessage, withoutProperty, type StoredMessage } from '@batonmq/message';
@@ -26,7 +26,7 @@ export interface RedeliveryDeps extends Pick<RetryTopicDeps, 'topics' | 'groups'
   readonly points: CheckpointWriter;
   readonly counts: PopCounts;
   /** Creates a topic, or adds queues to it. */
-  readonly makeTopic: (name: string, queues: number, charges?: Charges) => void;
+  readonly makeTopic: (name: string, queues: number) => void;
   /** Called when a message that `revive` was waiting for has been loaded, or has failed to load. */
   readonly onLoaded: () => void;
 }
@@ -167,12 +167,11 @@ export class Redelivery {
     const [retryTopic] = retryTopics.of(original, group);
     const queues = this.settings().useSeparateRetryQueue ? topics.get(original)?.writeQueueNums || 1 : 1;
     const retryQueueId = queueId < queues ? queueId : 0;
-    const charges = this.deps.limits.of(point.user);
-    makeTopic(retryTopic, queues, charges);
+    makeTopic(retryTopic, queues);
     // Without room, the group's next pop creates the offset.
     if (offsets.query(retryTopic, group, retryQueueId) === undefined)
       ifRoom(() => {
-        charges.offset(retryTopic, group, retryQueueId);
+        this.deps.limits.of().offset(retryTopic, group, retryQueueId);
         offsets.commit(retryTopic, group, retryQueueId, retryTopics.initialOffset(retryTopic, group, retryQueueId));
       });
     const properties = withoutProperty(message.properties, 'POP_CK');

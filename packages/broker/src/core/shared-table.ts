@@ -88,6 +88,16 @@ export class SharedTable {
     throw new RequestRejected(ResponseCode.SYSTEM_BUSY, remark);
   }
 
+  /** Whether somebody has been charged for a row, which may not exist yet. */
+  isCharged(key: string): boolean {
+    return this.charges.has(key);
+  }
+
+  /** Whether the callers without a user could not add this many entries. */
+  lacksRoomForOwn(entries: number): boolean {
+    return !this.hasRoom('', [['', entries]]);
+  }
+
   private hasRoom(user: string, rows: Parameters<SharedTable['tryCharge']>[1]): boolean {
     let growth = 0;
     for (const [key, entries] of rows) {

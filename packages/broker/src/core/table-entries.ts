@@ -5,7 +5,7 @@
 import { retainedBytes } from '@batonmq/remoting/internals';
 import type { SubscriptionGroup } from './groups/subscription-groups';
 import { offsetRowBytes } from './offsets/consumer-offsets';
-import type { TopicConfig } from './topics/topic-config';
+import { MAX_RETRY_QUEUES, type TopicConfig } from './topics/topic-config';
 
 export const OFFSET_ENTRY_BYTES = 96;
 export const RESET_ENTRIES = 16;
@@ -14,6 +14,8 @@ const jsonBytes = (value: unknown): number => Buffer.byteLength(JSON.stringify(v
 
 /** Quadratic beyond 1,024: one pop or reset visits all queues, so a small table should not admit one huge topic. */
 const queueEntries = (queues: number): number => 1 + (queues >> 5) + 64 * (Math.max(0, queues - 1) >> 10) ** 2;
+
+export const RETRY_TOPIC_ENTRIES = queueEntries(MAX_RETRY_QUEUES);
 
 export const queueCount = (topic: TopicConfig | undefined): number =>
   Math.max(topic?.readQueueNums ?? 0, topic?.writeQueueNums ?? 0);

@@ -9,6 +9,7 @@ import { TableChanges } from './table-changes';
 import {
   OFFSET_ENTRY_BYTES,
   RESET_ENTRIES,
+  RETRY_TOPIC_ENTRIES,
   groupEntries,
   offsetEntries,
   queueCount,
@@ -110,9 +111,9 @@ export class TableLimits {
     });
   }
 
-  /** @param payer an admitted request, or a user name. Without it, one share takes all that the broker creates by itself */
-  of(payer?: RemotingCommand | string): Charges {
-    return new Charges(this, this.deps, payer);
+  /** @param request an admitted one. Without it, the charges go to one share for all that the broker creates by itself */
+  of(request?: RemotingCommand): Charges {
+    return new Charges(this, this.deps, request);
   }
 
   /**
@@ -138,16 +139,16 @@ export class TableLimits {
   }
 }
 
-/** Charges one user. Call each method before the change. They throw RequestRejected SYSTEM_BUSY. */
+/** Charges the sender of one request. Call each method before the change. They throw RequestRejected SYSTEM_BUSY. */
 export class Charges {
   constructor(
     private readonly limits: TableLimits,
     private readonly deps: Deps,
-    private readonly payer: RemotingCommand | string | undefined,
+    private readonly request: RemotingCommand | undefined,
   ) {}
 
   get user(): string | undefined {
-    return typeof this.payer === 'object' ? this.deps.tenants.access?.originOf(this.payer) : this.payer;
+    return this.request && this.deps.tenants.access?.originOf(this.request);
   }
 
   topics(topics: readonly TopicConfig[]): void {
@@ -156,6 +157,17 @@ export class Charges {
       this.user,
       topics.map((topic) => [topic.topicName, topicEntries(topic)]),
     );
+  }
+
+  /**
+   * Holds a place for a topic that the broker may have to create within `dueInMs`, if there is room. Does not throw.
+   * @param isLikely if false, only while the broker's own share is used up. Any user can cause that, and the place that an
+   *   earlier request held is lost in a failover
+   */
+  expectTopic(name: string, dueInMs: number, isLikely: boolean): void {
+    const { topics } = this.limits;
+    if (this.deps.tenants.access !== undefined && (isLikely || topics.lacksRoomForOwn(RETRY_TOPIC_ENTRIES)))
+      topics.tryCharge(this.user, [[name, 1]], dueInMs);
   }
 
   deletions(table: keyof TableLimits['deletions'], names: readonly string[]): void {

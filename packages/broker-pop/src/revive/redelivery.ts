@@ -192,15 +192,12 @@ export class Redelivery {
     const known = this.split.get(point)?.find(({ queueOffset }) => queueOffset === offset);
     this.spend(known?.totalSize ?? 0);
     if (known !== undefined) return known;
+    // The pop was charged only for the messages of its checkpoint.
+    let count = 1;
+    while (count < SPLIT_AT_ONCE && point.offsets.includes(offset + count)) count++;
     let isDamaged = false;
     for (const reader of this.deps.readers) {
-      const { status, messages, storedBytes }: MessagesRead = reader.getMessages(
-        topic,
-        queueId,
-        offset,
-        SPLIT_AT_ONCE,
-        1,
-      );
+      const { status, messages, storedBytes }: MessagesRead = reader.getMessages(topic, queueId, offset, count, 1);
       isDamaged ||= status === 'DAMAGED';
       const [record, ...others] = messages;
       if (others.length > 0)

@@ -31,9 +31,17 @@ const WINDOW_BYTES = 1024 * 1024;
 /** Of one call, decompressed: twice grpc-java's limit. It also excludes the names that V8 hashes only by their length. */
 const MAX_HEADER_BYTES = 16_383;
 
+/** RFC 9218. In Node.js 20, a chain of thousands of dependent streams otherwise blocks the process for seconds. */
+const NO_RFC7540_PRIORITIES = 9;
+
 const SESSION_OPTIONS = {
-  // Clients queue further calls.
-  settings: { maxConcurrentStreams: 10_000, initialWindowSize: WINDOW_BYTES, maxHeaderListSize: MAX_HEADER_BYTES },
+  settings: {
+    // Clients queue further calls.
+    maxConcurrentStreams: 10_000,
+    initialWindowSize: WINDOW_BYTES,
+    maxHeaderListSize: MAX_HEADER_BYTES,
+    customSettings: { [NO_RFC7540_PRIORITIES]: 1 },
+  },
   // In MB. The MemoryBudget applies instead: this limit would reject the calls that follow one large response.
   maxSessionMemory: 1_000_000,
 };

@@ -1,6 +1,12 @@
 import { textOf, type Cancel, type Host } from '@batonmq/host';
 import type { Credentials } from '@batonmq/remoting';
-import { SharedCount, entryBytes, type MemoryBudget, type Reservation } from '@batonmq/remoting/internals';
+import {
+  SharedCount,
+  entryBytes,
+  retainedBytes,
+  type MemoryBudget,
+  type Reservation,
+} from '@batonmq/remoting/internals';
 import { clientKeyOf, turnOf, type Call } from '../call';
 import { StatusError } from '../errors';
 import type { Settings } from '../proto/messaging.gen';
@@ -30,6 +36,8 @@ export interface Session {
   channel: TelemetryChannel | undefined;
   seenMs: number;
   reservation: Reservation;
+  /** The size of `reservation`. */
+  bytes: number;
   /** The proxy's response to the settings, for a client that needs it again. */
   response?: { readonly id: number; readonly command: object };
 }
@@ -93,10 +101,11 @@ export class Sessions {
     }
     const before = this.known.get(key);
     const described = { ...session, key, clientId, remote, credentials };
-    const reservation = this.reserve(described, before?.reservation);
+    const bytes = entryBytes([key, clientId, session.settings, session.topics]);
+    const reservation = this.reserve(described, bytes, before?.reservation);
     if (before === undefined) this.count.add(credentials?.accessKey, 1);
     else this.removeFromIndexes(before);
-    const entered = { ...described, reservation, seenMs: this.host.clock.monotonicMs() };
+    const entered = { ...described, bytes, reservation, seenMs: this.host.clock.monotonicMs() };
     this.known.set(key, entered);
     if (session.group === undefined) for (const topic of session.topics) this.produces(entered, topic);
     else {
@@ -131,8 +140,11 @@ export class Sessions {
   /** Records a topic that the producer did not declare in its settings. @throws StatusError TOO_MANY_REQUESTS */
   addProducerTopic(key: string, topic: string): void {
     const session = this.known.get(key);
-    if (session === undefined || session.topics.includes(topic)) return;
-    session.reservation = this.reserve({ ...session, topics: [...session.topics, topic] }, session.reservation);
+    if (session === undefined || this.producers.get(topic)?.has(key)) return;
+    // Measuring thousands of topics again for each send would stall the proxy.
+    const bytes = session.bytes + retainedBytes([topic]);
+    session.reservation = this.reserve(session, bytes, session.reservation);
+    session.bytes = bytes;
     session.topics.push(topic);
     this.produces(session, topic);
   }
@@ -176,10 +188,10 @@ export class Sessions {
   }
 
   private reserve(
-    { key, clientId, settings, topics, remote, credentials }: Omit<Session, 'seenMs' | 'reservation'>,
+    { remote, credentials }: Pick<Session, 'remote' | 'credentials'>,
+    bytes: number,
     replaces: Reservation | undefined,
   ): Reservation {
-    const bytes = entryBytes([key, clientId, settings, topics]);
     const reservation = this.memory.payer(credentials?.accessKey, remote).tryReserve(bytes, replaces);
     if (reservation !== undefined) return reservation;
     throw new StatusError('TOO_MANY_REQUESTS', `there is no room for ${bytes} B of settings`, {

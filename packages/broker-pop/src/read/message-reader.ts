@@ -16,12 +16,19 @@ import { recordsOf } from './pop-accumulator';
 
 export type QueueReader = Pick<MessageStore, 'getMessages' | 'minOffsetInQueue' | 'maxOffsetInQueue'>;
 
-/** `storedBytes`: what was read to extract the messages, if they are not the stored records. */
+/** `storedBytes`: the {@link splitCost} of extracting the messages, if they are not the stored records. */
 export type MessagesRead = GetResult & { readonly storedBytes?: number };
 
 const QUEUE_OFFSET_AT = 20;
 const SYS_FLAG_AT = 36;
 const HANDLE_PROPERTY = Buffer.from('POP_CK\u0001');
+
+/** Stepping over a message in an inner batch takes about as long as reading this much. */
+const BYTES_PER_STEP = 256;
+
+/** The work of extracting any message from these records, as a number of bytes read. */
+export const splitCost = ({ bytes, count }: Pick<GetResult, 'bytes' | 'count'>): number =>
+  bytes + count * BYTES_PER_STEP;
 
 const isInnerBatch = (bytes: Buffer, at: number): boolean =>
   (bytes.readInt32BE(at + SYS_FLAG_AT) & SYS_FLAG.innerBatch) !== 0;
@@ -77,7 +84,7 @@ export class MessageReader implements QueueReader {
       bytes,
       skippedBytes,
       nextBeginOffset,
-      storedBytes: found.bytes,
+      storedBytes: splitCost(found),
     };
   }
 

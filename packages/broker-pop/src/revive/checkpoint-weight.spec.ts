@@ -1,4 +1,6 @@
 import { NotLoaded } from '@batonmq/broker/internals';
+import { SYS_FLAG, encodeBatch } from '@batonmq/message';
+import { recordOf } from '../../test/records';
 import { nameWeight, renewalWeight } from './checkpoint-weight';
 
 it('weighs names in bytes, and a retry topic like its original', () => {
@@ -14,4 +16,15 @@ it('charges for the renewal of a message that the log no longer has', () => {
   const sources = { store: { scan: () => ({ messages: [], minOffset: 5 }) as never }, queues: { getMessages } };
   expect([4, 5].map((offset) => renewalWeight(sources, 'T', 0, offset, 'shop'))).toEqual([128, 1]);
   expect(error.user).toBe('shop');
+});
+
+it('charges a renewal for the messages of its inner batch, however small they are', () => {
+  const count = 256;
+  const record = recordOf(
+    encodeBatch(Array.from({ length: count }, () => ({ body: Buffer.alloc(1), properties: '' }))),
+    '',
+  );
+  record.writeInt32BE(SYS_FLAG.innerBatch, 36);
+  const read = () => ({ messages: [record], minOffset: 0, count, bytes: record.length }) as never;
+  expect(renewalWeight({ store: { scan: read }, queues: { getMessages: read } }, 'T', 0, count - 1)).toBe(4);
 });

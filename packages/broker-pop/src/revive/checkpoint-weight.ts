@@ -1,8 +1,9 @@
 import { NotLoaded, timerWeightOf } from '@batonmq/broker/internals';
-import type { MessageStore } from '@batonmq/broker-store';
+import type { GetResult, MessageStore } from '@batonmq/broker-store';
 import { decodeMessage } from '@batonmq/message';
 import { splitRecord } from '@batonmq/message/internals';
 import { originalTopic } from '@batonmq/protocol/internals';
+import { splitCost } from '../read/message-reader';
 import { recordsOf } from '../read/pop-accumulator';
 
 /** Reading this much takes about as long as copying a small message. */
@@ -36,10 +37,10 @@ export function renewalWeight(
   offset: number,
   user?: string,
 ): number {
-  const { messages, minOffset } = store.scan(topic, queueId, offset, 1, 1);
-  if (offset >= minOffset) return weightAt(offset, messages);
+  const found = store.scan(topic, queueId, offset, 1, 1);
+  if (offset >= found.minOffset) return weightAt(offset, found);
   try {
-    return weightAt(offset, queues.getMessages(topic, queueId, offset, 1, 1).messages);
+    return weightAt(offset, queues.getMessages(topic, queueId, offset, 1, 1));
   } catch (error) {
     if (!(error instanceof NotLoaded)) throw error;
     error.user = user;
@@ -47,8 +48,10 @@ export function renewalWeight(
   }
 }
 
-/** The properties of a message in an inner batch weigh more than as a part of the batch's body. */
-function weightAt(offset: number, records: readonly Buffer[]): number {
-  const [single] = records[0] === undefined ? [] : splitRecord(records[0], { crc32: () => 0 }, offset);
-  return Math.max(checkpointWeight(records), single === undefined ? 0 : checkpointWeight([single]));
+/** A message in an inner batch weighs as much as a pop of only that message. */
+function weightAt(offset: number, found: GetResult): number {
+  const [record] = found.messages;
+  const [single] = record === undefined ? [] : splitRecord(record, { crc32: () => 0 }, offset);
+  if (single === undefined || single === record) return checkpointWeight(found.messages);
+  return checkpointWeight([single], splitCost(found));
 }

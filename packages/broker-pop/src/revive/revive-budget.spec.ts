@@ -1,20 +1,10 @@
 import { pair } from '@batonmq/message';
-import { MAGIC_V1 } from '@batonmq/message/internals';
+import { recordOf } from '../../test/records';
 import { PopCounts } from '../pop-metrics';
 import { pointMessage } from '../records/revive-message';
 import { FutureCheckpoints } from './future-checkpoints';
 import { Redelivery } from './redelivery';
 import { Reviver } from './reviver';
-
-function recordOf(body: Buffer, properties: string): Buffer {
-  const tail = Buffer.from(`\u0001T00${properties}`);
-  tail.writeUInt16BE(properties.length, 2);
-  const record = Buffer.concat([Buffer.alloc(88), body, tail]);
-  record.writeInt32BE(record.length, 0);
-  record.writeInt32BE(MAGIC_V1, 4);
-  record.writeInt32BE(body.length, 84);
-  return record;
-}
 
 /** One checkpoint of three offsets. Each read returns another, large message, as after compaction, so nothing is copied. */
 function fixture(popTime: number, { bytes = 1 << 20, storedBytes = bytes, ms = 0 }: Record<string, number> = {}) {

@@ -4,6 +4,8 @@ it.each([
   ['a small message', 10, 'a', 1],
   ['a large body', 8192, '', 2],
   ['properties in bytes', 0, '单'.repeat(256), 3],
+  ['keys, which are indexed again', 0, `KEYS\u0001${'k '.repeat(160)}\u0002`, 11],
+  ['keys behind a short list', 0, `KEYS\u0001k\u0002KEYS\u0001${'k '.repeat(160)}`, 11],
 ])('weighs %s', (_, bodyBytes, properties, weight) => {
   expect(timerWeightOf({ body: Buffer.alloc(bodyBytes), properties })).toBe(weight);
 });

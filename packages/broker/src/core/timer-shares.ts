@@ -10,6 +10,7 @@ const EXTRA_COMPLETIONS = 64;
 /** These take about as long to copy and index as a small message. */
 const BODY_BYTES_PER_MESSAGE = 4096;
 const PROPERTY_BYTES_PER_MESSAGE = 256;
+const KEYS_PER_MESSAGE = 16;
 
 interface TimerShareSettings {
   readonly timerCongestNumEachSlot: number;
@@ -26,11 +27,13 @@ interface Usage {
 }
 
 /** As how many small messages a message counts in {@link TimerShares}; at least one. */
-export const timerWeightOf = ({ body, properties }: Content): number =>
-  Math.max(
-    1,
-    Math.floor(body.length / BODY_BYTES_PER_MESSAGE + Buffer.byteLength(properties) / PROPERTY_BYTES_PER_MESSAGE),
-  );
+export function timerWeightOf({ body, properties }: Content): number {
+  const size = body.length / BODY_BYTES_PER_MESSAGE + Buffer.byteLength(properties) / PROPERTY_BYTES_PER_MESSAGE;
+  // Of a repeated property, a copy can keep any one.
+  const lists = properties.split('\u0002').filter((pair) => pair.startsWith('KEYS\u0001'));
+  const keys = lists.join(' ').split(' ').length;
+  return Math.max(1, Math.floor(size)) + Math.floor(keys / KEYS_PER_MESSAGE);
+}
 
 /**
  * Applies `timerCongestNumEachSlot` to each user. Slots are delivered in order, so a user who could direct days of requests at

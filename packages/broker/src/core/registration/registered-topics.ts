@@ -22,6 +22,8 @@ export interface TopicDelta {
   readonly body: Buffer;
   /** The name server's state token after it applies this delta. */
   readonly upTo: string;
+  /** Where the next delta begins if the name server has applied this one. */
+  readonly cursor?: string;
   readonly more: boolean;
 }
 
@@ -52,12 +54,13 @@ export class RegisteredTopics {
    * Returns the changes since `state`, a token issued by this broker or the previous master. For an unknown token a
    * slave returns an empty delta and leaves the update to the master.
    */
-  since(state: string): TopicDelta {
+  since(state: string, last?: Pick<TopicDelta, 'upTo' | 'cursor'>): TopicDelta {
     const permission = `${this.options.brokerPermission}/`;
-    const known = state.startsWith(permission) ? state.slice(permission.length) : NO_TOPICS;
-    const { keys, token, more, fromStart } = this.topics.changes.since(known, MAX_DELTA_TOPICS);
+    const exact = last?.upTo === state ? last.cursor : undefined;
+    const known = state.startsWith(permission) ? (exact ?? state.slice(permission.length)) : NO_TOPICS;
+    const { keys, token, cursor, more, fromStart } = this.topics.changes.since(known, MAX_DELTA_TOPICS);
     if (fromStart && !this.isMaster && state !== NO_TOPICS) return this.delta(state, state, [], false);
-    return this.delta(fromStart ? NO_TOPICS : state, `${permission}${token}`, keys, more);
+    return { ...this.delta(fromStart ? NO_TOPICS : state, `${permission}${token}`, keys, more), cursor };
   }
 
   private delta(since: string, upTo: string, names: readonly string[], more: boolean): TopicDelta {

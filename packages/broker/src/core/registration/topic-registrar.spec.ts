@@ -3,6 +3,7 @@ import { sameVersion, toVersion, type DataVersion } from '@batonmq/message/inter
 import { NO_TOPICS, TOPICS_SINCE, TOPICS_UP_TO } from '@batonmq/protocol/internals';
 import { RequestCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
 import { memoryTables } from '../../../test/memory-tables';
+import { MetadataTable } from '../metadata/metadata-table';
 import { topicConfig } from '../topics/topic-config';
 import { TopicTable } from '../topics/topic-table';
 import { RegisteredTopics } from './registered-topics';
@@ -119,6 +120,20 @@ describe('registration with a BatonMQ name server', () => {
     table.put(topicConfig('one-more', 4, 4));
     expect([await register(registrar, server), await register(registrar, server, false)]).toEqual([1, 0]);
     expect(permissions(server)).toEqual(wanted(table));
+  });
+
+  it('sends changes that leave the digest as it was', async () => {
+    const digest = jest.spyOn(MetadataTable.prototype, 'digest', 'get').mockReturnValue('same');
+    try {
+      const { table, to } = broker(1);
+      const server = new BatonNameServer();
+      const registrar = to(server);
+      await register(registrar, server);
+      table.put(topicConfig('one-more', 4, 6));
+      expect(await register(registrar, server)).toBe(1);
+    } finally {
+      digest.mockRestore();
+    }
   });
 
   it('costs the same at 10 topics and at 20,000', async () => {

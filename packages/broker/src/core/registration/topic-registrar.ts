@@ -2,7 +2,7 @@ import { sameVersion, type DataVersion } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import { NO_TOPICS, TOPICS_UP_TO } from '@batonmq/protocol/internals';
 import { RequestCode, ResponseCode, writeJson, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
-import type { RegisteredTopics } from './registered-topics';
+import type { RegisteredTopics, TopicDelta } from './registered-topics';
 
 /** Sends registration requests to one name server. */
 export interface NameServerChannel {
@@ -31,6 +31,7 @@ const MAX_MISSES = 3;
 export class TopicRegistrar {
   /** The name server's state token. Null for a Java name server; undefined before the first query. */
   private state: string | null | undefined;
+  private applied: Pick<TopicDelta, 'upTo' | 'cursor'> | undefined;
   private misses = 0;
   /** The state last registered with a Java name server. */
   private whole: { readonly version: DataVersion; upTo: string } | undefined;
@@ -64,10 +65,11 @@ export class TopicRegistrar {
   }
 
   private async registerDelta(state: string): Promise<RegistrationResult> {
-    const { header, body, upTo, more } = this.topics.since(state);
+    const { header, body, upTo, cursor, more } = this.topics.since(state, this.applied);
     const response = await this.channel.register(header, body);
     this.state = Requests.RegisterBroker.response.header.of(response).topicsUpTo;
     if (this.state === upTo) {
+      this.applied = { upTo, cursor };
       this.misses = 0;
       return { response, more };
     }

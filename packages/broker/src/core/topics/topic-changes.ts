@@ -8,6 +8,8 @@ export interface TopicChangePage {
   readonly keys: readonly string[];
   /** The token for the next page. */
   readonly token: string;
+  /** Like `token`, but only for this process. It is exact, whereas a user can craft a topic that restores an earlier digest. */
+  readonly cursor: string;
   readonly more: boolean;
   /** The given token is unknown, so this page starts the whole table. */
   readonly fromStart: boolean;
@@ -48,7 +50,7 @@ export class TopicChanges {
     // A listing of the whole table needs only the deletions since it began.
     const fromStart = known === undefined || !this.log.knows(Math.max(known, begun));
     const { keys, position, more } = this.log.after(fromStart ? 0 : known, limit);
-    const next = `${this.prefix}${position}-${fromStart ? this.log.position : begun}`;
-    return { keys, token: more ? next : this.mark(), more, fromStart };
+    const cursor = `${this.prefix}${position}-${fromStart ? this.log.position : begun}`;
+    return { keys, token: more ? cursor : this.mark(), cursor, more, fromStart };
   }
 }

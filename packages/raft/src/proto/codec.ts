@@ -38,12 +38,12 @@ export interface Hello {
   readonly peersIndex?: number;
   /** A secret of the connecting node, which the receiver verifies at that node's address. */
   readonly ticket?: string;
-  /** Query: did the receiver issue this ticket? The result is in `mine`. */
-  readonly isYours?: string;
-  /** Query: what is this member's address? The result is in `whoIsAddress`. */
-  readonly whoIs?: string;
-  readonly mine?: boolean;
-  readonly whoIsAddress?: string;
+  /** Asks for `ticketDigest` and `peers`, instead of opening a link. */
+  readonly isQuery?: boolean;
+  /** A hash of the ticket that the sender presents to the receiver; empty if it has none. */
+  readonly ticketDigest?: string;
+  /** The members that the sender knows. */
+  readonly peers?: readonly { readonly id: string; readonly address: string }[];
 }
 
 export function encodeHello(hello: Hello): Buffer {
@@ -54,8 +54,8 @@ export function encodeHello(hello: Hello): Buffer {
 export function decodeHello(bytes: Buffer): Hello {
   const hello = decodeAs(HelloType, bytes) as unknown as Hello;
   const { protocolVersion, oldestVersion, group, from, to, rejection, address } = hello;
-  const { ticket, isYours, whoIs, mine, whoIsAddress } = hello;
-  const requests = { ticket, isYours, whoIs, mine, whoIsAddress };
+  const { ticket, isQuery, ticketDigest, peers } = hello;
+  const requests = { ticket, isQuery, ticketDigest, peers };
   const peersIndex = num(hello.peersIndex);
   return { protocolVersion, oldestVersion, group, from, to, rejection, address, peersIndex, ...requests };
 }

@@ -47,24 +47,38 @@ export const raftDescriptor = {
                   "type": "string",
                   "id": 9
                 },
-                "isYours": {
-                  "type": "string",
-                  "id": 10,
-                  "protoName": "is_yours"
-                },
-                "whoIs": {
-                  "type": "string",
-                  "id": 11,
-                  "protoName": "who_is"
-                },
-                "mine": {
+                "isQuery": {
                   "type": "bool",
-                  "id": 12
+                  "id": 14,
+                  "protoName": "is_query"
                 },
-                "whoIsAddress": {
+                "ticketDigest": {
                   "type": "string",
-                  "id": 13,
-                  "protoName": "who_is_address"
+                  "id": 15,
+                  "protoName": "ticket_digest"
+                },
+                "peers": {
+                  "rule": "repeated",
+                  "type": "PeerAddress",
+                  "id": 16
+                }
+              },
+              "reserved": [
+                [
+                  10,
+                  13
+                ]
+              ]
+            },
+            "PeerAddress": {
+              "fields": {
+                "id": {
+                  "type": "string",
+                  "id": 1
+                },
+                "address": {
+                  "type": "string",
+                  "id": 2
                 }
               }
             },

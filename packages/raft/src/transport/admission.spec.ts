@@ -40,3 +40,25 @@ it('rejects a flood of forged hellos without querying', async () => {
   expect(verdicts.every(({ accepted }) => !accepted)).toBe(true);
   expect(requests.length).toBeLessThan(100);
 });
+
+it.each(['a', 'c', 'unknown'])('admits a member while c hangs and forged hellos name %s', async (from) => {
+  const a = new Admission(host, async () => fail('unexpected query from a'));
+  const query = jest.fn(async ({ id }: Peer, request: Hello) =>
+    id === 'a' ? (a.handle(identityOf('a'), request) as Hello) : new Promise<Hello>(() => {}),
+  );
+  const b = new Admission(host, query);
+  const hello = a.hello(identityOf('a'), 'b');
+  for (let count = 0; count < 500; count++)
+    void b.authenticate(identityOf('b'), { ...hello, from, ticket: 'forged', peersIndex: 9 });
+  expect(await b.authenticate(identityOf('b'), hello)).toMatchObject({ accepted: true });
+  expect(query.mock.calls.length).toBeLessThanOrEqual(2);
+});
+
+it('does not accept the response to a query as a ticket', async () => {
+  const a = new Admission(host, async () => fail('unexpected query from a'));
+  const { admission: b } = asked((_, request) => a.handle(identityOf('a'), request) as Hello);
+  const hello = a.hello(identityOf('a'), 'b');
+  const ticket = a.handle(identityOf('a'), { ...helloTo(identityOf('b'), 'a'), isQuery: true })?.ticketDigest as string;
+  expect(ticket).toHaveLength(40);
+  expect(await b.authenticate(identityOf('b'), { ...hello, ticket })).toMatchObject({ accepted: false });
+});

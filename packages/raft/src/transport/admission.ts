@@ -17,8 +17,9 @@ export type Admitted =
   | { readonly accepted: false; readonly because: string };
 
 const TICKET_BYTES = 16;
-/** Bounds the cost of a flood of forged connections. */
-const MAX_PENDING_CHECKS = 64;
+const DIGEST_LABEL = Buffer.from('raft ticket');
+/** Bounds the memory of forged connections in the name of a member that does not respond. */
+const MAX_WAITING_PER_QUERY = 1024;
 /** A starting peer may connect before it listens. */
 const TRIES = 4;
 const RETRY_MS = 60;
@@ -26,16 +27,18 @@ const RETRY_MS = 60;
 /**
  * Authenticates incoming connections. Each presents a secret ticket, which is verified by connecting back to the
  * claimed member. That address comes from the configuration, the operator or another member, never from the caller.
+ * A query does not depend on the claim, so all connections that name a member share one, and forged ones displace no others.
  */
 export class Admission {
   /** The ticket that this node presents to each peer. */
   private readonly own = new Map<NodeId, string>();
   /** The verified ticket of each peer. */
   private readonly verified = new Map<NodeId, string>();
-  private pendingChecks = 0;
+  /** The queries in flight, by address. */
+  private readonly queries = new Map<string, { readonly response: Promise<Hello>; waiting: number }>();
 
   constructor(
-    private readonly host: Pick<Host, 'timers' | 'random' | 'log'>,
+    private readonly host: Pick<Host, 'timers' | 'random' | 'checksums'>,
     private readonly query: Query,
   ) {}
 
@@ -47,55 +50,68 @@ export class Admission {
   }
 
   /** The response to a query; undefined if the hello is a regular handshake. */
-  handle(identity: TransportIdentity, { from, isYours = '', whoIs = '' }: Hello): Hello | undefined {
-    if (isYours === '' && whoIs === '') return undefined;
-    const whoIsAddress = identity.peers.find(({ id }) => id === whoIs)?.address ?? '';
-    return { ...helloTo(identity, from), mine: isYours !== '' && this.own.get(from) === isYours, whoIsAddress };
+  handle(identity: TransportIdentity, { from, isQuery }: Hello): Hello | undefined {
+    if (isQuery !== true) return undefined;
+    const ticket = this.own.get(from);
+    return {
+      ...helloTo(identity, from),
+      ticketDigest: ticket === undefined ? '' : this.digestOf(ticket),
+      peers: identity.peers,
+    };
   }
 
   async authenticate(identity: TransportIdentity, hello: Hello): Promise<Admitted> {
     const verdict = validateHello(identity, hello);
     if (!verdict.accepted) return verdict;
     const { from: id, ticket = '' } = hello;
-    if (this.pendingChecks >= MAX_PENDING_CHECKS)
-      return reject(`${this.pendingChecks} other connections are being checked`);
-    this.pendingChecks += 1;
-    try {
-      const known = identity.peers.find((peer) => peer.id === id)?.address;
-      const address = known ?? (await this.addressOf(identity, id));
-      if (address === undefined) {
-        return reject(`node ${id} is not known to any reachable member; add it to this node's peers`);
-      }
-      const peer = { id, address };
-      if (ticket === '' || this.verified.get(id) !== ticket) {
-        const because = await this.verifyTicket(identity, peer, ticket);
-        if (because !== undefined) return reject(because);
-        this.verified.set(id, ticket);
-      }
-      return {
-        accepted: true,
-        peer,
-        unknownPeerIndex: known === undefined ? verdict.unknownPeer?.peersIndex : undefined,
-      };
-    } finally {
-      this.pendingChecks -= 1;
+    const known = identity.peers.find((peer) => peer.id === id)?.address;
+    const address = known ?? (await this.addressOf(identity, id));
+    if (address === undefined) {
+      return reject(`node ${id} is not known to any reachable member; add it to this node's peers`);
     }
+    const peer = { id, address };
+    if (ticket === '' || this.verified.get(id) !== ticket) {
+      const because = await this.verifyTicket(identity, peer, ticket);
+      if (because !== undefined) return reject(because);
+      this.verified.set(id, ticket);
+    }
+    return {
+      accepted: true,
+      peer,
+      unknownPeerIndex: known === undefined ? verdict.unknownPeer?.peersIndex : undefined,
+    };
   }
 
   /** @returns the reason for rejection; undefined if the peer confirms the ticket */
   private async verifyTicket(identity: TransportIdentity, peer: Peer, ticket: string): Promise<string | undefined> {
     let response: Hello;
     try {
-      response = await this.queryWithRetry(peer, { ...helloTo(identity, peer.id), isYours: ticket || 'none' });
+      response = await this.ask(identity, peer);
     } catch (error) {
       return `cannot verify ${peer.id} at ${peer.address}: ${textOf(error)}`;
     }
-    const { from, group, mine } = response;
+    const { from, group, ticketDigest } = response;
     if (from !== peer.id || group !== identity.group) return `${peer.address} is ${from} of ${group}, not ${peer.id}`;
-    if (mine !== true) {
+    if (ticketDigest !== this.digestOf(ticket)) {
       return `a connection claims to be ${peer.id}, which denies it at ${peer.address}`;
     }
     return undefined;
+  }
+
+  private digestOf(ticket: string): string {
+    return this.host.checksums.hmacSha1(DIGEST_LABEL, Buffer.from(ticket)).toString('hex');
+  }
+
+  private async ask(identity: TransportIdentity, peer: Peer): Promise<Hello> {
+    let query = this.queries.get(peer.address);
+    if (query === undefined) {
+      const request = { ...helloTo(identity, peer.id), isQuery: true };
+      const response = this.queryWithRetry(peer, request).finally(() => this.queries.delete(peer.address));
+      this.queries.set(peer.address, (query = { response, waiting: 0 }));
+    }
+    if (++query.waiting > MAX_WAITING_PER_QUERY)
+      throw new Error(`${MAX_WAITING_PER_QUERY} other connections are waiting for it`);
+    return query.response;
   }
 
   private async queryWithRetry(peer: Peer, request: Hello): Promise<Hello> {
@@ -117,9 +133,10 @@ export class Admission {
     const others = new Map([...contacts, ...peers].map((peer) => [peer.id, peer]));
     others.delete(identity.id);
     const responses = [...others.values()].map(async (peer) => {
-      const response = await this.query(peer, { ...helloTo(identity, peer.id), whoIs: id });
-      if (response.from !== peer.id || !response.whoIsAddress) throw new Error('not known there');
-      return response.whoIsAddress;
+      const response = await this.ask(identity, peer);
+      const address = response.peers?.find((member) => member.id === id)?.address;
+      if (response.from !== peer.id || !address) throw new Error('not known there');
+      return address;
     });
     return Promise.any(responses).catch(() => undefined);
   }

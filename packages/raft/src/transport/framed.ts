@@ -4,7 +4,7 @@ import type { NodeId } from '../core/types';
 import { RaftError } from '../errors';
 import { decodeHello, encodeBatch, encodeHello, type Hello } from '../proto/codec';
 import { checkTransportOptions } from '../validation';
-import { FrameSlicer, UntrustedInput, MAX_FRAME_BYTES, frameHeader } from './frames';
+import { FrameSlicer, MAX_FRAME_BYTES, frameHeader } from './frames';
 import { Admission } from './admission';
 import { helloTo, validateHello } from './handshake';
 import type { Channel, PeerLink } from './peer-link';
@@ -17,6 +17,7 @@ import {
   type TransportIdentity,
   type TransportReceiver,
 } from './transport';
+import { UntrustedInput } from './untrusted-input';
 
 /** Network settings of the framed TCP transport. */
 export interface FramedTransportOptions {
@@ -40,7 +41,7 @@ export class FramedTransport implements RaftTransport {
   private readonly admission: Admission;
 
   constructor(
-    private readonly host: Pick<Host, 'network' | 'timers' | 'random' | 'log'>,
+    private readonly host: Pick<Host, 'network' | 'timers' | 'random' | 'checksums' | 'log'>,
     private readonly options: FramedTransportOptions = {},
   ) {
     checkTransportOptions(host, options, ['connectTimeoutMs']);
@@ -133,27 +134,22 @@ export class FramedTransport implements RaftTransport {
     if (!this.peers.running) return connection.destroy();
     this.incoming.add(connection);
     const timeoutMs = this.options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS;
-    const cancel = this.host.timers.after(timeoutMs, () => connection.destroy(new Error('no hello')));
     let peer: NodeId | undefined;
     let greeted = false;
-    const input = new UntrustedInput();
+    const input = new UntrustedInput(this.host, connection, timeoutMs);
     const slicer = new FrameSlicer(4, MAX_FRAME_BYTES, (frame) => {
       if (peer !== undefined) return this.peers.take(peer, frame);
       if (greeted) throw new RaftError('PROTOCOL', 'frame received before the handshake completed');
       greeted = true;
-      cancel();
       this.acceptHello(connection, decodeHello(frame)).then(
-        (id) => (peer = id),
+        (id) => {
+          peer = id;
+          if (id !== undefined) input.trust();
+        },
         (error: unknown) => connection.destroy(error as Error),
       );
     });
-    connection.receive({
-      data: (bytes) => slicer.push(peer === undefined ? input.admit(bytes) : bytes),
-      close: () => {
-        cancel();
-        this.incoming.delete(connection);
-      },
-    });
+    input.receive({ data: (bytes) => slicer.push(bytes), close: () => this.incoming.delete(connection) });
   }
 
   /** @returns the authenticated peer; undefined for a query or a rejected connection */

@@ -3,24 +3,6 @@ import { RaftError } from '../errors';
 /** Largest frame: a batch holds one message of any size or several up to 1 MiB together. */
 export const MAX_FRAME_BYTES = 16 << 20;
 
-/** Room for a hello, the request for its response, and keepalives. */
-const MAX_UNTRUSTED_BYTES = 4096;
-
-/** Limits what an incoming connection may send until its peer is authenticated. */
-export class UntrustedInput {
-  private bytesLeft = MAX_UNTRUSTED_BYTES;
-
-  trust(): void {
-    this.bytesLeft = Infinity;
-  }
-
-  /** @returns `bytes` @throws RaftError PROTOCOL */
-  admit(bytes: Buffer): Buffer {
-    if ((this.bytesLeft -= bytes.length) >= 0) return bytes;
-    throw new RaftError('PROTOCOL', `more than ${MAX_UNTRUSTED_BYTES} B before the peer was authenticated`);
-  }
-}
-
 /** | length u32, big-endian | body |; the body is not copied when it is large. */
 export function frameHeader(length: number): Buffer {
   const header = Buffer.allocUnsafe(4);

@@ -84,7 +84,8 @@ it('closes a connection after the keepalive timeout, and reconnects when the net
     const lifetime = wire.passed + (2 * 1.5 * timing.lifetimeMs) / timing.keepAliveMs;
     await eventually('keepalives have passed for longer than a lifetime', () => wire.passed > lifetime);
     expect(dropped).toEqual([]);
-    expect(wire.connections).toBe(1);
+    // The link, and the query that verified b's link in the other direction.
+    expect(wire.connections).toBe(2);
 
     wire.swallow(true);
     await eventually('the dead connection is closed', () => dropped.includes('b'));

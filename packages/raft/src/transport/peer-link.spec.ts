@@ -98,7 +98,7 @@ describe('the link to a peer', () => {
       link.send(heartbeat(i));
       await settle();
     }
-    link.resetBackoff();
+    link.connectNow();
     world.isThere = true;
     link.send(heartbeat(9));
     await settle();

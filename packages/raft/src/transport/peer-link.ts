@@ -97,7 +97,8 @@ export class PeerLink {
     }
   }
 
-  private open(): void {
+  /** @param isEarly no message needs the connection yet, so a failure must not delay the first that does */
+  private open(isEarly = false): void {
     this.connecting = true;
     this.options.connect(this).then(
       (channel) => {
@@ -112,6 +113,7 @@ export class PeerLink {
       },
       (error: unknown) => {
         this.connecting = false;
+        if (isEarly) return this.waiting.length > 0 ? this.open() : undefined;
         this.logFailure(textOf(error));
         this.backOff();
       },
@@ -145,11 +147,12 @@ export class PeerLink {
     });
   }
 
-  /** Call when the peer has connected to this node, so that the next send reconnects immediately. */
-  resetBackoff(): void {
+  /** Call when the peer may have become reachable. Even followers stay connected, so that an election needs no new connection. */
+  connectNow(): void {
     this.cancelBackoff?.();
     this.cancelBackoff = undefined;
     this.backoffMs = 0;
+    if (this.channel === undefined && !this.connecting) this.open(true);
   }
 
   stop(): void {

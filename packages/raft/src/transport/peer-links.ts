@@ -48,6 +48,7 @@ export class PeerLinks {
     const connect = (link: PeerLink): Promise<Channel> => this.connect(peer, link);
     const link = new PeerLink(this.host, { peer: id, connect, onDropped: () => this.dropped(id) });
     this.links.set(id, { address, link, admittedAt });
+    link.connectNow();
   }
 
   stop(): void {

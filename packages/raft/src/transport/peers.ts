@@ -60,7 +60,7 @@ export class Peers {
    */
   greeted(peer: Peer, unknownPeerIndex: number | undefined): void {
     if (unknownPeerIndex !== undefined) this.links.admit(peer, unknownPeerIndex);
-    this.links.get(peer.id)?.resetBackoff();
+    this.links.get(peer.id)?.connectNow();
   }
 
   /**

@@ -12,7 +12,8 @@ import {
   type Outbound,
 } from '@rsocket/core';
 import { RaftError } from '../errors';
-import { FrameSlicer, type UntrustedInput } from './frames';
+import { FrameSlicer } from './frames';
+import type { UntrustedInput } from './untrusted-input';
 
 export type Mux = Multiplexer & Demultiplexer & FrameHandler;
 /** Largest value of RSocket's three-byte length. */
@@ -60,10 +61,9 @@ export class RSocketConnection extends Deferred implements DuplexConnection, Out
       if (mux === undefined) return; // rejected; an error frame was sent
       this.mux = mux;
       this.early = [];
-      setUp(first).then(
-        () => this.release(),
-        (error: unknown) => this.close(error as Error),
-      );
+      setUp(first)
+        .then(() => this.release())
+        .catch((error: unknown) => this.close(error as Error));
     });
   }
 
@@ -75,10 +75,11 @@ export class RSocketConnection extends Deferred implements DuplexConnection, Out
 
   private listen(onFrame: (bytes: Buffer) => void, drain?: () => void): void {
     const slicer = new FrameSlicer(3, MAX_RSOCKET_FRAME_BYTES, (frame) => {
+      this.untrusted?.countFrame();
       if (!this.done) onFrame(frame);
     });
-    this.connection.receive({
-      data: (bytes) => slicer.push(this.untrusted?.admit(bytes) ?? bytes),
+    (this.untrusted ?? this.connection).receive({
+      data: (bytes) => slicer.push(bytes),
       close: (reason) => {
         if (!this.done) super.close(reason ?? new Error('closed by the peer'));
       },

@@ -7,7 +7,6 @@ import { RaftError } from '../errors';
 import { decodeHello, encodeHello, type Hello } from '../proto/codec';
 import { checkTransportOptions } from '../validation';
 import { Admission } from './admission';
-import { UntrustedInput } from './frames';
 import { helloTo, validateHello } from './handshake';
 import type { Channel, PeerLink } from './peer-link';
 import { Peers } from './peers';
@@ -15,6 +14,7 @@ import { RSocketChannel } from './rsocket-channel';
 import { RSocketConnection, type Mux } from './rsocket-connection';
 import { SnapshotSender, subscribeToSnapshots } from './snapshot-stream';
 import { addressOf, type Peer, type RaftTransport, type TransportIdentity, type TransportReceiver } from './transport';
+import { UntrustedInput } from './untrusted-input';
 
 /** Network and TLS settings of the RSocket transport. */
 export interface RSocketTransportOptions {
@@ -55,7 +55,7 @@ export class RSocketTransport implements RaftTransport {
   private readonly admission: Admission;
 
   constructor(
-    private readonly host: Pick<Host, 'network' | 'timers' | 'random' | 'log'>,
+    private readonly host: Pick<Host, 'network' | 'timers' | 'random' | 'checksums' | 'log'>,
     options: RSocketTransportOptions = {},
   ) {
     checkTransportOptions(host, options, ['tls', ...Object.keys(DEFAULTS)]);
@@ -95,18 +95,13 @@ export class RSocketTransport implements RaftTransport {
   accept(connection: Connection): void {
     const { acceptor } = this;
     if (acceptor === undefined) return connection.destroy();
-    const input = new UntrustedInput();
+    const input = new UntrustedInput(this.host, connection, this.options.connectTimeoutMs);
     const duplex = new RSocketConnection(connection, input);
     this.incoming.add(duplex);
-    const cancel = this.host.timers.after(this.options.connectTimeoutMs, () => duplex.destroy());
-    duplex.onClose(() => {
-      cancel();
-      this.incoming.delete(duplex);
-    });
+    duplex.onClose(() => this.incoming.delete(duplex));
     duplex.accept(
       (first) => acceptor.makeMux(first, duplex),
       (first) => {
-        cancel();
         if ('data' in first && first.data) this.inputs.set(first.data, input);
         return acceptor.setUp(first, duplex);
       },

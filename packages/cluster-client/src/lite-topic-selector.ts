@@ -1,4 +1,5 @@
 import type { Clock } from '@batonmq/host';
+import { FairMap } from './fair-map';
 import { queueOfHash } from './queue-of-hash';
 import type { QueueRoute, TopicRoute, WritableQueue } from './topic-route';
 
@@ -19,17 +20,17 @@ interface Known {
  * topics and let new messages overtake unread ones. Its queues therefore count for two more minutes, and sends to them wait.
  */
 export class LiteTopicSelector {
-  private readonly known = new Map<string, Known>();
+  private readonly known = new FairMap<Known>(MAX_TOPICS);
 
   constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
 
-  queueOf(topic: string, route: TopicRoute, liteTopic: string): WritableQueue | undefined {
+  queueOf(topic: string, route: TopicRoute, liteTopic: string, user?: string): WritableQueue | undefined {
     const before = this.known.get(topic);
     const isCurrent = before?.given === route && before.missingSinceMs.size === 0;
-    return queueOfHash(isCurrent ? route : this.complete(topic, route, before), liteTopic);
+    return queueOfHash(isCurrent ? route : this.complete(topic, route, before, user), liteTopic);
   }
 
-  private complete(topic: string, given: TopicRoute, before: Known | undefined): TopicRoute {
+  private complete(topic: string, given: TopicRoute, before: Known | undefined, user?: string): TopicRoute {
     const nowMs = this.clock.monotonicMs();
     const missingSinceMs = new Map<string, number>();
     const missing: QueueRoute[] = [];
@@ -41,8 +42,7 @@ export class LiteTopicSelector {
       missing.push(queues);
     }
     const completed = missing.length === 0 ? given : { ...given, queues: [...given.queues, ...missing] };
-    if (before === undefined && this.known.size >= MAX_TOPICS) this.known.clear();
-    this.known.set(topic, { given, completed, missingSinceMs });
+    this.known.set(topic, { given, completed, missingSinceMs }, user);
     return completed;
   }
 }

@@ -1,8 +1,8 @@
 import type { Host } from '@batonmq/host';
+import { FairMap } from './fair-map';
 
 interface CacheEntry<T> {
   value: T;
-  user: string | undefined;
   loadedMs: number;
   /** The age at which the next refresh starts. */
   staleMs: number;
@@ -22,8 +22,7 @@ export interface RefreshingCacheOptions {
 
 /** A stale-while-revalidate cache. Failures are not cached. */
 export class RefreshingCache<T> {
-  private readonly known = new Map<string, CacheEntry<T>>();
-  private readonly keysByUser = new Map<string | undefined, Set<string>>();
+  private readonly known: FairMap<CacheEntry<T>>;
   private readonly inFlight = new Map<string, Promise<T>>();
 
   constructor(
@@ -31,7 +30,9 @@ export class RefreshingCache<T> {
     /** @param user on whose behalf, if the caller of `get` or `refresh` names one */
     private readonly load: (key: string, user?: string) => Promise<T>,
     private readonly options: RefreshingCacheOptions,
-  ) {}
+  ) {
+    this.known = new FairMap(options.maxEntries);
+  }
 
   /** The cached value, or a newly loaded one if it is missing or expired. Rejects with the error of `load`. */
   async get(key: string, user?: string): Promise<T> {
@@ -40,9 +41,6 @@ export class RefreshingCache<T> {
 
   /** Removes an entry, so that the next `get` loads it. */
   invalidate(key: string): void {
-    const user = this.known.get(key)?.user;
-    const keys = this.keysByUser.get(user);
-    if (keys?.delete(key) && keys.size === 0) this.keysByUser.delete(user);
     this.known.delete(key);
   }
 
@@ -60,29 +58,20 @@ export class RefreshingCache<T> {
     return entry.value;
   }
 
-  /** Reloads an entry. Concurrent calls share one load. */
+  /** Reloads an entry. Concurrent calls of one user share a load; another user's may wait in that user's queue. */
   refresh(key: string, user?: string): Promise<T> {
-    const running = this.inFlight.get(key);
+    const id = JSON.stringify([key, user]);
+    const running = this.inFlight.get(id);
     if (running !== undefined) return running;
     const loading = this.load(key, user)
       .then((value) => this.keep(key, value, user))
-      .finally(() => this.inFlight.delete(key));
-    this.inFlight.set(key, loading);
+      .finally(() => this.inFlight.delete(id));
+    this.inFlight.set(id, loading);
     return loading;
   }
 
   private keep(key: string, value: T, user: string | undefined): T {
-    this.invalidate(key);
-    if (this.known.size >= this.options.maxEntries) this.evict();
-    this.known.set(key, { value, user, staleMs: this.options.staleMs, loadedMs: this.host.clock.monotonicMs() });
-    this.keysByUser.set(user, (this.keysByUser.get(user) ?? new Set<string>()).add(key));
+    this.known.set(key, { value, staleMs: this.options.staleMs, loadedMs: this.host.clock.monotonicMs() }, user);
     return value;
-  }
-
-  private evict(): void {
-    let most = new Set<string>();
-    for (const keys of this.keysByUser.values()) if (keys.size > most.size) most = keys;
-    const [oldest] = most;
-    if (oldest !== undefined) this.invalidate(oldest);
   }
 }

@@ -1,6 +1,7 @@
 import { constants } from 'node:http2';
 import type { GrpcMethod, GrpcStream } from '@batonmq/proxy';
 import { GrpcError, frame } from './framing';
+import type { MemoryBudget } from './memory-budget';
 import { OutputBuffer } from './output-buffer';
 import { ServerCall, type CallOwner, type IncomingCall } from './server-call';
 
@@ -30,8 +31,9 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
     owner: CallOwner,
     incoming: IncomingCall,
     private readonly method: GrpcMethod & { readonly requestStream: true },
+    budget: MemoryBudget,
   ) {
-    super(owner, incoming);
+    super(owner, incoming, budget);
   }
 
   get unsentBytes(): number {
@@ -108,7 +110,12 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
 
   private async deliverNext(receiver: (message: Buffer) => Promise<void>): Promise<void> {
     const message = this.queue.shift() as Buffer;
-    await receiver(message);
+    this.methodStarts(message);
+    try {
+      await receiver(message);
+    } finally {
+      this.methodReturned();
+    }
     this.requestBytes -= MESSAGE_BYTES + message.length;
     this.meter();
   }

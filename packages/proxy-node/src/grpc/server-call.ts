@@ -3,6 +3,7 @@ import { textOf, type Logger } from '@batonmq/host';
 import { GrpcStatus, type GrpcCall } from '@batonmq/proxy';
 import { GrpcError, MessageReader, frame } from './framing';
 import { CONTENT_TYPE, failureTrailers } from './headers';
+import type { MemoryBudget } from './memory-budget';
 
 /** What a call needs from its connection. */
 export interface CallOwner {
@@ -28,7 +29,7 @@ export interface IncomingCall {
 }
 
 /** Approximate per-call overhead in Node.js, excluding headers and messages. */
-export const CALL_BYTES = 8 * 1024;
+const CALL_BYTES = 8 * 1024;
 const RESPONSE_HEADERS = { ':status': 200, 'content-type': CONTENT_TYPE };
 const WITH_TRAILERS = { waitForTrailers: true, sendDate: false };
 const WITHOUT_MESSAGES = { endStream: true, sendDate: false };
@@ -46,20 +47,25 @@ export abstract class ServerCall implements GrpcCall {
   readonly deadlineMs: number;
   protected readonly stream: CallStream;
   private readonly headers: IncomingHttpHeaders;
-  private readonly ownBytes: number;
   private readonly reader: MessageReader;
   private chargedBytes = 0;
+  private readonly headerBytes: number;
+  /** Memory that the running method holds; 0 for a small request, whose number the method limits itself. */
+  private methodBytes = 0;
+  /** Set if the call closes while its method runs: who is charged for `methodBytes` from then on. */
+  private abandonedBy: { readonly user: string | undefined } | undefined = undefined;
   /** Set when the call ends. */
   private trailers: OutgoingHttpHeaders | undefined = undefined;
 
   constructor(
     protected readonly owner: CallOwner,
     { stream, headers, headerBytes, deadlineMs }: IncomingCall,
+    private readonly budget: Pick<MemoryBudget, 'addAbandoned' | 'isExhaustedFor'>,
   ) {
     this.stream = stream;
     this.headers = headers;
     this.deadlineMs = deadlineMs;
-    this.ownBytes = CALL_BYTES + headerBytes;
+    this.headerBytes = headerBytes;
     this.reader = new MessageReader(owner.maxMessageBytes);
   }
 
@@ -128,12 +134,31 @@ export abstract class ServerCall implements GrpcCall {
   /** Updates the connection's memory use. */
   protected meter(): void {
     const { stream, chargedBytes } = this;
-    const bytes = this.ownBytes + this.reader.heldBytes + this.requestBytes + this.responseBytes;
+    const bytes = CALL_BYTES + this.headerBytes + this.reader.heldBytes + this.requestBytes + this.responseBytes;
     this.chargedBytes = stream[CALL] === undefined ? 0 : bytes;
     this.owner.charge(this.chargedBytes - chargedBytes);
   }
 
+  /** Keeps `request` charged until `methodReturned`, even if the call closes. @throws GrpcError RESOURCE_EXHAUSTED */
+  protected methodStarts(request: Buffer): void {
+    const bytes = this.headerBytes + request.length;
+    if (bytes > CALL_BYTES) {
+      if (this.budget.isExhaustedFor(this.owner.user))
+        throw new GrpcError('RESOURCE_EXHAUSTED', 'cancelled calls hold too much memory', { hint: 'retry later' });
+      this.methodBytes = bytes;
+    }
+  }
+
+  protected methodReturned(): void {
+    if (this.abandonedBy !== undefined) this.budget.addAbandoned(this.abandonedBy.user, -this.methodBytes);
+    this.methodBytes = 0;
+  }
+
   protected closed(): void {
+    if (this.methodBytes > 0) {
+      this.abandonedBy = { user: this.owner.user };
+      this.budget.addAbandoned(this.owner.user, this.methodBytes);
+    }
     this.stream[CALL] = undefined;
     this.reader.clear();
     this.meter();

@@ -161,7 +161,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     const timeoutMs = timeoutOf(headers);
     const deadlineMs = host.clock.monotonicMs() + timeoutMs;
     const incoming = { stream, headers, headerBytes, deadlineMs };
-    if (method.requestStream) return new BidirectionalCall(this, incoming, method);
+    if (method.requestStream) return new BidirectionalCall(this, incoming, method, budget);
     const call = new SingleRequestCall(this, incoming, method, budget);
     if (this.user === undefined) method.identify?.(call);
     call.expireAfter(host.timers, timeoutMs);

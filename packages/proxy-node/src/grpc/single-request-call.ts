@@ -2,27 +2,21 @@ import type { Cancel, Timers } from '@batonmq/host';
 import { GrpcStatus, type GrpcMethod } from '@batonmq/proxy';
 import { GrpcError } from './framing';
 import type { MemoryBudget } from './memory-budget';
-import { CALL_BYTES, ServerCall, type CallOwner, type IncomingCall } from './server-call';
+import { ServerCall, type CallOwner, type IncomingCall } from './server-call';
 
 /** A unary or server-streaming call. The method runs only once the request is complete. */
 export class SingleRequestCall extends ServerCall {
   protected requestBytes = 0;
   private request: Buffer | undefined = undefined;
   private cancelTimer: Cancel | undefined = undefined;
-  private readonly headerBytes: number;
-  /** Memory that the running method holds; 0 for a small request, whose number the method limits itself. */
-  private methodBytes = 0;
-  /** Set if the call closes while its method runs: who is charged for `methodBytes` from then on. */
-  private abandonedBy: { readonly user: string | undefined } | undefined = undefined;
 
   constructor(
     owner: CallOwner,
     incoming: IncomingCall,
     private readonly method: GrpcMethod & { readonly requestStream: false },
-    private readonly budget: Pick<MemoryBudget, 'addAbandoned' | 'isExhaustedFor'>,
+    budget: MemoryBudget,
   ) {
-    super(owner, incoming);
-    this.headerBytes = incoming.headerBytes;
+    super(owner, incoming, budget);
   }
 
   /** Ends the call with DEADLINE_EXCEEDED after `timeoutMs`. */
@@ -42,12 +36,7 @@ export class SingleRequestCall extends ServerCall {
     const { request } = this;
     if (request === undefined) throw new GrpcError('UNIMPLEMENTED', 'expected one request message, found none');
     this.request = undefined;
-    const bytes = this.headerBytes + request.length;
-    if (bytes > CALL_BYTES) {
-      if (this.budget.isExhaustedFor(this.owner.user))
-        throw new GrpcError('RESOURCE_EXHAUSTED', 'cancelled calls hold too much memory', { hint: 'retry later' });
-      this.methodBytes = bytes;
-    }
+    this.methodStarts(request);
     void this.respond(request);
   }
 
@@ -57,16 +46,11 @@ export class SingleRequestCall extends ServerCall {
     } catch (error) {
       this.fail(error);
     }
-    if (this.abandonedBy !== undefined) this.budget.addAbandoned(this.abandonedBy.user, -this.methodBytes);
-    this.methodBytes = 0;
+    this.methodReturned();
   }
 
   protected override closed(): void {
     this.cancelTimer?.();
-    if (this.methodBytes > 0) {
-      this.abandonedBy = { user: this.owner.user };
-      this.budget.addAbandoned(this.owner.user, this.methodBytes);
-    }
     super.closed();
   }
 }

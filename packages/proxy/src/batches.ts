@@ -40,3 +40,18 @@ export async function mapInTurns<T, R>(
   }
   return results;
 }
+
+/** Like `mapInTurns`, for work that the response does not wait for. It counts as a call of its user until it ends. */
+export async function mapInBackground<T>(
+  call: Call,
+  entries: readonly T[],
+  map: (entry: T) => Promise<unknown>,
+): Promise<void> {
+  if (entries.length === 0) return;
+  call.running?.add(userOf(call), 1);
+  try {
+    await mapInTurns(call, entries, map);
+  } finally {
+    call.running?.add(userOf(call), -1);
+  }
+}

@@ -11,7 +11,7 @@ export interface Call extends CallContext {
   readonly version: string;
   /** `ip:port` */
   readonly remote: string;
-  /** Monotonic time; 30 s after arrival if the client set no deadline. */
+  /** Monotonic time; 30 s after arrival if the client set no deadline, and at most 60 s for a unary call. */
   readonly deadlineMs: number;
   /** The client cancelled the call or disconnected. */
   readonly cancelled: boolean;
@@ -19,6 +19,8 @@ export interface Call extends CallContext {
   readonly nextTurn?: (() => Promise<void>) | undefined;
   /** By user: the entries of batches that are in progress, beyond one per call. @internal */
   readonly parallelEntries?: SharedCount | undefined;
+  /** By user: the admitted calls of this kind. @internal */
+  readonly running?: SharedCount | undefined;
 }
 
 const POLL_GRACE_MS = 3000;

@@ -11,8 +11,9 @@ it('registers the producers of other topics although one topic is deleted and on
     host: world.machine('proxy').boot(),
     config: defaultsOf(proxyConfig),
     client: { onConnectionLost() {} },
-    sessions: { producersOf: () => [{}] },
+    sessions: { producersOf: () => [{}], publisherOf() {} },
     routes: {
+      cached() {},
       async of(topic: string) {
         if (topic === 'Deleted') throw new Error('no route');
         return { queues: [{ brokerName: 'down' }, { brokerName: 'up' }] };
@@ -41,8 +42,8 @@ it('looks up only a new topic, and one that does not exist only once', async () 
     host: world.machine('proxy').boot(),
     config: { transactionHeartbeatPeriodSecond: 5 },
     client: { onConnectionLost() {} },
-    sessions: { producersOf: () => [{}] },
-    routes: { of },
+    sessions: { producersOf: () => [{}], publisherOf() {} },
+    routes: { cached() {}, of },
     brokers: { onNewMaster() {} },
   } as never);
   producers.start();
@@ -50,5 +51,5 @@ it('looks up only a new topic, and one that does not exist only once', async () 
     producers.add(topic);
     await world.run(2000);
   }
-  expect(of.mock.calls.flat()).toEqual(['a', 'invented', 'b', 'a', 'b']);
+  expect(of.mock.calls.map(([topic]) => topic)).toEqual(['a', 'invented', 'b', 'a', 'b']);
 });

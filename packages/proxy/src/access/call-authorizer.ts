@@ -57,6 +57,7 @@ class CallWithCredentials implements Call {
   readonly deadlineMs: number;
   readonly nextTurn: Call['nextTurn'];
   readonly parallelEntries: Call['parallelEntries'];
+  readonly running: Call['running'];
 
   constructor(
     private readonly call: Call,
@@ -70,6 +71,7 @@ class CallWithCredentials implements Call {
     this.deadlineMs = call.deadlineMs;
     this.nextTurn = call.nextTurn;
     this.parallelEntries = call.parallelEntries;
+    this.running = call.running;
   }
 
   get cancelled(): boolean {

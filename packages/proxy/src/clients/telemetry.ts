@@ -82,7 +82,7 @@ export class Telemetry {
 
   /**
    * A restarted producer must receive checks for transactions that it began earlier. Each user looks up one topic at a time,
-   * because all share the connections for that.
+   * which leaves its other lanes to its calls.
    */
   private async lookForTransactions(
     clientKey: string,
@@ -101,7 +101,8 @@ export class Telemetry {
       const topic = session?.group === undefined ? session?.topics[at] : undefined;
       if (topic === undefined) continue;
       waiting.set(key, at + 1);
-      if ((await this.metadataCache.typesOf(topic)).includes(MessageType.TRANSACTION)) this.transactions.add(topic);
+      if ((await this.metadataCache.typesOf(topic, user)).includes(MessageType.TRANSACTION))
+        this.transactions.add(topic);
       await nextTurn?.();
     }
     this.lookups.delete(owner);

@@ -4,7 +4,7 @@ import { MetadataCache } from './metadata-cache';
 function cacheWith(reachable: readonly string[]): MetadataCache {
   const body = writeJson({ groupName: 'orders', consumeMessageOrderly: true });
   return new MetadataCache(
-    { clock: { monotonicMs: () => 0, wallMs: () => 0 } },
+    { clock: { monotonicMs: () => 0, wallMs: () => 0 }, network: {} as never },
     {
       names: async () => ['a', 'b'],
       hasMaster: () => true,

@@ -1,4 +1,4 @@
-import { RefreshingCache, type RefreshingCacheOptions } from '@batonmq/cluster-client/internals';
+import type { RefreshingCacheOptions } from '@batonmq/cluster-client/internals';
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
@@ -6,6 +6,7 @@ import { brokerError } from '../errors';
 import { MessageType } from '../proto/messaging.gen';
 import { DEFAULT_GROUP, groupSettings, type GroupSettings } from './group-settings';
 import type { Brokers } from './brokers';
+import { LookupCache } from './lookup-cache';
 import type { Routes } from './routes';
 
 const TIMEOUT_MS = 2000;
@@ -23,27 +24,27 @@ const TYPES: Readonly<Record<string, readonly number[]>> = {
 
 /** Caches broker metadata: message types of topics, and retry and ordering settings of groups. */
 export class MetadataCache {
-  private readonly topics: RefreshingCache<readonly number[]>;
-  private readonly groups: RefreshingCache<GroupSettings>;
+  private readonly topics: LookupCache<readonly number[]>;
+  private readonly groups: LookupCache<GroupSettings>;
 
   constructor(
-    private readonly host: Pick<Host, 'clock'>,
+    private readonly host: Pick<Host, 'clock' | 'network'>,
     private readonly brokers: Pick<Brokers, 'names' | 'hasMaster' | 'invoke'>,
     private readonly routes: Pick<Routes, 'of'>,
     options: RefreshingCacheOptions,
   ) {
-    this.topics = new RefreshingCache(host, (topic) => this.fetchTopic(topic), options);
-    this.groups = new RefreshingCache(host, (group, user) => this.fetchGroup(group, user), options);
+    this.topics = new LookupCache(host, (topic, user) => this.fetchTopic(topic, user), options);
+    this.groups = new LookupCache(host, (group, user) => this.fetchGroup(group, user), options);
   }
 
   /** Returns the message types that a topic accepts (`message.type`); all types if the lookup fails. */
-  async typesOf(topic: string): Promise<readonly number[]> {
-    return (await this.knownTypesOf(topic)) ?? ALL_TYPES;
+  async typesOf(topic: string, user: string | undefined): Promise<readonly number[]> {
+    return (await this.knownTypesOf(topic, user)) ?? ALL_TYPES;
   }
 
   /** Like `typesOf`, but undefined if the lookup fails. */
-  async knownTypesOf(topic: string): Promise<readonly number[] | undefined> {
-    return this.topics.get(topic).catch(() => undefined);
+  async knownTypesOf(topic: string, user: string | undefined): Promise<readonly number[] | undefined> {
+    return this.topics.get(topic, user).catch(() => undefined);
   }
 
   /**
@@ -59,10 +60,10 @@ export class MetadataCache {
     return this.groups.refresh(name, user);
   }
 
-  private async fetchTopic(topic: string): Promise<readonly number[]> {
-    const { queues } = await this.routes.of(topic);
+  private async fetchTopic(topic: string, user: string | undefined): Promise<readonly number[]> {
+    const { queues } = await this.routes.of(topic, user);
     const names = queues.map(({ brokerName }) => brokerName);
-    const response = await this.invokeAny(names, Requests.GetTopicConfig.request({ topic }));
+    const response = await this.invokeAny(names, Requests.GetTopicConfig.request({ topic }), user);
     const { attributes } = Requests.GetTopicConfig.response.body.of(checked(response, `the settings of ${topic}`));
     const type = attributes?.['message.type'] ?? 'NORMAL';
     return TYPES[type] ?? ALL_TYPES;

@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { defaultsOf } from '@batonmq/config';
+import { SharedCount } from '@batonmq/remoting/internals';
 import type { Call } from '../call';
 import { Code, type ReceiveMessageRequest } from '../proto/messaging.gen';
 import { proxyConfig } from '../settings';
@@ -53,4 +54,33 @@ it.each([
   runInNewContext('gc()');
   expect(waiting).toHaveLength(1);
   expect(decoded.map((one) => one.deref())).toEqual([undefined]);
+});
+
+it.each([
+  [0, 6],
+  [5000, 2],
+])('counts discards and releases after its response; with %i entries in progress, starts %i', async (held, started) => {
+  let finish = (): void => {};
+  const finished = new Promise<void>((resolve) => (finish = resolve));
+  const wait = jest.fn(() => finished);
+  const decode = () => [...'aaabbb'].map((tag) => ({ message: { properties: new Map([['TAGS', tag]]) } }));
+  const receiving = new ReceiveMessage({
+    ...deps,
+    popperFor: () => ({ pop: async () => ({ code: 0 }), decode }),
+    clientBodies: { of: async () => [] },
+    deliveries: { ack: wait, changeInvisibleTime: wait },
+  } as unknown as ReceiveDeps);
+  const [running, parallelEntries] = [new SharedCount(), new SharedCount()];
+  parallelEntries.add('user', held);
+  const filtered = { ...request, filterExpression: { expression: 'a' } };
+  await receiving.respond(
+    filtered as ReceiveMessageRequest,
+    { ...call, user: 'user', running, parallelEntries },
+    () => {},
+  );
+  await setImmediate();
+  expect([wait.mock.calls.length, running.total]).toEqual([started, 2]);
+  finish();
+  await setImmediate();
+  expect([wait.mock.calls.length, running.total, parallelEntries.total]).toEqual([6, 0, held]);
 });

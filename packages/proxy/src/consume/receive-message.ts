@@ -1,8 +1,9 @@
 import { canRead } from '@batonmq/cluster-client/internals';
 import type { Host } from '@batonmq/host';
 import { ResponseCode, type RemotingCommand } from '@batonmq/remoting';
-import { withDeadline, type CallContext } from '../access/call-context';
+import { withDeadline } from '../access/call-context';
 import type { ProxyAccess } from '../access/proxy-access';
+import { mapInBackground } from '../batches';
 import { clientKeyOf, pollContext, userOf, type Call } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { MetadataCache } from '../cluster/metadata-cache';
@@ -54,6 +55,13 @@ interface ReceiveParams {
   readonly settings: GroupSettings;
 }
 
+/** A message that no client will get. */
+interface Discard {
+  readonly delivery: Delivery;
+  /** The message id, if it is dead-lettered and not just acknowledged. */
+  readonly deadLetterId?: string;
+}
+
 /** Handles ReceiveMessage by pop with long polling. */
 export class ReceiveMessage {
   private readonly suspended = new Set<() => void>();
@@ -88,22 +96,24 @@ export class ReceiveMessage {
     write: (element: object) => void,
   ): Promise<unknown> {
     const params = await this.read(request, call);
-    const brokerName = await this.brokerFor(params.topic, request.messageQueue?.broker?.name);
+    const brokerName = await this.brokerFor(params.topic, request.messageQueue?.broker?.name, userOf(call));
     await call.nextTurn?.();
     if (this.isStopped) throw noMessageError(params);
     const popper = this.deps.popperFor(call, params.group, params.settings);
     const popping = this.pop(popper, params, brokerName, request, call);
     const response = await this.unlessStopped(popping);
-    const context = withDeadline(call, this.deps.host.clock.monotonicMs() + CALL_MS);
+    const release = (unsent: readonly Popped[], afterMs?: number): Promise<void> =>
+      this.release(
+        unsent.map((one) => deliveryOf(one, params)),
+        call,
+        afterMs,
+      );
     if (response === undefined) {
-      popping.then((late) => this.release(popper.decode(late, brokerName), params, context)).catch(() => {});
+      popping.then((late) => release(popper.decode(late, brokerName))).catch(() => {});
       throw noMessageError(params);
     }
     if (response.code !== ResponseCode.SUCCESS) throw popError(response, params);
-    const { popped, discarded } = this.forThisClient(() => popper.decode(response, brokerName), params, context);
-    // Decompression can outlast the deadline of `context`.
-    const release = (unsent: readonly Popped[], afterMs?: number): Promise<unknown> =>
-      this.release(unsent, params, withDeadline(call, this.deps.host.clock.monotonicMs() + CALL_MS), afterMs);
+    const { popped, discarded } = this.forThisClient(() => popper.decode(response, brokerName), params, call);
     const messages = popped.map(({ message }) => message);
     const bodies = await this.deps.clientBodies.of(messages, call).catch((error: unknown) => {
       void release(popped);
@@ -149,8 +159,8 @@ export class ReceiveMessage {
   }
 
   /** Prefers the broker that the client requested, if it has readable queues. */
-  private async brokerFor(topic: string, wanted: string | undefined): Promise<string> {
-    const readable = (await this.deps.routes.of(topic)).queues.filter(canRead);
+  private async brokerFor(topic: string, wanted: string | undefined, user?: string): Promise<string> {
+    const readable = (await this.deps.routes.of(topic, user)).queues.filter(canRead);
     const chosen = readable.find(({ brokerName }) => brokerName === wanted) ?? readable[0];
     if (chosen === undefined) throw new StatusError('FORBIDDEN', `the topic ${topic} has no queue that can be read`);
     return chosen.brokerName;
@@ -192,42 +202,44 @@ export class ReceiveMessage {
   private forThisClient(
     decode: () => readonly Popped[],
     params: ReceiveParams,
-    context: CallContext,
+    call: Call,
   ): { popped: Popped[]; discarded: Promise<void> } {
     const matches = matcherOf(params.filter);
     const popped: Popped[] = [];
-    const discards: Promise<void>[] = [];
+    const discards: Discard[] = [];
     for (const one of decode()) {
       const { properties } = one.message;
       if (!matches(properties.get('TAGS'))) {
-        discards.push(this.deps.deliveries.ack(deliveryOf(one, params), context));
+        discards.push({ delivery: deliveryOf(one, params) });
       } else if (one.reconsumeTimes >= params.settings.maxAttempts) {
-        const id = properties.get('UNIQ_KEY') ?? '';
-        discards.push(this.deps.deliveries.deadLetter(deliveryOf(one, params), id, context));
+        discards.push({ delivery: deliveryOf(one, params), deadLetterId: properties.get('UNIQ_KEY') ?? '' });
       } else popped.push(one);
     }
-    return { popped, discarded: this.logFailures(discards) };
+    return { popped, discarded: this.discard(discards, call) };
   }
 
-  private async logFailures(discards: readonly Promise<void>[]): Promise<void> {
-    for (const outcome of await Promise.allSettled(discards)) {
-      if (outcome.status === 'rejected')
-        this.deps.host.log.warn(
-          { error: String(outcome.reason) },
-          'failed to ack or dead-letter message; retrying on redelivery',
-        );
-    }
+  private discard(discards: readonly Discard[], call: Call): Promise<void> {
+    const { host, deliveries } = this.deps;
+    const context = withDeadline(call, host.clock.monotonicMs() + CALL_MS);
+    return mapInBackground(call, discards, async ({ delivery, deadLetterId }) => {
+      try {
+        if (deadLetterId === undefined) await deliveries.ack(delivery, context);
+        else await deliveries.deadLetter(delivery, deadLetterId, context);
+      } catch (error) {
+        host.log.warn({ error: String(error) }, 'failed to ack or dead-letter message; retrying on redelivery');
+      }
+    });
   }
 
   /** Returns messages that no client has seen, without counting a delivery attempt. */
   private release(
-    popped: readonly Popped[],
-    params: ReceiveParams,
-    context: CallContext,
+    unsent: readonly Delivery[],
+    call: Call,
     afterMs = this.deps.config.invisibleTimeMillisWhenClear,
-  ): Promise<unknown> {
-    return Promise.allSettled(
-      popped.map((one) => this.deps.deliveries.changeInvisibleTime(deliveryOf(one, params), afterMs, context, true)),
+  ): Promise<void> {
+    const context = withDeadline(call, this.deps.host.clock.monotonicMs() + CALL_MS);
+    return mapInBackground(call, unsent, (one) =>
+      this.deps.deliveries.changeInvisibleTime(one, afterMs, context, true).catch(() => {}),
     );
   }
 }

@@ -15,6 +15,7 @@ const SMALL_REQUEST_BYTES = 40 * 1024;
 export class AdmissionControl {
   rejections = 0;
   private readonly running = new SharedCount();
+  private readonly commands = new SharedCount();
   private readonly parallelEntries = new SharedCount();
   private readonly decodedBytes = new SharedCount();
 
@@ -28,23 +29,34 @@ export class AdmissionControl {
   ) {}
 
   /** @throws StatusError TOO_MANY_REQUESTS, CLIENT_ID_REQUIRED, UNAUTHORIZED, and what `serve` throws */
-  async admit<T>(call: GrpcCall, serve: (call: Call) => Promise<T>): Promise<T> {
+  async admit<T>(call: GrpcCall, serve: (call: Call) => Promise<T>, maxMs = Infinity): Promise<T> {
     // Counted only afterwards: calls with a wrong signature must not take the places of others.
     const caller = this.identity === undefined ? new Caller(call, this.host.clock) : await this.authenticate(call);
+    caller.deadlineMs = Math.min(caller.deadlineMs, this.host.clock.monotonicMs() + maxMs);
+    caller.parallelEntries = this.parallelEntries;
+    caller.running = this.running;
+    return this.run(this.running, caller, serve);
+  }
+
+  /** Like `admit`, for one command of an authenticated stream. They are counted apart, so that calls cannot displace them. */
+  admitCommand(caller: Call, serve: () => Promise<void>): Promise<void> {
+    return this.run(this.commands, caller, serve);
+  }
+
+  private async run<T>(running: SharedCount, caller: Call, serve: (call: Call) => Promise<T>): Promise<T> {
     const user = caller.credentials?.accessKey;
-    if (!this.running.allows(user, this.maxRunning)) {
+    if (!running.allows(user, this.maxRunning)) {
       this.rejections++;
-      throw new StatusError('TOO_MANY_REQUESTS', `${this.running.total} calls are already in progress`, {
+      throw new StatusError('TOO_MANY_REQUESTS', `${running.total} calls are already in progress`, {
         hint: 'add another proxy',
       });
     }
-    this.running.add(user, 1);
-    caller.parallelEntries = this.parallelEntries;
+    running.add(user, 1);
     try {
       if (caller.nextTurn !== undefined) await caller.nextTurn();
       return await serve(caller);
     } finally {
-      this.running.add(user, -1);
+      running.add(user, -1);
     }
   }
 

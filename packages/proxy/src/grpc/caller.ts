@@ -15,11 +15,12 @@ const MAX_CLIENT_ID = 512;
  */
 export class Caller implements Call {
   readonly clientId: string;
-  readonly deadlineMs: number;
+  deadlineMs: number;
   readonly remote: string;
   credentials: Credentials | undefined = undefined;
   nextTurn: Call['nextTurn'] = undefined;
   parallelEntries: Call['parallelEntries'] = undefined;
+  running: Call['running'] = undefined;
 
   /** @throws StatusError CLIENT_ID_REQUIRED, BAD_REQUEST */
   constructor(

@@ -14,6 +14,8 @@ import { GrpcStatus, type GrpcMethod, type GrpcStream } from './transport';
  */
 const MAX_UNREAD_BYTES = 16 * 1024;
 const STALLED_MS = 10_000;
+/** A call is retried until its deadline, even after it was cancelled, and a client can set one of years. */
+const MAX_UNARY_MS = 60_000;
 
 /**
  * Adapts a unary handler. Errors go in the response status, because clients treat gRPC errors as connection failures.
@@ -32,8 +34,10 @@ export function unary<Q>(
       const done = latencies.start(name);
       let response: { readonly status?: { readonly code: number } };
       try {
-        response = await admission.admit(call, (caller) =>
-          admission.decode(caller, read, request, (decoded) => handle(decoded, caller)),
+        response = await admission.admit(
+          call,
+          (caller) => admission.decode(caller, read, request, (decoded) => handle(decoded, caller)),
+          MAX_UNARY_MS,
         );
       } catch (error) {
         response = { status: statusOf(error) };
@@ -87,8 +91,9 @@ export function telemetry(admission: AdmissionControl, handler: TelemetryHandler
       return async (command) => {
         if (!caller) return;
         try {
-          await caller.nextTurn?.();
-          await admission.decode(caller, read, command, (decoded) => handler.take(decoded, caller, channel));
+          await admission.admitCommand(caller, () =>
+            admission.decode(caller, read, command, (decoded) => handler.take(decoded, caller, channel)),
+          );
         } catch (error) {
           fail(stream, admission, error);
         }

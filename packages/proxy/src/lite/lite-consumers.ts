@@ -126,7 +126,7 @@ export class LiteConsumers {
     if (consumer === undefined) return;
     this.forget(keyOf(clientId, group));
     const context = withDeadline(consumer.caller, this.deps.host.clock.monotonicMs() + UNREGISTER_MS);
-    const route = await this.deps.routes.of(consumer.topic).catch(() => undefined);
+    const route = await this.deps.routes.of(consumer.topic, consumer.user).catch(() => undefined);
     if (route !== undefined) await consumer.subscriptions.unregister(route, this.invoker(context));
   }
 

@@ -45,7 +45,7 @@ export class SyncLiteSubscription {
     const names = [...new Set(request.liteTopicSet.map((name) => liteTopicName(name, config)))];
     const [{ lite }, route] = await Promise.all([
       requireLiteGroup(metadataCache, userOf(call), group, topic),
-      routes.of(topic),
+      routes.of(topic, userOf(call)),
     ]);
     await call.nextTurn?.();
     const consumer = liteConsumers.touch(call.clientId, group, topic, call);

@@ -11,14 +11,11 @@ import {
   type Response,
 } from '@batonmq/remoting';
 import { relayedResponse } from '@batonmq/remoting/internals';
+import { QueryLanes } from '../cluster/query-lanes';
 
 const RETRY_PREFIX = '%RETRY%';
 /** No topic has a longer name. */
 const MAX_ROUTED_LENGTH = 255;
-/** A user's concurrent queries. More would delay all others on the shared connection, including those that find a new master. */
-const LANES = 4;
-/** Clients have given up by then. */
-const MAX_WAIT_MS = 3000;
 
 interface AdvertisedRoutesDeps {
   readonly clock: Pick<Clock, 'monotonicMs'>;
@@ -38,10 +35,11 @@ interface AdvertisedRoutesDeps {
  * broker ids: producers avoid a group that has no id 0.
  */
 export class AdvertisedRoutes {
-  /** By user: the end of the last query in each lane. */
-  private readonly lanes = new Map<string, Promise<void>[]>();
+  private readonly lanes: QueryLanes;
 
-  constructor(private readonly deps: AdvertisedRoutesDeps) {}
+  constructor(private readonly deps: AdvertisedRoutesDeps) {
+    this.lanes = new QueryLanes(deps, (text) => new RequestRejected(ResponseCode.SYSTEM_BUSY, text));
+  }
 
   /** @throws ClientError NO_NAME_SERVER; RequestRejected SYSTEM_BUSY */
   async route(request: RemotingCommand, user: string | undefined): Promise<Response> {
@@ -84,28 +82,7 @@ export class AdvertisedRoutes {
   }
 
   private query(user: string | undefined, request: OutgoingRequest): Promise<RemotingCommand> {
-    const { clock, nameServers } = this.deps;
-    if (user === undefined) return nameServers.invoke(request);
-    const lanes = this.lanes.get(user) ?? [];
-    const deadlineMs = clock.monotonicMs() + MAX_WAIT_MS;
-    const resume = async (): Promise<RemotingCommand> => {
-      await this.deps.turnOf(user);
-      if (clock.monotonicMs() <= deadlineMs) return nameServers.invoke(request);
-      throw new RequestRejected(
-        ResponseCode.SYSTEM_BUSY,
-        'system busy: too many route queries of this user; try again',
-      );
-    };
-    const earlier = lanes.length < LANES ? undefined : lanes.shift();
-    const response = earlier?.then(resume) ?? nameServers.invoke(request);
-    const free = (): void => {
-      if (lanes.includes(end)) void lanes.splice(lanes.indexOf(end), 1);
-      if (lanes.length === 0) this.lanes.delete(user);
-    };
-    const end = response.then(free, free);
-    lanes.push(end);
-    this.lanes.set(user, lanes);
-    return response;
+    return this.lanes.run(user, () => this.deps.nameServers.invoke(request));
   }
 
   private here(broker: BrokerData): BrokerData {

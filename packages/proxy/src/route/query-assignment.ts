@@ -21,7 +21,7 @@ export class QueryAssignment {
   readonly respond = async ({ topic, group, endpoints }: QueryAssignmentRequest, call: Call): Promise<object> => {
     const [name, consumerGroup] = [topicName(topic), groupName(group)];
     const [{ queues }, { isOrdered }] = await Promise.all([
-      this.routes.of(name),
+      this.routes.of(name, userOf(call)),
       this.metadataCache.group(consumerGroup, userOf(call)),
     ]);
     await call.nextTurn?.();

@@ -1,5 +1,5 @@
 import { type QueueRoute } from '@batonmq/cluster-client';
-import type { Call } from '../call';
+import { userOf, type Call } from '../call';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import type { Routes } from '../cluster/routes';
 import { OK } from '../errors';
@@ -18,8 +18,8 @@ export class QueryRoute {
   readonly respond = async ({ topic, endpoints }: QueryRouteRequest, call: Call): Promise<object> => {
     const name = topicName(topic);
     const [{ queues }, acceptMessageTypes] = await Promise.all([
-      this.routes.of(name),
-      this.metadataCache.typesOf(name),
+      this.routes.of(name, userOf(call)),
+      this.metadataCache.typesOf(name, userOf(call)),
     ]);
     await call.nextTurn?.();
     const count = queues.reduce((sum, one) => sum + Math.max(1, one.readQueueNums, one.writeQueueNums), 0);

@@ -16,8 +16,8 @@ interface ProducersDeps {
   readonly config: ProxySettings;
   readonly client: RemotingClient;
   readonly brokers: Brokers;
-  readonly routes: Pick<Routes, 'of'>;
-  readonly sessions: Pick<Sessions, 'producersOf'>;
+  readonly routes: Pick<Routes, 'of' | 'cached'>;
+  readonly sessions: Pick<Sessions, 'producersOf' | 'publisherOf'>;
 }
 
 /**
@@ -70,7 +70,9 @@ export class TransactionProducers {
     const byBroker = new Map<string, Set<string>>();
     const locate = async (topic: string): Promise<void> => {
       if (sessions.producersOf(topic).length === 0) return void this.topics.delete(topic);
-      for (const { brokerName } of (await routes.of(topic)).queues)
+      // A miss bypasses the publisher's lanes, which would hold up the topics of all users.
+      const route = routes.cached(topic, sessions.publisherOf(topic)) ?? (await routes.of(topic, undefined));
+      for (const { brokerName } of route.queues)
         byBroker.set(brokerName, (byBroker.get(brokerName) ?? new Set<string>()).add(topic));
     };
     const due = [...this.scheduled];

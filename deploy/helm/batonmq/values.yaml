@@ -64,7 +64,8 @@ brokers:
 proxy:
   replicas: 2
   properties: {}
-  resources: { requests: { cpu: 500m, memory: 512Mi }, limits: { memory: 1Gi } }
+  # The limit covers the default byte budgets of one worker (docs/limits.md#memory-per-user). Raise the request too for untrusted users.
+  resources: { requests: { cpu: 500m, memory: 512Mi }, limits: { memory: 8Gi } }
   # Another type exposes the cluster: enable access control first.
   service: { type: ClusterIP, annotations: {} }
 

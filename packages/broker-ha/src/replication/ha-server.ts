@@ -12,6 +12,7 @@ import type { EpochFile } from '../epochs/epoch-file';
 import { HaError } from '../errors';
 import type { HaOptions } from '../options';
 import type { ReplicaLog } from '../replica-log';
+import { identifySlave } from './identify-slave';
 import { LinkAuthenticator } from './link-authenticator';
 import { OncePerMinute } from './once-per-minute';
 import { SlaveLink, type LinkContext } from './slave-link';
@@ -100,8 +101,8 @@ export class HaServer implements Lifecycle {
       }
       const link = new SlaveLink(this.nextLinkId++, connection, this.context);
       this.links.add(link);
-      link.open();
       this.authenticator.opened(link);
+      link.open();
     });
     const { haHousekeepingInterval, haSendHeartbeatInterval } = this.options;
     const period = Math.max(10, Math.min(haHousekeepingInterval, haSendHeartbeatInterval) / 4);
@@ -161,14 +162,20 @@ export class HaServer implements Lifecycle {
       byAddress.set(address, unverified);
       if (unverified.push(link) > most.length) most = unverified;
     }
-    most[0]?.close();
-    return most.length > 0;
+    const [oldest] = most;
+    if (oldest === undefined) return false;
+    // The close is reported later, and further connections of this tick must not replace the same link.
+    this.links.delete(oldest);
+    this.authenticator.forget(oldest);
+    oldest.close();
+    return true;
   }
 
   /** A replica has one connection: older ones with the same id are closed. */
   private admit(link: SlaveLink): void {
     for (const other of this.slaves) if (other.slaveId === link.slaveId) other.close();
     this.serving?.watcher.connected(link.slaveId, link.id, link.learner, link.advertised);
+    identifySlave(this.host.network, link.remote);
     link.admit();
   }
 
@@ -208,6 +215,7 @@ export class HaServer implements Lifecycle {
       written: () => this.writtenEnd,
       confirmOffset: () => log.confirmOffset(),
       advertisedMaxOffset: (id) => (this.resumed.has(id) ? this.writtenEnd : Math.min(this.writtenEnd, this.resumedAt)),
+      unverifiedInput: (link, bytes) => this.authenticator.countInput(link, bytes),
       handshakeReceived: (link) => void this.authenticator.check(link),
       proof: (link, proof) => this.authenticator.proofReceived(link, proof),
       sent: (link, sent) => this.serving?.watcher.sent(link.slaveId, link.id, sent),
@@ -219,7 +227,7 @@ export class HaServer implements Lifecycle {
       closed: (link, reason) => {
         if (reason !== undefined) this.logClose(link, reason);
         this.links.delete(link);
-        this.authenticator.closed(link);
+        this.authenticator.forget(link);
         if (link.admitted) this.serving?.watcher.closed(link.slaveId, link.id);
       },
     };

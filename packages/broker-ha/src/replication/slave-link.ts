@@ -29,6 +29,8 @@ export interface LinkContext {
   confirmOffset(): number;
   /** The log end to advertise in this slave's handshake. */
   advertisedMaxOffset(slaveId: number): number;
+  /** Called before input of a link that is not admitted is decoded. @throws HaError if it has sent too much */
+  unverifiedInput(link: SlaveLink, bytes: number): void;
   /** The slave has claimed an id. Its reports are deferred until it is admitted. */
   handshakeReceived(link: SlaveLink): void;
   proof(link: SlaveLink, proof: number): void;
@@ -88,6 +90,7 @@ export class SlaveLink {
     this.connection.receive({
       data: (bytes) => {
         this.lastReadMs = this.context.host.clock.monotonicMs();
+        if (!this.admitted) this.context.unverifiedInput(this, bytes.length);
         this.reader.push(bytes);
       },
       drain: () => this.pump(),

@@ -66,3 +66,37 @@ it('pauses longer after a table that was slow to load', async () => {
   void users.refresh();
   expect(after).toHaveBeenCalledWith(1900, expect.any(Function));
 });
+
+describe('after a failover', () => {
+  async function failOver() {
+    const state = { nowMs: 0, master: 'old:1', users: '[{"username":"rocket","password":"one"}]', isDown: false };
+    const users = new BrokerUsers(
+      { ...host, timers: {} as never, clock: { monotonicMs: () => state.nowMs, wallMs: () => 0 } },
+      async () => {
+        if (state.isDown) throw new Error('connection refused');
+        return { ...request(0), body: Buffer.from(state.users) };
+      },
+      () => [state.master],
+      false,
+    );
+    const isKnownAfter = async (change: Partial<typeof state>): Promise<boolean> => {
+      Object.assign(state, change);
+      await users.refresh();
+      return users.account('rocket') !== undefined;
+    };
+    expect(await isKnownAfter({})).toBe(true);
+    expect(await isKnownAfter({ nowMs: 1000, master: 'new:1', isDown: true })).toBe(true);
+    return isKnownAfter;
+  }
+
+  it('keeps the users until those of the new master are loaded', async () => {
+    const isKnownAfter = await failOver();
+    expect(await isKnownAfter({ nowMs: 2000, users: '[]', isDown: false })).toBe(false);
+  });
+
+  it('lets them expire if no new master responds', async () => {
+    const isKnownAfter = await failOver();
+    expect(await isKnownAfter({ nowMs: 11_000, master: 'third:1' })).toBe(true);
+    expect(await isKnownAfter({ nowMs: 14_000 })).toBe(false);
+  });
+});

@@ -9,6 +9,8 @@ const MIN_PAUSE_MS = 200;
 /** Anyone can cause a refresh, so loading large tables may take only this part of the time. */
 const CPU_SHARE = 0.05;
 const TIMEOUT_MS = 3000;
+/** How long the users of a replaced master are kept: enough for another periodic fetch. */
+const FORMER_MS = PERIOD_MS + TIMEOUT_MS;
 /** All brokers should have the same users. A few are queried in case some are down. */
 const MAX_BROKERS = 8;
 
@@ -21,6 +23,8 @@ type Invoke = (address: string, request: OutgoingRequest, timeoutMs: number) => 
  */
 export class BrokerUsers implements Accounts {
   private readonly tables = new Map<string, Directory>();
+  /** The tables of replaced masters, until a current master's is loaded. They miss revocations, so they expire. */
+  private former: { readonly tables: readonly Directory[]; readonly untilMs: number } | undefined;
   /** The pending refresh. It has not started yet, so callers that share it get fresh data. */
   private next: Promise<void> | undefined;
   private lastFetchMs = -Infinity;
@@ -38,7 +42,8 @@ export class BrokerUsers implements Accounts {
 
   /** The account from the first fetched table that has it; undefined if none does. Sends no request. */
   account(username: string): Account | undefined {
-    for (const table of this.tables.values()) {
+    if (this.former !== undefined && this.host.clock.monotonicMs() >= this.former.untilMs) this.former = undefined;
+    for (const table of this.former?.tables ?? this.tables.values()) {
       const account = table.account(username);
       if (account !== undefined) return account;
     }
@@ -75,7 +80,10 @@ export class BrokerUsers implements Accounts {
   private async read(): Promise<void> {
     const addresses = (await this.masters()).slice(0, MAX_BROKERS);
     if (addresses.length === 0) return;
+    const tables = [...this.tables.values()];
     for (const address of [...this.tables.keys()]) if (!addresses.includes(address)) this.tables.delete(address);
+    if (tables.length > 0 && this.tables.size === 0)
+      this.former = { tables, untilMs: this.host.clock.monotonicMs() + FORMER_MS };
     await Promise.all(addresses.map((address) => this.readOne(address)));
   }
 
@@ -92,6 +100,7 @@ export class BrokerUsers implements Accounts {
         users: users.map((user) => ({ ...user, policies: policies.get(`User:${user.username}`) })),
       });
       this.tables.set(address, table);
+      this.former = undefined;
       this.loadMs.set(table, this.host.clock.monotonicMs() - beganMs);
     } catch (error) {
       this.host.log.warn({ address, error: textOf(error) }, 'failed to fetch users from broker');

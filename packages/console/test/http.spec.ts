@@ -1,3 +1,7 @@
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import { selfSigned } from '@batonmq/host/internals';
 import { startConsole, type ConsoleOptions, type RunningConsole } from '../src';
 import { actions, queries } from '../src/api';
 
@@ -83,4 +87,18 @@ it('starts no export for a HEAD request', async () => {
   expect((await fetch(`${running.url}/api/exportDeadLetters?input={"group":"a"}`, { method: 'HEAD' })).status).toBe(
     404,
   );
+});
+
+it.each(['http', 'https'])('closes an %s connection with many unanswered requests', async (protocol) => {
+  await start(protocol === 'https' ? { https: selfSigned() } : {});
+  const address = { host: '127.0.0.1', port: Number(new URL(running.url).port), rejectUnauthorized: false };
+  const socket = (protocol === 'https' ? connectTls(address) : connect(address)).on('error', () => {});
+  const head = 'HEAD / HTTP/1.1\r\nHost: localhost\r\n';
+  socket.write(`${head}\r\n`);
+  expect(String(await once(socket, 'data'))).toContain('200 OK');
+  let text = '';
+  socket.on('data', (bytes) => (text += String(bytes)));
+  socket.write(`${`${head}\r\n`.repeat(200)}${head}Connection: close\r\n\r\n`);
+  await new Promise((resolve) => socket.once('close', resolve));
+  expect(text.split('200 OK').length).toBeLessThan(100);
 });

@@ -1,4 +1,5 @@
 import { textOf, type Logger } from '@batonmq/host';
+import { paceHttpInput } from '@batonmq/launcher/internals';
 import fastify, { type FastifyInstance } from 'fastify';
 import { failureOf } from '../errors';
 import type { ConsoleOptions } from '../options';
@@ -17,6 +18,7 @@ export async function createApp(options: ConsoleOptions, log: Logger): Promise<F
   const server: object = options.https ? { https: { ...SERVER, ...options.https } } : { http: SERVER };
   const app = fastify({ ...settings, ...server });
   app.server.maxConnections = 1000;
+  paceHttpInput(app.server, options.https ? 'secureConnection' : 'connection');
 
   app.addHook('onRequest', async (request, reply) => {
     reply.headers(SECURITY_HEADERS);

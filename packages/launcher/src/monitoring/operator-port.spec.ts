@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
 import { connect, type Socket } from 'node:net';
 import { nodeHost, silentLog, type Timers } from '@batonmq/host';
 import type { Metric } from '@batonmq/metrics';
@@ -77,4 +78,38 @@ it.each([
   rows = 1;
   expect(await status('/metrics')).toBe(200);
   expect(pending.size).toBe(0);
+});
+
+it('closes a connection with many unanswered requests, and does not parse the rest', async () => {
+  let requests = 0;
+  port['server'].on('request', () => requests++);
+  const socket = (await open()).resume();
+  socket.write(SCRAPE.repeat(10_000));
+  await until(() => socket.closed || requests > 100);
+  expect(requests).toBeLessThan(100);
+});
+
+it('lets other work run while it parses a body of small chunks', async () => {
+  let [chunks, inFirstTick] = [0, 0];
+  const now = performance.now.bind(performance);
+  const clock = jest.spyOn(performance, 'now').mockImplementation(() => now() + chunks);
+  port['server'].prependListener('request', (request: IncomingMessage) => {
+    request.on('data', () => chunks++);
+    setImmediate(() => (inFirstTick = chunks));
+  });
+  (await open()).write(
+    `GET /healthz HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n${'1\r\nx\r\n'.repeat(2000)}`,
+  );
+  await until(() => inFirstTick > 0).finally(() => clock.mockRestore());
+  expect(inFirstTick).toBeLessThan(500);
+});
+
+it('serves any number of consecutive requests on a connection, and closes it when it is idle', async () => {
+  const socket = await open();
+  for (let count = 1; count <= 20; count++) {
+    if (count === 20) port['server'].keepAliveTimeout = 1;
+    socket.write('HEAD /healthz HTTP/1.1\r\nHost: x\r\n\r\n');
+    expect(String(await once(socket, 'data'))).toContain('200 OK');
+  }
+  await once(socket, 'close');
 });

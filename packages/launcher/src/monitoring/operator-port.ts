@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { HostError, codeOf, textOf, type Host, type Lifecycle } from '@batonmq/host';
 import { listenHost } from '@batonmq/host/internals';
 import { prometheusText } from '@batonmq/metrics';
+import { paceHttpInput } from '../pace-http-input';
 import { boundConnections } from './bound-connections';
 import type { Monitored, HealthCheck } from './monitoring';
 
@@ -38,6 +39,7 @@ export class OperatorPort implements Lifecycle {
   ) {
     this.server.requestTimeout = 10_000;
     boundConnections(this.server, MAX_CONNECTIONS);
+    paceHttpInput(this.server);
   }
 
   /** The port in use. */

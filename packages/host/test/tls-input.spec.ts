@@ -107,3 +107,15 @@ it('accepts a second ClientHello if it has asked for another key share', async (
   await new Promise((resolve) => client.write('again', resolve));
   expect(await finish()).toBe('again');
 });
+
+it('opens a plaintext connection in a turn, with all that it has sent', async () => {
+  const network = nodeNetwork(silentLog, { trustedProxies: [] });
+  network.shareConnections?.();
+  const run = jest.spyOn(NodeTimeShares.prototype, 'run');
+  const listener = await network.listen({ host, port: 0, tls: 'host' }, (connection) =>
+    connection.receive({ data: (bytes) => connection.write(Buffer.from(bytes)), close() {} }),
+  );
+  const echoed = await connectTcp({ host, port: listener.port }).end('hello').toArray();
+  await listener.close();
+  expect([echoed.join(''), run.mock.calls.length]).toEqual(['hello', 1]);
+});

@@ -11,6 +11,8 @@ const TLS_HANDSHAKE = 0x16;
 /** Timeout for the first bytes. RocketMQ 5.x clients open idle connections to probe availability. */
 const FIRST_BYTE_TIMEOUT_MS = 120_000;
 
+const NEW_CONNECTIONS = Symbol('new connections');
+
 export interface HandshakeDeps {
   readonly log: Logger;
   readonly tls: Pick<HostTls, 'server'> | undefined;
@@ -50,7 +52,7 @@ export function openSocket(
 /** @param next called with the socket paused after the header, and with the client address if the header is trusted */
 function detectProtocol(
   socket: Socket,
-  { log, trusts, admission }: Pick<HandshakeDeps, 'log' | 'trusts' | 'admission'>,
+  { log, trusts, admission, turnsOf }: Pick<HandshakeDeps, 'log' | 'trusts' | 'admission' | 'turnsOf'>,
   next: (isTls: boolean, remote: string | undefined) => void,
 ): void {
   let seen: Buffer = Buffer.alloc(0);
@@ -76,8 +78,15 @@ function detectProtocol(
     socket.removeListener('data', onData).removeListener('end', close).setTimeout(0).removeListener('timeout', close);
     socket.pause();
     socket.unshift(seen);
-    next(seen[0] === TLS_HANDSHAKE, remote);
-    socket.removeListener('error', close);
+    const proceed = (): void => {
+      if (socket.destroyed) return;
+      next(seen[0] === TLS_HANDSHAKE, remote);
+      socket.removeListener('error', close);
+    };
+    // Thousands of idle connections can send their first bytes in the same tick.
+    const turns = turnsOf(socket);
+    if (turns === undefined) proceed();
+    else turns.shares.run(NEW_CONNECTIONS, proceed);
   };
 
   socket.on('error', close).on('data', onData).on('end', close);

@@ -42,3 +42,4 @@ export { isScopeEnded } from './scope';
 export { TaskScheduler, runToCompletion, type Steps } from './task-scheduler';
 export { diskProbe } from './watchdog/disk-probe';
 export { WatchdogLoop, TICK_MS } from './watchdog/watchdog-loop';
+export { identifyNode } from './identify-node';

@@ -1,8 +1,8 @@
 import { codeOf, textOf, type Cancel, type Connection, type Host, type Lifecycle, type Listener } from '@batonmq/host';
+import { identifyNode } from '@batonmq/host/internals';
 import { HaError } from '../errors';
 import type { ReplicaLog } from '../replica-log';
 import type { FlowControlOptions } from '../replication/catch-up-limit';
-import { identifySlave } from '../replication/identify-slave';
 import { OncePerMinute } from '../replication/once-per-minute';
 import { ClassicSlave, type ClassicContext } from './classic-slave';
 
@@ -69,7 +69,7 @@ export class ClassicServer implements Lifecycle {
     this.listener = await this.host.network.listen(address, (connection) => {
       if (!this.isTrusted(connection.remote)) return this.reject(connection);
       if (this.connections.size >= MAX_SLAVES) return connection.destroy();
-      identifySlave(this.host.network, connection.remote);
+      identifyNode(this.host.network, connection.remote);
       const slave = new ClassicSlave(connection, this.context);
       this.connections.add(slave);
       slave.open();

@@ -8,11 +8,11 @@ import {
   type Listener,
   type Scope,
 } from '@batonmq/host';
+import { identifyNode } from '@batonmq/host/internals';
 import type { EpochFile } from '../epochs/epoch-file';
 import { HaError } from '../errors';
 import type { HaOptions } from '../options';
 import type { ReplicaLog } from '../replica-log';
-import { identifySlave } from './identify-slave';
 import { LinkAuthenticator } from './link-authenticator';
 import { OncePerMinute } from './once-per-minute';
 import { SlaveLink, type LinkContext } from './slave-link';
@@ -175,7 +175,7 @@ export class HaServer implements Lifecycle {
   private admit(link: SlaveLink): void {
     for (const other of this.slaves) if (other.slaveId === link.slaveId) other.close();
     this.serving?.watcher.connected(link.slaveId, link.id, link.learner, link.advertised);
-    identifySlave(this.host.network, link.remote);
+    identifyNode(this.host.network, link.remote);
     link.admit();
   }
 

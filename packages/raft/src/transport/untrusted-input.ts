@@ -1,4 +1,5 @@
 import type { Cancel, Connection, ConnectionHandlers, Host } from '@batonmq/host';
+import { identifyNode } from '@batonmq/host/internals';
 import { RaftError } from '../errors';
 
 /** Room for a hello, the request for its response, and keepalives. */
@@ -6,8 +7,6 @@ const MAX_BYTES = 4096;
 const MAX_FRAMES = 32;
 
 const HANDSHAKES = Symbol('raft handshakes');
-/** Stands in for a user's name. */
-const MEMBERS = '(raft members)';
 
 /** Limits the input, the lifetime and the CPU time of an incoming connection until its peer is authenticated. */
 export class UntrustedInput {
@@ -53,8 +52,7 @@ export class UntrustedInput {
     this.cancelDeadline();
     if (connection.closed || handlers === undefined) return;
     this.framesLeft = Infinity;
-    const { network } = this.host;
-    if (network.timeShares !== undefined) network.shareConnections?.()(connection.remote, MEMBERS);
+    identifyNode(this.host.network, connection.remote);
     connection.receive(handlers);
   }
 }

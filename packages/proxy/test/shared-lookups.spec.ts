@@ -21,13 +21,23 @@ it('asks other workers once at a time per user, in its turns, and without listin
   };
   const siblings = new SiblingRequests(host, { hasConsumers: (group) => group === 'a' }, { handle }, channel);
   const answers = Promise.all(['a', 'a', 'b'].map((user) => siblings.haveConsumers(user, user)));
-  for (const owners of ['ab', 'ab', 'a', 'a']) {
+  for (const owners of ['ab', 'ab', 'a', 'a', 'a']) {
     await world.run(1);
     expect(turns.owners.splice(0).join('')).toBe(owners);
     turns.grant();
   }
   expect(await answers).toEqual([true, true, false]);
   expect(handle).not.toHaveBeenCalled();
+});
+
+it('rejects the queries for other workers that have waited behind a slow one', async () => {
+  const world = new World({ seed: 1 });
+  const host = world.machine('proxy').boot();
+  const invoke = () => new Promise<[]>((resolve) => void host.timers.after(5000, () => resolve([])));
+  const siblings = new SiblingRequests(host, {} as never, {} as never, { serve() {}, invoke });
+  const answers = Promise.allSettled([...'aaab'].map((user) => siblings.haveConsumers('g', user)));
+  await world.run(20_000);
+  expect((await answers).map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'rejected', 'fulfilled']);
 });
 
 it('does not list the product of members and their topics', () => {

@@ -69,6 +69,12 @@ export class FrameReader {
     }
   }
 
+  /** Frees the partial frame, if there is one. */
+  discard(): void {
+    this.partial = undefined;
+    this.onRetained(0);
+  }
+
   /** How many of the next bytes of the stream belong to the current frame. */
   bytesToFrameEnd(next: Buffer): number {
     const { partial } = this;
@@ -98,8 +104,7 @@ export class FrameReader {
   }
 
   private complete(frame: PartialFrame): RemotingCommand {
-    this.partial = undefined;
-    this.onRetained(0);
+    this.discard();
     const bodyAt = 8 + frame.head(8).readUIntBE(5, 3);
     const keepsChunks = this.isRelay && frame.length - bodyAt > COPY_BODY_BYTES;
     const end = keepsChunks ? bodyAt : frame.length;

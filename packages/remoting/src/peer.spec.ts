@@ -63,3 +63,11 @@ it('slows down, then disconnects, the user who leaves most responses unread', ()
   for (const { handlers } of [honest, ...hostile]) handlers?.drain?.();
   expect(outputBudget.usedBytes).toBe(0);
 });
+
+it('frees the unfinished frame of a closed connection, which a suspended request can keep alive', () => {
+  const { peer, handlers } = flooded(new MemoryBudget(0), 'hostile');
+  handlers?.data(Buffer.of(0, 1, 0, 0, 0));
+  expect(peer).toHaveProperty('reader.partial.length', 5);
+  handlers?.close(undefined);
+  expect(peer).toHaveProperty('reader.partial', undefined);
+});

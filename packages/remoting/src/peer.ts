@@ -410,7 +410,8 @@ export class RemotingPeer implements Peer, FrameHolder {
   }
 
   private finish(reason: Error | undefined): void {
-    this.options.inputBudget?.release(this);
+    // A suspended request keeps this object alive.
+    this.reader.discard();
     this.releaseUnread();
     this.failAll(reason);
     this.deferredRequests = [];

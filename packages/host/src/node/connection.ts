@@ -201,6 +201,8 @@ export class NodeConnection implements Connection {
 
   private socketClosed(): void {
     this.gone = true;
+    // Frees the unread input: a suspended request can keep the socket alive.
+    this.socket.removeAllListeners('data').read();
     if (this.reason !== undefined) this.pending = [];
     this.report();
   }

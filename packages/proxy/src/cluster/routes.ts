@@ -15,7 +15,7 @@ export class Routes extends LookupCache<TopicRoute> {
   ) {
     const lanes = new QueryLanes(
       { clock: host.clock, turnOf: (user) => turnOf(host, user) },
-      (text) => new StatusError('TOO_MANY_REQUESTS', text),
+      { busy: (text) => new StatusError('TOO_MANY_REQUESTS', text) },
     );
     super(host, (topic, user) => lanes.run(user, () => nameServers.route(topic)), options);
   }

@@ -4,6 +4,7 @@ import type { RemotingCommand, Response } from '@batonmq/remoting';
 import { commandOf, relayedRequest, retainedBytes } from '@batonmq/remoting/internals';
 import { turnOf } from '../call';
 import type { Sessions } from '../clients/sessions';
+import { QueryLanes } from '../cluster/query-lanes';
 import { ABOUT_CLIENTS, type OperatorRequests } from './operator-requests';
 
 /** The channel to the workers also hands over new connections. Bodies are not passed on. */
@@ -29,11 +30,11 @@ export interface SiblingProxies {
 
 /** Serves admin requests about the 5.x clients of all workers, because a tool cannot choose the worker that it reaches. */
 export class SiblingRequests {
-  /** By request code and user. */
-  private readonly lastQueries = new Map<string, Promise<unknown>>();
+  /** By request code; undefined for the question whether a group has consumers. */
+  private readonly lanes = new Map<number | undefined, QueryLanes>();
 
   constructor(
-    private readonly host: Pick<Host, 'network'>,
+    private readonly host: Pick<Host, 'clock' | 'network'>,
     sessions: Pick<Sessions, 'hasConsumers'>,
     private readonly own: Pick<OperatorRequests, 'handle'>,
     private readonly siblings: SiblingProxies,
@@ -63,13 +64,12 @@ export class SiblingRequests {
   /** All users share the channel to the workers, so each has one query of a kind on it. Resolves in the user's turn. */
   private ask(about: SiblingQuery['about'], user: string | undefined): Promise<(Response | undefined)[]> {
     if (user === undefined) return this.siblings.invoke({ user, about });
-    const key = `${typeof about === 'string' ? '' : about.code} ${user}`;
-    const responses = Promise.resolve(this.lastQueries.get(key))
-      .then(() => this.siblings.invoke({ user, about }))
-      .finally(() => turnOf(this.host, user));
-    const ignore = (): void => {};
-    this.lastQueries.set(key, responses.then(ignore, ignore));
-    return responses;
+    const { host } = this;
+    const kind = typeof about === 'string' ? undefined : about.code;
+    const lanes =
+      this.lanes.get(kind) ?? new QueryLanes({ clock: host.clock, turnOf: (name) => turnOf(host, name) }, { count: 1 });
+    this.lanes.set(kind, lanes);
+    return lanes.run(user, () => this.siblings.invoke({ user, about }).finally(() => turnOf(host, user)));
   }
 
   private async connections(request: RemotingCommand, user: string | undefined): Promise<Response | undefined> {

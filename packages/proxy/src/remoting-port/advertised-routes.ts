@@ -38,7 +38,7 @@ export class AdvertisedRoutes {
   private readonly lanes: QueryLanes;
 
   constructor(private readonly deps: AdvertisedRoutesDeps) {
-    this.lanes = new QueryLanes(deps, (text) => new RequestRejected(ResponseCode.SYSTEM_BUSY, text));
+    this.lanes = new QueryLanes(deps);
   }
 
   /** @throws ClientError NO_NAME_SERVER; RequestRejected SYSTEM_BUSY */

@@ -2,6 +2,7 @@ import { nodeHost, silentLog } from '@batonmq/host';
 import { standardRequests } from '@batonmq/protocol';
 import { RemotingServer, RequestCode, type OutgoingRequest, type Peer } from '@batonmq/remoting';
 import { commandOf } from '@batonmq/remoting/internals';
+import { QueryLanes } from '../cluster/query-lanes';
 import { Relay, type RelayDeps } from './relay';
 
 it('passes only declared fields between a broker and a client', async () => {
@@ -32,6 +33,7 @@ it('passes only declared fields between a broker and a client', async () => {
     brokers,
     groups,
     routes: { groupsOf: jest.fn() },
+    merges: { run: jest.fn() },
     access: undefined,
     sendTimeoutMs: 3000,
     payerOf: jest.fn(),
@@ -42,4 +44,20 @@ it('passes only declared fields between a broker and a client', async () => {
   await broker.stop();
   expect(received).toEqual({ ...declared, bname: 'a' });
   expect(returned).toEqual([0, []]);
+});
+
+it('limits the merged requests of a user that wait for a slow group', async () => {
+  const host = nodeHost(silentLog);
+  const invoke = jest.fn(() => new Promise(() => {}));
+  const deps = {
+    ...{ host, catalog: standardRequests, brokers: { invoke }, routes: { groupsOf: jest.fn() } },
+    groups: { names: async () => ['a', 'b'], substitute: () => undefined },
+    merges: new QueryLanes({ clock: host.clock, turnOf: () => undefined }, { count: 3 }),
+  };
+  const relay = new Relay(deps as never, { user: 'hostile' } as Peer);
+  for (let count = 0; count < 10; count++)
+    void relay.forward(commandOf({ code: RequestCode.GET_TOPIC_STATS_INFO, header: { topic: 'T' } }));
+  await new Promise(setImmediate);
+  expect(invoke).toHaveBeenCalledTimes(6);
+  relay.stop();
 });

@@ -24,6 +24,7 @@ import {
 import type { ProxyAccess } from '../access/proxy-access';
 import { turnOf } from '../call';
 import type { Brokers } from '../cluster/brokers';
+import type { QueryLanes } from '../cluster/query-lanes';
 import type { AdvertisedRoutes } from './advertised-routes';
 import { firstSuccess } from './first-success';
 import { mergeResponses, mergeRuleOf } from './merged-requests';
@@ -55,6 +56,8 @@ export interface RelayDeps {
   readonly routes: Pick<AdvertisedRoutes, 'groupsOf'>;
   readonly groups: Pick<ReplicaGroups, 'names' | 'substitute' | 'failed' | 'served'>;
   readonly access: Pick<ProxyAccess, 'addClientAddress'> | undefined;
+  /** For requests to all groups, whose responses are kept until the slowest has arrived. */
+  readonly merges: Pick<QueryLanes, 'run'>;
   /** How long clients wait for the response to a send. */
   readonly sendTimeoutMs: number;
   readonly payerOf: (request: RemotingCommand, peer: Peer) => Payer;
@@ -143,13 +146,15 @@ export class Relay {
       return { code: ResponseCode.VERSION_NOT_SUPPORTED, remark };
     }
     const routed = await this.deps.routes.groupsOf(type.topicOf(request), this.peer.user);
-    const responses = (routed ?? names).map((name) =>
-      this.toGroup(name, call).catch((error: unknown) => {
-        const { code, remark } = unreachable(name, error);
-        return { ...commandOf({ code }), remark };
-      }),
-    );
-    return mergeResponses(rule, await Promise.all(responses));
+    return this.deps.merges.run(this.peer.user, async () => {
+      const responses = (routed ?? names).map((name) =>
+        this.toGroup(name, call).catch((error: unknown) => {
+          const { code, remark } = unreachable(name, error);
+          return { ...commandOf({ code }), remark };
+        }),
+      );
+      return mergeResponses(rule, await Promise.all(responses));
+    });
   }
 
   private async toGroup(name: string, call: RelayedCall): Promise<RemotingCommand> {

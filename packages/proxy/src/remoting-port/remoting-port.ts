@@ -7,6 +7,7 @@ import type { ProxyAccess } from '../access/proxy-access';
 import { turnOf } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
+import { QueryLanes } from '../cluster/query-lanes';
 import type { OperatorRequests } from '../operators/operator-requests';
 import { SiblingRequests, type SiblingProxies } from '../operators/siblings';
 import type { ProxySettings } from '../settings';
@@ -20,6 +21,8 @@ import { RequestsInFlight } from './requests-in-flight';
 
 /** How long a stopping proxy waits for a connection to become idle, and then again for its last requests. */
 const DRAIN_MS = 3000;
+/** Each can hold a frame per replica group. */
+const MERGES_PER_USER = 16;
 
 export interface RemotingPortDeps {
   readonly catalog: RequestCatalog;
@@ -53,6 +56,7 @@ export class RemotingPort implements Lifecycle {
   private readonly groups: ReplicaGroups;
   private readonly routes: AdvertisedRoutes;
   private readonly ports: RelayPorts;
+  private readonly merges: QueryLanes;
   private stopping: Promise<void> | undefined;
   private onDrained = (): void => {};
 
@@ -64,6 +68,10 @@ export class RemotingPort implements Lifecycle {
   ) {
     this.inFlight = new RequestsInFlight(config.maxClientStateBytes);
     this.ports = new RelayPorts(host.timers, deps.siblings?.workerCount ?? 1);
+    this.merges = new QueryLanes(
+      { clock: host.clock, turnOf: (user) => turnOf(host, user) },
+      { count: MERGES_PER_USER },
+    );
     this.siblings = deps.siblings && new SiblingRequests(host, deps.sessions, deps.operators, deps.siblings);
     this.groups = new ReplicaGroups(host, deps.brokers, () => this.restoreRegistrations());
     const { remotingAccessAddr = host.machine.address, remotingAccessPort } = config;
@@ -86,7 +94,10 @@ export class RemotingPort implements Lifecycle {
     this.server.router.declare(deps.catalog.values());
     this.server.handleDefault((request, peer) => void this.serve(request, peer));
     if (deps.access !== undefined) this.server.router.intercept(deps.access.interceptor);
-    this.server.onPeerClosed(({ id }) => this.clients.get(id)?.connection.finishIfIdle());
+    this.server.onPeerClosed(({ id }) => {
+      this.clients.get(id)?.connection.finishIfIdle();
+      if (!this.ports.mayLinger(id)) this.clients.get(id)?.relay.stop();
+    });
   }
 
   /** The TCP port, after `start`. */
@@ -141,6 +152,7 @@ export class RemotingPort implements Lifecycle {
         const response = own && (await own);
         if (response !== undefined) return response;
         this.ports.take(peer.id, peer.user);
+        if (peer.closed && !this.ports.mayLinger(peer.id)) relay.stop();
         return await relay.forward(request, isAbandoned);
       } finally {
         reservation.release();
@@ -158,7 +170,7 @@ export class RemotingPort implements Lifecycle {
   private addClient(peer: Peer): Client {
     const sendTimeoutMs = this.config.remotingSendTimeoutMillis;
     const relay = new Relay(
-      { ...this.deps, host: this.host, groups: this.groups, routes: this.routes, sendTimeoutMs },
+      { ...this.deps, host: this.host, groups: this.groups, routes: this.routes, merges: this.merges, sendTimeoutMs },
       peer,
     );
     const connection = new ClientConnection(peer, () => {

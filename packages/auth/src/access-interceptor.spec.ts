@@ -177,6 +177,15 @@ describe('AccessInterceptor', () => {
     expect(refresh).toHaveBeenCalledTimes(2);
   });
 
+  it('limits the memory of the requests that wait for a refresh', async () => {
+    const guard = new AccessInterceptor(host, { account: () => undefined, refresh: () => Promise.resolve() }, on);
+    const large = { ...send('orders', ['nobody', 'wrong']), body: Buffer.alloc(16 << 20) };
+    const verdicts = [1, 2, 3].map(() => guard.check(large, peer));
+    expect(verdicts.map((one) => one instanceof Promise)).toEqual([true, true, false]);
+    for (const verdict of verdicts) expect(await verdict).toMatchObject({ code: 16 });
+    expect(guard.check(large, peer)).toBeInstanceOf(Promise);
+  });
+
   it('applies changes immediately', () => {
     const changing = new Directory();
     const guard = new AccessInterceptor(host, changing, on);

@@ -2,7 +2,7 @@ import type { Host } from '@batonmq/host';
 import { Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import { Action, ForwardingHeader } from '@batonmq/protocol/internals';
 import { RequestCode, ResponseCode, readJson, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
-import { RequestSigner, accessKeyOf, commandOf } from '@batonmq/remoting/internals';
+import { RequestSigner, accessKeyOf, commandOf, entryBytes } from '@batonmq/remoting/internals';
 import { actionNames } from './action';
 import { addressOf } from './addresses';
 import { Audit } from './audit';
@@ -68,6 +68,8 @@ export interface Principal {
 
 const SENDS = [RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2];
 const MISDIRECTED = 'the request was signed for another address';
+/** For requests that wait for a refresh of the accounts. Further ones are rejected at once. */
+const MAX_WAITING_BYTES = 32 << 20;
 const anyAddress = (): boolean => true;
 
 /**
@@ -81,6 +83,7 @@ const anyAddress = (): boolean => true;
 export class AccessInterceptor implements Publishers {
   private readonly signer: RequestSigner;
   private readonly audit: Audit;
+  private waitingBytes = 0;
 
   constructor(
     host: Pick<Host, 'checksums' | 'clock' | 'log'>,
@@ -100,14 +103,19 @@ export class AccessInterceptor implements Publishers {
     if (this.admitsByAddress(request, peer)) return undefined;
     const account = this.signerOf(request);
     if (typeof account !== 'string') return this.authorize(request, peer, account, requiresAuthorization);
-    const refreshed = accessKeyOf(request) ? this.accounts.refresh?.() : undefined;
+    const refreshed =
+      accessKeyOf(request) && this.waitingBytes < MAX_WAITING_BYTES ? this.accounts.refresh?.() : undefined;
     if (refreshed === undefined) return this.rejectUnauthenticated(request, peer, account);
-    return refreshed.then(() => {
-      const again = this.signerOf(request);
-      return typeof again === 'string'
-        ? this.rejectUnauthenticated(request, peer, again)
-        : this.authorize(request, peer, again, requiresAuthorization);
-    });
+    const bytes = entryBytes(request);
+    this.waitingBytes += bytes;
+    return refreshed
+      .finally(() => (this.waitingBytes -= bytes))
+      .then(() => {
+        const again = this.signerOf(request);
+        return typeof again === 'string'
+          ? this.rejectUnauthenticated(request, peer, again)
+          : this.authorize(request, peer, again, requiresAuthorization);
+      });
   };
 
   /** Sets `peer.user` if the request is authentic, whether or not it is permitted. */

@@ -1,7 +1,7 @@
 import type { ExtFields, RemotingCommand } from './command';
 import { RemotingError } from './errors';
 import { LANGUAGES } from './language-code';
-import { MAX_KEY_LENGTH, isLargeIndex } from './long-keys';
+import { MAX_HEADER_VALUES, MAX_KEY_LENGTH, isLargeIndex } from './long-keys';
 
 const malformed = (what: string): RemotingError => new RemotingError('HEADER_MALFORMED', `binary header: ${what}`);
 
@@ -57,8 +57,8 @@ function readMap(bytes: Buffer, start: number, end: number): ExtFields {
     latin1 !== undefined && isAscii(bytes, from, to)
       ? latin1.slice(from - start, to - start)
       : bytes.toString('utf8', from, to);
-  let at = start;
-  while (at < end) {
+  for (let at = start, count = 1; at < end; count++) {
+    if (count > MAX_HEADER_VALUES) throw malformed(`more than ${MAX_HEADER_VALUES} fields`);
     if (end - at < 2) throw malformed('truncated entry');
     const keyBytes = bytes.readInt16BE(at);
     const valueAt = at + 2 + keyBytes;

@@ -1,7 +1,7 @@
 import { languageName } from './language-code';
 import type { ExtFields, RemotingCommand } from './command';
 import { RemotingError } from './errors';
-import { hasLongKey, isLargeIndex } from './long-keys';
+import { MAX_HEADER_VALUES, hasLongKey, hasManyValues, isLargeIndex } from './long-keys';
 
 type Parsed = Record<string, unknown>;
 
@@ -13,6 +13,8 @@ type Parsed = Record<string, unknown>;
  */
 export function readJsonHeader(bytes: Buffer, body: Buffer | undefined): RemotingCommand {
   const text = bytes.toString('utf8');
+  if (hasManyValues(text))
+    throw new RemotingError('HEADER_MALFORMED', `the header has more than ${MAX_HEADER_VALUES} values`);
   if (hasLongKey(text)) throw new RemotingError('HEADER_MALFORMED', 'the name of a header field is too long');
   let parsed: unknown;
   try {

@@ -94,8 +94,9 @@ const SMALL_OUTPUT_BYTES = 32 * 1024;
 
 /** Larger headers take long to authenticate. */
 const SMALL_HEADER_BYTES = 1024;
-/** A first frame with a small header has a queue of its own, so that anonymous traffic cannot keep new clients waiting. */
+/** First frames have queues of their own, so that anonymous traffic cannot keep new clients waiting. */
 const NEW_CONNECTION = Symbol('new connection');
+const LARGE_FIRST_HEADER = Symbol('large first header');
 
 let lastPeerId = 0;
 export const nextPeerId = (): number => (lastPeerId += 1);
@@ -348,9 +349,8 @@ export class RemotingPeer implements Peer, FrameHolder {
   };
 
   private ownerOf(next: Buffer): TimeOwner {
-    return (
-      this.user ?? (this.isNew && this.reader.headerBytes(next) <= SMALL_HEADER_BYTES ? NEW_CONNECTION : ANONYMOUS)
-    );
+    if (this.user !== undefined || !this.isNew) return this.user ?? ANONYMOUS;
+    return this.reader.headerBytes(next) <= SMALL_HEADER_BYTES ? NEW_CONNECTION : LARGE_FIRST_HEADER;
   }
 
   private handle(command: RemotingCommand): void {

@@ -86,9 +86,9 @@ it('does not queue new clients behind large anonymous headers', async () => {
   expect(distinct('owner')).toHaveLength(2);
 });
 
-it('does not queue new clients behind those that have failed to authenticate', async () => {
+it.each([0, 2000])('does not queue new clients behind those that have failed to authenticate (%i B)', async (bytes) => {
   const { pipeline, distinct } = await setUp();
-  await pipeline({}, [1, 2]);
+  await pipeline({ padding: 'x'.repeat(bytes) }, [1, 2]);
   expect(distinct('owner')).toHaveLength(2);
 });
 

@@ -1,3 +1,4 @@
+import { MAGIC_V1 } from '@batonmq/message/internals';
 import { TransactionCheck } from './transaction-check';
 
 it.each<[string, number, number[][], string]>([
@@ -41,4 +42,41 @@ it.each<[string, number, number[][], string]>([
   new TransactionCheck(deps as never, service as never, options as never).lead(scope as never);
   const tick = (): number[] => (due.splice(0).forEach((task) => task()), examined.splice(0));
   expect(Array.from({ length: expected.length }, tick)).toEqual(expected);
+});
+
+it("limits the bytes of one user's checks through a proxy, however many topics it has", () => {
+  const record = Buffer.concat([Buffer.alloc(88 + (4 << 20)), Buffer.from('\u0001T\0\0')]);
+  record.writeInt32BE(record.length, 0);
+  record.writeInt32BE(MAGIC_V1, 4);
+  record.writeInt32BE(4 << 20, 84);
+  const due: (() => void)[] = [];
+  const halves = Array.from({ length: 12 }, (_, offset) => ({
+    offset,
+    physicalOffset: offset,
+    realTopic: `T${offset}`,
+  }));
+  const leader = {
+    log: {
+      scope: { timers: { after: (_: number, task: () => void) => due.push(task) } },
+      now: () => ({ monotonicMs: 0 }),
+    },
+    open: () => halves,
+    hasEnded: () => false,
+    checksOf: () => ({ count: 0, seenMs: 0, countdown: { remainingMs: () => 0 } }),
+  };
+  const oneway = jest.fn(() => true);
+  const deps = {
+    topics: { get: () => ({}), deletedAt() {} },
+    acks: { rejection() {} },
+    clients: { producerGroup: () => [{ peer: { oneway }, principal: { username: 'proxy' } }] },
+    publishers: { mayPublish: () => true },
+    store: { recordAtTrustedOffset: () => record },
+  };
+  const service = { leader, senderOf: (offset: number) => (offset < 6 ? 'a' : 'b') };
+  const after = jest.fn().mockImplementationOnce(leader.log.scope.timers.after);
+  new TransactionCheck(deps as never, service as never, { transactionCheckMax: 15 } as never).lead({
+    timers: { after },
+  } as never);
+  for (const task of due) task();
+  expect(oneway).toHaveBeenCalledTimes(8);
 });

@@ -210,9 +210,10 @@ export class TransactionCheck {
   }
 
   /** Whose bytes a check counts against. A proxy, which may publish anywhere, serves the users of many topics. */
-  private accountOf(producer: ClientConnection, { realTopic }: Half): string {
+  private accountOf(producer: ClientConnection, { realTopic, offset }: Half): string {
     const isShared = this.deps.publishers !== undefined && this.mayPublish(producer, HALF_TOPIC);
-    return isShared ? `topic ${realTopic}` : `user ${producer.principal.username ?? ''}`;
+    const user = isShared ? this.transactions.senderOf(offset) : (producer.principal.username ?? '');
+    return user === undefined ? `topic ${realTopic}` : `user ${user}`;
   }
 
   /** Builds CHECK_TRANSACTION_STATE (39). The producer responds with END_TRANSACTION. */

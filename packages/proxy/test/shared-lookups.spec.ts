@@ -127,3 +127,12 @@ it('starts no lookup for an invalid assignment query, because nobody would handl
   await expect(query.respond({ topic: { name: 't' } } as never, {} as never)).rejects.toThrow(/group/);
   expect(of).not.toHaveBeenCalled();
 });
+
+it('leaves no lookup running after a call has failed', async () => {
+  const group = jest.fn();
+  const query = new QueryAssignment({ of: () => Promise.reject(new Error('no route')) }, { group }, jest.fn());
+  await expect(query.respond({ topic: { name: 't' }, group: { name: 'g' } } as never, {} as never)).rejects.toThrow(
+    'no route',
+  );
+  expect(group).not.toHaveBeenCalled();
+});

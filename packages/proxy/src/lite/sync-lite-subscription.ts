@@ -43,10 +43,9 @@ export class SyncLiteSubscription {
     const [topic, group] = [topicName(request.topic), groupName(request.group)];
     // Deleting and setting one key of a large Map many times takes quadratic time.
     const names = [...new Set(request.liteTopicSet.map((name) => liteTopicName(name, config)))];
-    const [{ lite }, route] = await Promise.all([
-      requireLiteGroup(metadataCache, userOf(call), group, topic),
-      routes.of(topic, userOf(call)),
-    ]);
+    // Not in parallel: if one lookup failed, the other would outlive the admission of this call.
+    const { lite } = await requireLiteGroup(metadataCache, userOf(call), group, topic);
+    const route = await routes.of(topic, userOf(call));
     await call.nextTurn?.();
     const consumer = liteConsumers.touch(call.clientId, group, topic, call);
     const { subscriptions, changedMs } = consumer;

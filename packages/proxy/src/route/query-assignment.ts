@@ -20,10 +20,9 @@ export class QueryAssignment {
 
   readonly respond = async ({ topic, group, endpoints }: QueryAssignmentRequest, call: Call): Promise<object> => {
     const [name, consumerGroup] = [topicName(topic), groupName(group)];
-    const [{ queues }, { isOrdered }] = await Promise.all([
-      this.routes.of(name, userOf(call)),
-      this.metadataCache.group(consumerGroup, userOf(call)),
-    ]);
+    // Not in parallel: if one lookup failed, the other would outlive the admission of this call.
+    const { queues } = await this.routes.of(name, userOf(call));
+    const { isOrdered } = await this.metadataCache.group(consumerGroup, userOf(call));
     await call.nextTurn?.();
     const readable = queues.filter(canRead);
     if (readable.length === 0) throw new StatusError('FORBIDDEN', `the topic ${name} has no queue that can be read`);

@@ -17,10 +17,8 @@ export class QueryRoute {
 
   readonly respond = async ({ topic, endpoints }: QueryRouteRequest, call: Call): Promise<object> => {
     const name = topicName(topic);
-    const [{ queues }, acceptMessageTypes] = await Promise.all([
-      this.routes.of(name, userOf(call)),
-      this.metadataCache.typesOf(name, userOf(call)),
-    ]);
+    const { queues } = await this.routes.of(name, userOf(call));
+    const acceptMessageTypes = await this.metadataCache.typesOf(name, userOf(call));
     await call.nextTurn?.();
     const count = queues.reduce((sum, one) => sum + Math.max(1, one.readQueueNums, one.writeQueueNums), 0);
     checkRouteSize(count, topic, endpoints);

@@ -35,7 +35,7 @@ it.each<[string, number, Request]>([
   ['pops', SHARE / 2, pop],
   ['renewals', SHARE, renewalOf(0)],
   ['renewals of a large message', 2, renewalOf(SHARE)],
-  ['renewals of a message with many keys', 2, renewalOf(SHARE + 1)],
+  ['renewals of a message with many keys', 1, renewalOf(SHARE + 1)],
   ['forged acks', 2 * SHARE + 64, ack],
 ])("limits a user's %s to %i per slot, and leaves the slot open to others", async (_name, allowed, request) => {
   const tenants = await startTenants({

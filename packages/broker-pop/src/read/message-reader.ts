@@ -1,7 +1,7 @@
 import type { GetResult, MessageFilter, MessageStore } from '@batonmq/broker-store';
 import { filterBudget } from '@batonmq/broker-store/internals';
 import type { Checksums } from '@batonmq/host';
-import { SYS_FLAG, withoutProperty } from '@batonmq/message';
+import { RecordHeader, SYS_FLAG, withoutProperty } from '@batonmq/message';
 import {
   LMQ_PREFIX,
   lmqOffsetOf,
@@ -25,10 +25,19 @@ const HANDLE_PROPERTY = Buffer.from('POP_CK\u0001');
 
 /** Stepping over a message in an inner batch takes about as long as reading this much. */
 const BYTES_PER_STEP = 256;
+/** Each read decodes the batch's own properties, which no message in it is charged for. */
+const BYTES_PER_PROPERTY_BYTE = 32;
 
 /** The work of extracting any message from these records, as a number of bytes read. */
-export const splitCost = ({ bytes, count }: Pick<GetResult, 'bytes' | 'count'>): number =>
-  bytes + count * BYTES_PER_STEP;
+export function splitCost({ bytes, count, messages }: Pick<GetResult, 'bytes' | 'count' | 'messages'>): number {
+  let cost = bytes + count * BYTES_PER_STEP;
+  const header = new RecordHeader();
+  for (const records of messages)
+    for (const { at, size } of recordsOf(records))
+      if (isInnerBatch(records, at) && header.read(records, at, at + size) > 0)
+        cost += BYTES_PER_PROPERTY_BYTE * (header.propertiesEnd - header.propertiesStart);
+  return cost;
+}
 
 const isInnerBatch = (bytes: Buffer, at: number): boolean =>
   (bytes.readInt32BE(at + SYS_FLAG_AT) & SYS_FLAG.innerBatch) !== 0;
@@ -92,7 +101,7 @@ export class MessageReader implements QueueReader {
     for (const bytes of buffers)
       for (const { at, size } of recordsOf(bytes)) {
         const record = bytes.subarray(at, at + size);
-        const lmqOffset = lmqOffsetOf(propertiesOf(record), topic);
+        const lmqOffset = topic.startsWith(LMQ_PREFIX) ? lmqOffsetOf(propertiesOf(record), topic) : undefined;
         const singles =
           lmqOffset === undefined ? splitRecord(record, this.checksums, from) : [inLmq(record, topic, lmqOffset)];
         for (const single of singles)

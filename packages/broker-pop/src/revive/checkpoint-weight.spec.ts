@@ -18,13 +18,15 @@ it('charges for the renewal of a message that the log no longer has', () => {
   expect(error.user).toBe('shop');
 });
 
-it('charges a renewal for the messages of its inner batch, however small they are', () => {
-  const count = 256;
+it.each([
+  ['messages', 256, '', 4],
+  ['properties', 1, 'p'.repeat(30_000), 32],
+])('charges a renewal for the %s of its inner batch', (_, count, properties, weight) => {
   const record = recordOf(
     encodeBatch(Array.from({ length: count }, () => ({ body: Buffer.alloc(1), properties: '' }))),
-    '',
+    properties,
   );
   record.writeInt32BE(SYS_FLAG.innerBatch, 36);
   const read = () => ({ messages: [record], minOffset: 0, count, bytes: record.length }) as never;
-  expect(renewalWeight({ store: { scan: read }, queues: { getMessages: read } }, 'T', 0, count - 1)).toBe(4);
+  expect(renewalWeight({ store: { scan: read }, queues: { getMessages: read } }, 'T', 0, count - 1)).toBe(weight);
 });

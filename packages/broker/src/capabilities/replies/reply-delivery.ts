@@ -1,4 +1,5 @@
 import { textOf } from '@batonmq/host';
+import { copyString } from '@batonmq/host/internals';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 import { InSyncPeers } from '../../core/in-sync-peers';
@@ -7,6 +8,8 @@ import type { Requesters } from './requesters';
 
 const PUSH_TIMEOUT_MS = 10_000;
 const PEERS_CACHE_MS = 1000;
+/** A client's rejection is kept until the other attempts have ended. */
+const MAX_REMARK_LENGTH = 200;
 
 /**
  * Pushes replies to requesters. Producers send heartbeats only to the master of their route, so after a switch a
@@ -63,6 +66,6 @@ export class ReplyDelivery {
 }
 
 async function accepted(response: Promise<RemotingCommand>): Promise<void> {
-  const { code, remark } = await response;
-  if (code !== ResponseCode.SUCCESS) throw new Error(remark ?? `code ${code}`);
+  const { code, remark = `code ${code}` } = await response;
+  if (code !== ResponseCode.SUCCESS) throw new Error(copyString(remark.slice(0, MAX_REMARK_LENGTH)));
 }

@@ -34,8 +34,11 @@ export function splitCost({ bytes, count, messages }: Pick<GetResult, 'bytes' | 
   const header = new RecordHeader();
   for (const records of messages)
     for (const { at, size } of recordsOf(records))
-      if (isInnerBatch(records, at) && header.read(records, at, at + size) > 0)
-        cost += BYTES_PER_PROPERTY_BYTE * (header.propertiesEnd - header.propertiesStart);
+      if (isInnerBatch(records, at) && header.read(records, at, at + size) > 0) {
+        // Stored handles are removed before their messages are weighed.
+        const hasHandles = records.subarray(at, at + size).includes(HANDLE_PROPERTY);
+        cost += BYTES_PER_PROPERTY_BYTE * (hasHandles ? size : header.propertiesEnd - header.propertiesStart);
+      }
   return cost;
 }
 

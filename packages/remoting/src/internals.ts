@@ -6,7 +6,7 @@ export { sentAs, timeBound } from './header';
 export { MAX_SYNC_JSON_BYTES, preparsedBytes } from './json';
 export { memberNames } from './json-reader';
 export { bodyOfFragments, jsonFragments, chunksPerTick, type JsonContent } from './json-stream';
-export { newRequestBudget, type BufferBudget } from './buffer-budget';
+export { newRequestBudget, BufferBudget } from './buffer-budget';
 export type { LocalServer } from './local-peer';
 export { MemoryBudget, entryBytes, retainedBytes, type Payer, type Reservation } from './memory-budget';
 export {

@@ -13,6 +13,11 @@ export class LookupCache<T> extends RefreshingCache<T> {
   }
 
   override async get(key: string, user: string | undefined): Promise<T> {
-    return this.cached(key, user) ?? this.refresh(key, user).finally(() => turnOf(this.turns, user));
+    return this.cached(key, user) ?? this.current(key, user);
+  }
+
+  /** Like `get`, but always loads. */
+  current(key: string, user: string | undefined): Promise<T> {
+    return this.refresh(key, user).finally(() => turnOf(this.turns, user));
   }
 }

@@ -57,7 +57,7 @@ export class MetadataCache {
 
   /** Like `group`, but always asks a broker. */
   currentGroup(name: string, user: string | undefined): Promise<GroupSettings> {
-    return this.groups.refresh(name, user);
+    return this.groups.current(name, user);
   }
 
   private async fetchTopic(topic: string, user: string | undefined): Promise<readonly number[]> {

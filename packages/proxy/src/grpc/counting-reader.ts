@@ -9,6 +9,9 @@ const FIELD_BYTES = 256;
 const INDEX_KEY_BYTES = 16 * 1024;
 const MAP_KEY_TAG = 0x0a;
 const MAX_INDEX_KEYS = 4096;
+const MAX_VARINT_BYTES = 10;
+/** In UTF-8, per UTF-16 code unit. */
+const MAX_CHARACTER_BYTES = 3;
 
 /**
  * Limits the fields and text per request. Two bytes can decode to an object, so a large request could exhaust the heap.
@@ -39,20 +42,43 @@ export class CountingReader extends BufferReader {
 
   /** The elements of a packed list have no tags. */
   override int32s(array?: number[]): number[] {
+    const least = Math.floor(this.nextLength() / MAX_VARINT_BYTES);
+    this.countFields(least);
     const all = super.int32s(array);
-    this.countFields(all.length);
+    this.countFields(all.length - least);
     return all;
   }
 
   override stringVerify(): string {
+    // Decoding the largest request as text takes seconds.
+    this.checkText(this.nextLength() / MAX_CHARACTER_BYTES);
     const text = super.stringVerify();
+    this.checkText(text.length);
     this.characters += text.length;
-    if (this.characters > MAX_CHARACTERS) throw new RangeError(`it has more than ${MAX_CHARACTERS} characters of text`);
     if (this.lastTag === MAP_KEY_TAG && text.length > MAX_KEY_LENGTH)
       throw new RangeError(`it has a name of more than ${MAX_KEY_LENGTH} characters`);
     if (this.lastTag === MAP_KEY_TAG && /^\d{1,7}$/.test(text) && ++this.indexKeys > MAX_INDEX_KEYS)
       throw new RangeError(`it has more than ${MAX_INDEX_KEYS} numeric property names`);
     return text;
+  }
+
+  /** The library skips a varint of any length, but reads at most ten bytes. */
+  override skip(length?: number): this {
+    if (length === undefined) this.uint32();
+    else super.skip(length);
+    return this;
+  }
+
+  private nextLength(): number {
+    const { pos } = this;
+    const length = this.uint32();
+    this.pos = pos;
+    return Math.min(length, this.len - pos);
+  }
+
+  private checkText(characters: number): void {
+    if (this.characters + characters > MAX_CHARACTERS)
+      throw new RangeError(`it has more than ${MAX_CHARACTERS} characters of text`);
   }
 
   private countFields(count: number): void {

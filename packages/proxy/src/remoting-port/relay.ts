@@ -51,6 +51,8 @@ export interface RelayDeps {
   readonly catalog: RequestCatalog;
   readonly fallback?: AddressFallback;
   readonly requestBudget?: BufferBudget | undefined;
+  /** For the partial responses of all relays. */
+  readonly inputBudget?: BufferBudget;
   readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network'>;
   readonly brokers: Pick<Brokers, 'invoke' | 'nameOf'>;
   readonly routes: Pick<AdvertisedRoutes, 'groupsOf'>;
@@ -86,8 +88,14 @@ export class Relay {
     private readonly deps: RelayDeps,
     private readonly peer: Peer,
   ) {
-    const { fallback, requestBudget } = deps;
-    this.client = new RemotingClient(deps.host, { fallback, requestBudget, user: peer.user, isRelay: true });
+    const { fallback, requestBudget, inputBudget } = deps;
+    this.client = new RemotingClient(deps.host, {
+      fallback,
+      requestBudget,
+      inputBudget,
+      user: peer.user,
+      isRelay: true,
+    });
     this.registration = new Registration(
       deps.host.clock,
       this.client,

@@ -2,7 +2,7 @@ import { type NameServers } from '@batonmq/cluster-client';
 import type { Connection, Host, Lifecycle } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
 import { RemotingServer, RequestCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
-import type { AddressFallback } from '@batonmq/remoting/internals';
+import { BufferBudget, type AddressFallback } from '@batonmq/remoting/internals';
 import type { ProxyAccess } from '../access/proxy-access';
 import { turnOf } from '../call';
 import type { Sessions } from '../clients/sessions';
@@ -23,6 +23,7 @@ import { RequestsInFlight } from './requests-in-flight';
 const DRAIN_MS = 3000;
 /** Each can hold a frame per replica group. */
 const MERGES_PER_USER = 16;
+const PARTIAL_RESPONSE_BYTES = 1 << 30;
 
 export interface RemotingPortDeps {
   readonly catalog: RequestCatalog;
@@ -57,6 +58,7 @@ export class RemotingPort implements Lifecycle {
   private readonly routes: AdvertisedRoutes;
   private readonly ports: RelayPorts;
   private readonly merges: QueryLanes;
+  private readonly inputBudget = new BufferBudget(PARTIAL_RESPONSE_BYTES, 'unfinished responses');
   private stopping: Promise<void> | undefined;
   private onDrained = (): void => {};
 
@@ -170,7 +172,15 @@ export class RemotingPort implements Lifecycle {
   private addClient(peer: Peer): Client {
     const sendTimeoutMs = this.config.remotingSendTimeoutMillis;
     const relay = new Relay(
-      { ...this.deps, host: this.host, groups: this.groups, routes: this.routes, merges: this.merges, sendTimeoutMs },
+      {
+        ...this.deps,
+        host: this.host,
+        groups: this.groups,
+        routes: this.routes,
+        merges: this.merges,
+        inputBudget: this.inputBudget,
+        sendTimeoutMs,
+      },
       peer,
     );
     const connection = new ClientConnection(peer, () => {

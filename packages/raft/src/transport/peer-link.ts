@@ -27,7 +27,7 @@ const MIN_BACKOFF_MS = 50;
 const MAX_BACKOFF_MS = 2000;
 
 /**
- * Sends messages to one peer. Connects on demand, reconnects with backoff, and drops messages when its queue is full.
+ * Sends messages to one peer. Reconnects on demand with backoff, and drops messages when its queue is full.
  */
 export class PeerLink {
   private channel: Channel | undefined;

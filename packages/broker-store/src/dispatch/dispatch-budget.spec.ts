@@ -36,3 +36,18 @@ it('charges a writer more turns than the dispatch of its keys takes', async () =
   expect(ticks).toBeGreaterThan(3);
   expect(charged).toBeGreaterThan(ticks);
 });
+
+it('creates few batch queues per tick, and charges their writer', async () => {
+  const host = nodeHost(silentLog);
+  let charged = 0;
+  Object.defineProperty(host.network, 'timeShares', { value: { charge: (turns: number) => (charged += turns) } });
+  const { store } = await Fixture.open(tempRoot(), { isBatchTopic: () => true }, host);
+  const runs = jest.spyOn(Dispatcher.prototype, 'run');
+  const ticks = new Set<number>();
+  store.onArrival(() => ticks.add(runs.mock.calls.length));
+  for (let queueId = 0; queueId < 70; queueId++) store.put(message('T', queueId, 'x'));
+  await store.whenDispatched(store.log.maxOffset());
+  await store.stop();
+  expect(ticks.size).toBe(3);
+  expect(charged).toBeGreaterThan(3);
+});

@@ -11,7 +11,7 @@ import type { CommitLog } from '../log/commit-log';
 import { LogCursor } from '../log/log-cursor';
 import type { AppendResult } from '../queue/consume-queue';
 import type { QueueTable, Topic } from '../queue/queue-table';
-import { LIST_BYTE_COST } from './dispatch-cost';
+import { LIST_BYTE_COST, NEW_BATCH_QUEUE_COST } from './dispatch-cost';
 
 const WINDOW_BYTES = 1 << 20;
 
@@ -62,6 +62,8 @@ export class Dispatcher {
   /** Records skipped because of an invalid topic, inner batch or queue offset. */
   skippedCount = 0;
   private readonly cursor: LogCursor;
+  /** Where the current scan has used up its budget. */
+  private pause = 0;
   private readonly header = new RecordHeader();
   private readonly properties = new PropertyOffsets();
 
@@ -96,18 +98,18 @@ export class Dispatcher {
   private scan(limit: number, maxBytes: number, onlyLmqs: boolean): boolean {
     const { log, cursor, header } = this;
     if (this.position < log.min) this.position = log.min;
-    let pause = this.position + maxBytes;
+    this.pause = this.position + maxBytes;
     const end = Math.min(limit, log.writtenEnd);
     while (this.position < end) {
-      if (this.position >= pause) return true;
+      if (this.position >= this.pause) return true;
       const found = cursor.record(this.position, header, end);
       if (found > 0 && this.isIntact()) {
         if (onlyLmqs) this.addLmqUnits(this.topicOf(cursor.buffer, header), cursor.buffer, header);
         else this.dispatch(cursor.buffer, header);
         this.position += found;
         const { keysStart, keysEnd, lmqNamesStart, lmqNamesEnd } = this.properties;
-        if (keysStart > 0) pause -= LIST_BYTE_COST * (keysEnd - keysStart);
-        if (lmqNamesStart > 0) pause -= LIST_BYTE_COST * (lmqNamesEnd - lmqNamesStart);
+        if (keysStart > 0) this.pause -= LIST_BYTE_COST * (keysEnd - keysStart);
+        if (lmqNamesStart > 0) this.pause -= LIST_BYTE_COST * (lmqNamesEnd - lmqNamesStart);
       } else if (found === FOUND.blank) {
         const next = this.position + log.fileSize - (this.position % log.fileSize);
         // On a slave, the rest of the blank record has not been replicated yet, and may never be.
@@ -210,6 +212,7 @@ export class Dispatcher {
     const queue = this.queues.batch.queue(topic.name, header.queueId);
     const { physicalOffset: phy, size, storeTimestamp, queueOffset: base } = header;
     const count = messagesIn(bytes, header);
+    if (queue.isEmpty) this.pause -= NEW_BATCH_QUEUE_COST;
     if (queue.append({ phy, size, tagsCode, storeTimestamp, base, count }) === 'present') return;
     this.arrivals.call(topic.name, header.queueId, queue.maxOffset, tagsCode);
   }

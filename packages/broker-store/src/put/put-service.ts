@@ -68,7 +68,9 @@ export class PutService {
       this.putCount++;
       this.putBytes += bytes;
       // All consumers wait for the dispatcher, so one user may keep it busy in at most half of the ticks.
-      host.network.timeShares?.charge(2 * dispatchTicks(bytes, appender.lastPropertyBytes));
+      host.network.timeShares?.charge(
+        2 * dispatchTicks(bytes, appender.lastPropertyBytes, appender.lastStartedBatchQueue),
+      );
       if (!this.tickScheduler.pending) this.tickScheduler.schedule();
     } else {
       this.putRejected++;

@@ -2,14 +2,7 @@ import type { NameServers } from '@batonmq/cluster-client';
 import type { Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { BrokerData } from '@batonmq/protocol/internals';
-import {
-  RequestRejected,
-  ResponseCode,
-  writeJson,
-  type OutgoingRequest,
-  type RemotingCommand,
-  type Response,
-} from '@batonmq/remoting';
+import { ResponseCode, writeJson, type OutgoingRequest, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { relayedResponse } from '@batonmq/remoting/internals';
 import { QueryLanes } from '../cluster/query-lanes';
 

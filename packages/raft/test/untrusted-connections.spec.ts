@@ -26,11 +26,11 @@ let world: World;
 let members: RSocketTransport[];
 let heard: string[];
 let connects: jest.SpyInstance[];
-let stranger: ReturnType<ReturnType<World['machine']>['boot']>;
+let untrusted: ReturnType<ReturnType<World['machine']>['boot']>;
 
 beforeEach(async () => {
   world = new World({ seed: 1, network: { lossRate: 0 } });
-  stranger = world.machine('stranger').boot();
+  untrusted = world.machine('untrusted').boot();
   [members, heard, connects] = [[], [], []];
   const peers = ['a', 'b'].map((id) => ({ id, address: `${world.machine(id).address}:${PORT}` }));
   for (const { id } of peers) {
@@ -50,7 +50,7 @@ afterEach(async () => {
 
 async function sendBehindQuery(...frames: Buffer[]) {
   const seen = { isAnswered: false, isClosed: false };
-  void stranger.network
+  void untrusted.network
     .connect({ host: world.machine('a').address, port: PORT, timeoutMs: 1000 })
     .then((connection) => {
       connection.receive({ data: () => (seen.isAnswered = true), close: () => (seen.isClosed = true) });

@@ -100,3 +100,46 @@ describe('after a failover', () => {
     expect(await isKnownAfter({ nowMs: 14_000 })).toBe(false);
   });
 });
+
+describe('with two groups', () => {
+  const ROCKET = '[{"username":"rocket","password":"one"}]';
+
+  /** A group without a user list is down. */
+  async function start() {
+    const state = { nowMs: 0, lists: {} as Record<string, string> };
+    const users = new BrokerUsers(
+      { ...host, timers: {} as never, clock: { monotonicMs: () => state.nowMs, wallMs: () => 0 } },
+      async (group) => {
+        const list = state.lists[group];
+        if (list === undefined) throw new Error('connection refused');
+        return { ...request(0), body: Buffer.from(list) };
+      },
+      () => ['a', 'b'],
+      false,
+    );
+    const passwordAt = async (nowMs: number, lists: Record<string, string>) => {
+      Object.assign(state, { nowMs, lists });
+      await users.refresh();
+      return users.account('rocket')?.user.password;
+    };
+    expect(await passwordAt(0, { a: ROCKET, b: ROCKET })).toBe('one');
+    return passwordAt;
+  }
+
+  it('prefers the group that responds', async () => {
+    const passwordAt = await start();
+    expect(await passwordAt(1000, { b: ROCKET.replace('one', 'two') })).toBe('two');
+  });
+
+  it('lets the users of an unreachable group expire, until it is back', async () => {
+    const passwordAt = await start();
+    expect(await passwordAt(10_000, { b: '[]' })).toBe('one');
+    expect(await passwordAt(18_000, { b: '[]' })).toBeUndefined();
+    expect(await passwordAt(19_000, { a: ROCKET, b: '[]' })).toBe('one');
+  });
+
+  it('keeps the users while no group responds', async () => {
+    const passwordAt = await start();
+    expect(await passwordAt(60_000, {})).toBe('one');
+  });
+});

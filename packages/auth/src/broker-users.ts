@@ -11,10 +11,21 @@ const CPU_SHARE = 0.05;
 const TIMEOUT_MS = 3000;
 /** How long the users of a replaced master are kept: enough for another periodic fetch. */
 const FORMER_MS = PERIOD_MS + TIMEOUT_MS;
+/** The maximum age of an unreachable group's users. Sessions are checked every 10 s, and a revocation may take 30 s. */
+const MAX_AGE_MS = 18_000;
 /** All brokers should have the same users. A few are queried in case some are down. */
 const MAX_BROKERS = 8;
 
 type Invoke = (address: string, request: OutgoingRequest, timeoutMs: number) => Promise<RemotingCommand>;
+
+interface Table {
+  readonly directory: Directory;
+  readonly fetchedMs: number;
+  /** How long it took to load. */
+  readonly loadMs: number;
+  /** Finite once the table may be missing revocations. */
+  expiresMs: number;
+}
 
 /**
  * Caches the brokers' users on a node without a user table (name server, proxy). Fetches them from registered masters
@@ -22,14 +33,12 @@ type Invoke = (address: string, request: OutgoingRequest, timeoutMs: number) => 
  * credentials. Failed fetches are logged.
  */
 export class BrokerUsers implements Accounts {
-  private readonly tables = new Map<string, Directory>();
-  /** The tables of replaced masters, until a current master's is loaded. They miss revocations, so they expire. */
-  private former: { readonly tables: readonly Directory[]; readonly untilMs: number } | undefined;
+  /** By master, in the order of lookup. */
+  private readonly tables = new Map<string, Table>();
+  private addresses: readonly string[] = [];
   /** The pending refresh. It has not started yet, so callers that share it get fresh data. */
   private next: Promise<void> | undefined;
   private lastFetchMs = -Infinity;
-  /** How long each table last took to load. */
-  private readonly loadMs = new WeakMap<Directory, number>();
   private cancel: Cancel = () => {};
 
   constructor(
@@ -42,9 +51,9 @@ export class BrokerUsers implements Accounts {
 
   /** The account from the first fetched table that has it; undefined if none does. Sends no request. */
   account(username: string): Account | undefined {
-    if (this.former !== undefined && this.host.clock.monotonicMs() >= this.former.untilMs) this.former = undefined;
-    for (const table of this.former?.tables ?? this.tables.values()) {
-      const account = table.account(username);
+    for (const { directory, expiresMs } of this.tables.values()) {
+      if (expiresMs !== Infinity && this.host.clock.monotonicMs() >= expiresMs) continue;
+      const account = directory.account(username);
       if (account !== undefined) return account;
     }
     return undefined;
@@ -70,40 +79,58 @@ export class BrokerUsers implements Accounts {
   }
 
   private async whenAllowed(): Promise<void> {
-    const loadMs = [...this.tables.values()].reduce((sum, table) => sum + (this.loadMs.get(table) ?? 0), 0);
+    const loadMs = [...this.tables.values()].reduce((sum, table) => sum + table.loadMs, 0);
     const pauseMs = Math.min(Math.max(MIN_PAUSE_MS, loadMs / CPU_SHARE), PERIOD_MS);
     const waitMs = this.lastFetchMs + pauseMs - this.host.clock.monotonicMs();
     if (waitMs > 0) await new Promise<void>((resolve) => void this.host.timers.after(waitMs, resolve));
   }
 
-  /** Cached users are kept if their broker does not respond, or if no master is registered. */
+  /** While no master responds, the users are kept: otherwise an outage would also lock out those who read from slaves. */
   private async read(): Promise<void> {
     const addresses = (await this.masters()).slice(0, MAX_BROKERS);
     if (addresses.length === 0) return;
-    const tables = [...this.tables.values()];
-    for (const address of [...this.tables.keys()]) if (!addresses.includes(address)) this.tables.delete(address);
-    if (tables.length > 0 && this.tables.size === 0)
-      this.former = { tables, untilMs: this.host.clock.monotonicMs() + FORMER_MS };
-    await Promise.all(addresses.map((address) => this.readOne(address)));
+    this.addresses = addresses;
+    const beganMs = this.host.clock.monotonicMs();
+    for (const address of this.replaced()) this.demote(address, beganMs + FORMER_MS);
+    const loaded = await Promise.all(addresses.map((address) => this.readOne(address)));
+    if (!loaded.includes(true)) return;
+    for (const [address, { fetchedMs }] of [...this.tables])
+      if (fetchedMs < beganMs) this.demote(address, fetchedMs + MAX_AGE_MS);
   }
 
-  private async readOne(address: string): Promise<void> {
+  private replaced(): string[] {
+    return [...this.tables.keys()].filter((address) => !this.addresses.includes(address));
+  }
+
+  /** Moves a table behind the others, and lets it expire. */
+  private demote(address: string, expiresMs: number): void {
+    const table = this.tables.get(address);
+    if (table === undefined) return;
+    table.expiresMs = Math.min(table.expiresMs, expiresMs);
+    this.tables.delete(address);
+    this.tables.set(address, table);
+  }
+
+  private async readOne(address: string): Promise<boolean> {
     try {
       const [users, acls] = await Promise.all([
         this.list(address, Requests.AuthListUser),
         this.withPolicies ? this.list(address, Requests.AuthListAcl) : [],
       ]);
-      const beganMs = this.host.clock.monotonicMs();
+      const fetchedMs = this.host.clock.monotonicMs();
       const policies = new Map(acls.map((acl) => [acl.subject, acl.policies]));
-      const table = new Directory();
-      table.load({
+      const directory = new Directory();
+      directory.load({
         users: users.map((user) => ({ ...user, policies: policies.get(`User:${user.username}`) })),
       });
-      this.tables.set(address, table);
-      this.former = undefined;
-      this.loadMs.set(table, this.host.clock.monotonicMs() - beganMs);
+      const loadMs = this.host.clock.monotonicMs() - fetchedMs;
+      if (!this.addresses.includes(address)) return false;
+      this.tables.set(address, { directory, fetchedMs, loadMs, expiresMs: Infinity });
+      for (const former of this.replaced()) this.tables.delete(former);
+      return true;
     } catch (error) {
       this.host.log.warn({ address, error: textOf(error) }, 'failed to fetch users from broker');
+      return false;
     }
   }
 

@@ -30,3 +30,11 @@ it.each([
   const read = () => ({ messages: [record], minOffset: 0, count, bytes: record.length }) as never;
   expect(renewalWeight({ store: { scan: read }, queues: { getMessages: read } }, 'T', 0, count - 1)).toBe(weight);
 });
+
+it('charges a renewal for the stored handles of its inner batch', () => {
+  const properties = `POP_CK\u0001${'h'.repeat(30_000)}\u0002`;
+  const record = recordOf(encodeBatch(['', properties].map((one) => ({ body: Buffer.alloc(1), properties: one }))), '');
+  record.writeInt32BE(SYS_FLAG.innerBatch, 36);
+  const read = () => ({ messages: [record], minOffset: 0, count: 2, bytes: record.length }) as never;
+  expect(renewalWeight({ store: { scan: read }, queues: { getMessages: read } }, 'T', 0, 0)).toBe(32);
+});

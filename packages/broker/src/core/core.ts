@@ -172,6 +172,8 @@ export class BrokerCore implements Lifecycle {
     this.rates = new Rates(host, this.traffic);
     this.queues = new Queues(host.timers, this.store);
     this.tenants = new Tenants(config.maxClientStateBytes, clock);
+    this.tenants.timers.isNewBatchQueue = (topic, queueId) =>
+      hasBatchQueues(this.topics.get(topic)) && this.store.maxOffsetInQueue(topic, queueId) === 0;
     this.clients = new ClientRegistry(clock, groupNotifier(host, this), this.config);
     this.locks = new QueueLocks(clock);
     const fallback = internalAddressFallback(host.timers, (address) => internalAddresses.lookup(address));

@@ -1,3 +1,4 @@
+import { pair } from '@batonmq/message';
 import { TimerShares, timerWeightOf } from './timer-shares';
 
 it.each([
@@ -16,4 +17,17 @@ it("spreads a user's postponed retries over the timer's range, and leaves room f
   expect([1, 1, 9, 2, 2].map((weight) => shares.postpone('a', 1000, weight))).toEqual([1000, 1000, 2000, 3000, 3000]);
   expect(() => shares.requireRoom('a', 2000, true)).not.toThrow();
   expect(shares.postpone('b', 1000, 1)).toBe(1000);
+});
+
+it('charges for a batch queue that the delivery will create', () => {
+  const shares = new TimerShares({ wallMs: () => 0 });
+  shares.settings = { timerCongestNumEachSlot: 10, timerPrecisionMs: 1000, timerMaxDelaySec: 3 };
+  shares.isNewBatchQueue = (topic, queueId) => topic === 'T' && queueId === 7;
+  const scheduleFor = (queueId: number): void =>
+    shares.schedule('a', 1000, {
+      body: Buffer.alloc(1),
+      properties: pair('REAL_TOPIC', 'T') + pair('REAL_QID', `${queueId}`),
+    });
+  [0, 1, 7].forEach(scheduleFor);
+  expect(() => scheduleFor(0)).toThrow('flow control');
 });

@@ -1,5 +1,6 @@
 import type { MessageInput } from '@batonmq/broker-store';
 import type { Clock } from '@batonmq/host';
+import { numberOf, propertyOf } from '@batonmq/message';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 
 /** The default of `timerCongestNumEachSlot`. */
@@ -11,6 +12,8 @@ const EXTRA_COMPLETIONS = 64;
 const BODY_BYTES_PER_MESSAGE = 4096;
 const PROPERTY_BYTES_PER_MESSAGE = 256;
 const KEYS_PER_MESSAGE = 16;
+/** Its first message creates a directory and a file before any later message is dispatched. */
+const NEW_BATCH_QUEUE_WEIGHT = 16;
 
 interface TimerShareSettings {
   readonly timerCongestNumEachSlot: number;
@@ -45,6 +48,8 @@ export class TimerShares {
   settings: TimerShareSettings = { timerCongestNumEachSlot: UNLIMITED, timerPrecisionMs: 1000, timerMaxDelaySec: 0 };
   /** What is due later than this is first copied to another slot. Set by the `timers` capability. */
   rollWindowMs = Infinity;
+  /** Set by the core. */
+  isNewBatchQueue: (topic: string, queueId: number) => boolean = () => false;
   /** By user and slot number. */
   private readonly usage = new Map<string, Map<number, Usage>>();
   /** By user: where the last search of `postpone` ended. */
@@ -67,7 +72,17 @@ export class TimerShares {
   /** `requireRoom` and `add` for one message. */
   schedule(user: string | undefined, dueMs: number, message: Content): void {
     this.requireRoom(user, dueMs);
-    this.add(user, dueMs, () => timerWeightOf(message));
+    this.add(user, dueMs, () => this.weightOf(message));
+  }
+
+  /** {@link timerWeightOf} a message that waits in a system topic, plus the cost of its destination. */
+  weightOf(message: Content): number {
+    const { properties } = message;
+    const isNew = this.isNewBatchQueue(
+      propertyOf(properties, 'REAL_TOPIC') ?? '',
+      numberOf(properties, 'REAL_QID') ?? 0,
+    );
+    return timerWeightOf(message) + (isNew ? NEW_BATCH_QUEUE_WEIGHT : 0);
   }
 
   /** Counts what was scheduled. @param weight in messages; called only if there is a limit */

@@ -1,4 +1,5 @@
 import type { CompactedQueue } from './files/compacted-queue';
+import { topicOf } from './files/compacted-queues';
 import type { SealedFile } from '../../core/metadata/sealed-file';
 
 /** Queue offsets by `topic_queueId`. */
@@ -36,6 +37,8 @@ export class CompactionCheckpoint {
   private next:
     { readonly logEnd: number; readonly offsets: Offsets; readonly counts: Offsets; isSynced: boolean } | undefined;
   private isChanged = false;
+  /** Set during `batch`. */
+  private batched: { needsWrite: boolean } | undefined;
 
   constructor(private readonly file: SealedFile) {}
 
@@ -71,10 +74,10 @@ export class CompactionCheckpoint {
     return this.damaged.has(name);
   }
 
-  /** Synced immediately. */
+  /** Synced immediately, or with its batch. */
   setDamaged(name: string): void {
     this.damaged.add(name);
-    this.write();
+    this.writeUnlessBatched();
   }
 
   /** The queue has new, durable files with `count` messages, which are all those below `offset`. Synced immediately. */
@@ -106,28 +109,42 @@ export class CompactionCheckpoint {
     this.isChanged = true;
   }
 
-  /** Synced immediately: a new topic of this name must not inherit the offsets. */
-  removeTopic(topic: string): void {
-    const names = [...Object.keys(this.synced), ...this.damaged].filter(
-      (name) => name.slice(0, name.lastIndexOf('_')) === topic,
-    );
+  /** Synced immediately: new topics of these names must not inherit the offsets. */
+  removeTopics(topics: ReadonlySet<string>): void {
+    const names = [...Object.keys(this.synced), ...this.damaged].filter((name) => topics.has(topicOf(name)));
     if (names.length === 0) return;
     for (const name of names) {
       for (const offsets of [this.compacted, this.synced, this.counts, this.superseding]) delete offsets[name];
       this.damaged.delete(name);
+      this.forgetPending(name);
     }
-    this.next = undefined;
     this.write();
   }
 
-  /** Stops trusting a queue's files from `offset` on. Synced immediately if the file claims more. */
+  /** Stops trusting a queue's files from `offset` on. If the file claims more, synced immediately or with its batch. */
   lower(name: string, offset: number): void {
     const before = this.synced[name] ?? offset;
     this.forgetPending(name);
     if (before > offset) delete this.counts[name];
     this.synced[name] = Math.min(before, offset);
     if (this.compactedOf(name) >= offset) this.setCompacted(name, offset - 1);
-    if (before > offset) this.write();
+    if (before > offset) this.writeUnlessBatched();
+  }
+
+  /** Writes the file at most once for changes to many queues. Those queues must not be written until it returns. */
+  batch(change: () => void): void {
+    const batched = (this.batched = { needsWrite: false });
+    try {
+      change();
+    } finally {
+      this.batched = undefined;
+      if (batched.needsWrite) this.write();
+    }
+  }
+
+  private writeUnlessBatched(): void {
+    if (this.batched === undefined) this.write();
+    else this.batched.needsWrite = true;
   }
 
   /** Writes the checkpoint. @param raised offsets up to which queues have been synced since */

@@ -31,6 +31,7 @@ type Core = Pick<
   | 'config'
   | 'store'
   | 'topics'
+  | 'metadata'
   | 'tenants'
   | 'limits'
   | 'replication'
@@ -61,7 +62,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   const trash = new Trash(host, `${directory}/trash`);
   const isCompacted = (topic: string): boolean => isCompactedTopic(topics.get(topic));
   const queueIds = compactedQueueIds(topics);
-  const copier = new QueueCopier({ ...core, files, marks, onDamage: () => repair.wake() });
+  const copier = new QueueCopier({ ...core, files, trash, marks, onDamage: () => repair.wake() });
   const peers = async (): Promise<string[]> => (await core.replication?.replicasWith(store.log.minOffset())) ?? [];
   const repair: QueueRepair = new QueueRepair({ ...core, copier, marks, peers });
   const compactor = new Compactor(host, files, marks, () => settings.maxOffsetMapSize);
@@ -79,11 +80,8 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
       wanted.map((one) => [one.topicName, compactedQueueCount(one)]),
     ),
   );
-  topics.onDeleted((topic) => {
-    copier.forget(topic);
-    marks.removeTopic(topic);
-    files.removeTopic(topic, trash);
-  });
+  topics.onDeleted((topic) => copier.forget(topic));
+  core.metadata.beforeSave(() => copier.removeDeleted());
   /** An opened queue stays in memory and in the checkpoint, and a request can name any id. */
   const hasQueue = (topic: string, queueId: number): boolean =>
     queueId >= 0 && (queueId < compactedQueueCount(topics.get(topic)) || store.maxOffsetInQueue(topic, queueId) > 0);
@@ -139,6 +137,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
       marks.load();
       trash.empty();
       // At once, because a truncation reaches only the open queues.
+      copier.openAll(queueIds());
       endPass(queueIds().filter((id) => copier.catchUpBriefly(...id)).length > 0);
       stops.push(
         () => cancelCopy(),

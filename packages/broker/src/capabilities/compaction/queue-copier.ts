@@ -1,5 +1,6 @@
 import type { MessageStore } from '@batonmq/broker-store';
-import type { QueueObserver } from './files/compacted-queue';
+import type { Trash } from '@batonmq/broker-store/internals';
+import type { CompactedQueue, QueueObserver } from './files/compacted-queue';
 import type { CompactedQueues } from './files/compacted-queues';
 import { textOf, type Host } from '@batonmq/host';
 import type { Admission } from '../../core/admission/admission';
@@ -20,6 +21,7 @@ export interface QueueCopierDeps {
   >;
   readonly admission: Pick<Admission, 'needsTransfer'>;
   readonly files: CompactedQueues;
+  readonly trash: Trash;
   readonly marks: CompactionCheckpoint;
   /** Called when a queue turns out to be damaged, possibly in the middle of a read. */
   readonly onDamage: () => void;
@@ -36,6 +38,8 @@ export class QueueCopier {
   private readonly copies = new Map<string, QueueCopy>();
   /** By topic: one more than the highest id of its open queues. */
   readonly widths = new Map<string, number>();
+  /** Deleted topics that still have files and checkpoint entries. */
+  private deleted = new Set<string>();
   private readonly slices: TimeSlices;
 
   constructor(private readonly deps: QueueCopierDeps) {
@@ -70,6 +74,7 @@ export class QueueCopier {
     const name = `${topic}_${queueId}`;
     const known = this.copies.get(name);
     if (known !== undefined) return known;
+    if (this.deleted.has(topic)) this.removeDeleted();
     const { files, marks, onDamage } = this.deps;
     const synced = marks.syncedOf(name);
     const trusted = this.trustedEnd(topic, queueId, synced);
@@ -82,6 +87,15 @@ export class QueueCopier {
     this.copies.set(name, copy);
     this.widths.set(topic, Math.max(queueId + 1, this.widths.get(topic) ?? 0));
     return copy;
+  }
+
+  /** Loads queues without copying to them. Logs failures. */
+  openAll(queueIds: readonly (readonly [topic: string, queueId: number])[]): void {
+    try {
+      this.deps.marks.batch(() => queueIds.forEach((id) => this.catchUp(...id, 0)));
+    } catch (error) {
+      this.deps.host.log.error({ error: textOf(error) }, 'failed to write the compaction checkpoint; retrying');
+    }
   }
 
   private observerOf(name: string, topic: string, queueId: number): QueueObserver {
@@ -196,17 +210,20 @@ export class QueueCopier {
   /** Removes the messages from a commit log offset on. */
   truncate(logEnd: number): void {
     const { store, marks } = this.deps;
-    for (const copy of this.copies.values()) {
+    const ends = new Map<CompactedQueue, number>();
+    const lower = (copy: QueueCopy): void => {
       if (marks.reliesOnLogFrom(copy.name, logEnd)) this.refill(copy);
       const end = store.queueOffsetAt(copy.topic, copy.queueId, logEnd);
-      if (copy.position <= end && !copy.queue.isDamaged) continue;
+      if (copy.position <= end && !copy.queue.isDamaged) return;
       copy.position = Math.min(copy.position, end);
-      // First, or a crash would leave fewer messages than the checkpoint counts.
-      try {
-        marks.lower(copy.name, end);
-      } finally {
-        copy.queue.truncateTo(end);
-      }
+      ends.set(copy.queue, end);
+      marks.lower(copy.name, end);
+    };
+    // First, or a crash would leave fewer messages than the checkpoint counts.
+    try {
+      marks.batch(() => this.copies.forEach(lower));
+    } finally {
+      for (const [queue, end] of ends) queue.truncateTo(end);
     }
   }
 
@@ -218,8 +235,24 @@ export class QueueCopier {
     marks.setDamaged(name);
   }
 
+  /** Closes the queues of a deleted topic. Call `removeDeleted` before the deletion is saved. */
   forget(topic: string): void {
+    for (let id = (this.widths.get(topic) ?? 0) - 1; id >= 0; id--) this.copies.delete(`${topic}_${id}`);
     this.widths.delete(topic);
-    for (const copy of this.copies.values()) if (copy.topic === topic) this.copies.delete(copy.name);
+    this.deleted.add(topic);
+  }
+
+  /** Removes the forgotten topics, with one write of the checkpoint. Logs failures. */
+  removeDeleted(): void {
+    const { host, marks, files, trash } = this.deps;
+    const { deleted } = this;
+    if (deleted.size === 0) return;
+    this.deleted = new Set();
+    try {
+      marks.removeTopics(deleted);
+      files.removeTopics(deleted, trash);
+    } catch (error) {
+      host.log.error({ error: textOf(error) }, 'failed to remove the compacted queues of deleted topics');
+    }
   }
 }

@@ -63,7 +63,11 @@ export class QueueRepair {
 
   private async repairAll(pauseMs: number): Promise<void> {
     const { copier } = this.deps;
-    for (const copy of copier.damaged()) await this.repair(copy);
+    for (const copy of copier.damaged()) {
+      await this.repair(copy);
+      // A repair from the log awaits no I/O, and writes the whole checkpoint.
+      await new Promise<void>((resolve) => void this.scope.timers.after(0, resolve));
+    }
     this.isScheduled = copier.damaged().length > 0 && !this.scope.hasEnded;
     if (this.isScheduled)
       this.scope.timers.after(pauseMs, () => void this.repairAll(Math.min(2 * pauseMs, LONGEST_PAUSE_MS)));

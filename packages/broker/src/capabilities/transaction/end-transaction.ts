@@ -16,7 +16,6 @@ import { messagesWithKey } from '../../core/messages-with-key';
 import { originOf } from '../../core/record-marks';
 import { sendersMayPublish } from '../../core/sent-by';
 import { rejectionOf } from '../../core/put-rejection';
-import { timerWeightOf } from '../../core/timer-shares';
 import { halfOf, toReal, type Half } from './half-message';
 import type { TransactionCounts } from './transaction-metrics';
 import type { TransactionLeader } from './transaction-leader';
@@ -156,7 +155,7 @@ export class EndTransaction {
     const { tenants, putHooks } = this.deps;
     const dueMs = putHooks.dueMsOf(placed);
     if (dueMs === undefined) return undefined;
-    const weight = timerWeightOf(half);
+    const weight = tenants.timers.weightOf(half);
     const error = tenants.timers.complete(tenants.userOf(request), dueMs, weight);
     return error && { code: error.responseCode, remark: error.message };
   }

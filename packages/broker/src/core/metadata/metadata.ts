@@ -44,6 +44,7 @@ export class Metadata {
   private savedMark: SnapshotMark | undefined;
   private readonly markFile: TableFile;
   private readonly keyFile: KeyFile;
+  private readonly preparations: (() => void)[] = [];
   private readonly savers: Saver[] = [];
   private readonly listeners: (() => void)[] = [];
 
@@ -92,6 +93,11 @@ export class Metadata {
     });
     file.holds(() => ({ [name]: () => table.confirmed }));
     return table;
+  }
+
+  /** Adds a function that finishes deferred effects of applied records, which are not replayed once they are saved. */
+  beforeSave(prepare: () => void): void {
+    this.preparations.push(prepare);
   }
 
   /** Adds a function that journals derived state in the same entry as the tables. */
@@ -159,6 +165,7 @@ export class Metadata {
 
   /** Journals all unsaved changes atomically. @throws HostError; the changes then remain unsaved */
   save(): void {
+    for (const prepare of this.preparations) prepare();
     const mark: SnapshotMark = { position: this.position, revision: this.revision, digest: this.digest };
     let afterSave: (() => void)[] = [];
     this.files.atomically(() => {

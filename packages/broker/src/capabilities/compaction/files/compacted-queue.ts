@@ -39,7 +39,8 @@ export class CompactedQueue {
   isDamaged = false;
   private segments: CompactedSegment[] = [];
   private truncations = 0;
-  private hasUnsyncedDirs = true;
+  private directoryChanges = 1;
+  private syncedDirectoryChanges = 0;
   /** A compaction failed while replacing files, so `segments` no longer describes them. */
   private needsReload = false;
   private readonly record = new KeyedRecord();
@@ -131,7 +132,7 @@ export class CompactedQueue {
   private reloadIfNeeded(): void {
     if (!this.needsReload) return;
     this.open.closeAll();
-    this.hasUnsyncedDirs = true;
+    this.directoryChanges += 1;
     this.recover(Infinity, 0);
     this.needsReload = false;
   }
@@ -142,7 +143,7 @@ export class CompactedQueue {
 
   private remove(segment: CompactedSegment): void {
     segment.remove();
-    this.hasUnsyncedDirs = true;
+    this.directoryChanges += 1;
     this.segments.splice(this.segments.indexOf(segment), 1);
   }
 
@@ -177,7 +178,7 @@ export class CompactedQueue {
     last?.seal();
     const next = this.segment(layout, last === undefined ? 0 : last.start + layout.logBytes);
     next.create();
-    this.hasUnsyncedDirs = true;
+    this.directoryChanges += 1;
     segments.push(next);
     next.append(bytes, record);
   }
@@ -235,16 +236,18 @@ export class CompactedQueue {
   async sync(): Promise<void> {
     this.unlessDamaged(() => {});
     for (const segment of this.segments) await segment.sync();
-    if (!this.hasUnsyncedDirs) return;
+    const { directoryChanges } = this;
+    if (directoryChanges === this.syncedDirectoryChanges) return;
+    const directories = new Set<string>();
     // Sync every ancestor directory up to the store root.
     for (
       let { log, units } = this.layout, up = 0;
       up < (this.layout.log.endsWith(`/${REFILL}`) ? 6 : 5);
       up++, log = parentDirectory(log), units = parentDirectory(units)
     )
-      for (const directory of new Set([log, units]))
-        if (this.files.stat(directory) !== undefined) this.files.syncDir(directory);
-    this.hasUnsyncedDirs = false;
+      directories.add(log).add(units);
+    await this.files.syncDirs(directories);
+    this.syncedDirectoryChanges = directoryChanges;
   }
 
   /**

@@ -10,6 +10,9 @@ export interface CompactedSizes {
   readonly compactionCqMappedFileSize: number;
 }
 
+/** @param name `topic_queueId` */
+export const topicOf = (name: string): string => name.slice(0, name.lastIndexOf('_'));
+
 /** All compacted queues in the `compaction` directory of a store. @source CompactionStore */
 export class CompactedQueues {
   private readonly queues = new Map<string, CompactedQueue>();
@@ -61,14 +64,15 @@ export class CompactedQueues {
   }
 
   /** @throws HostError */
-  removeTopic(topic: string, trash: Trash): void {
+  removeTopics(topics: ReadonlySet<string>, trash: Trash): void {
     for (const [name, queue] of this.queues) {
-      if (name.slice(0, name.lastIndexOf('_')) !== topic) continue;
+      if (!topics.has(topicOf(name))) continue;
       queue.abandon();
       this.open.closeAll();
       this.queues.delete(name);
     }
-    for (const kind of ['compactionLog', 'compactionCq']) trash.discard(`${this.directory}/${kind}/${topic}`);
+    for (const topic of topics)
+      for (const kind of ['compactionLog', 'compactionCq']) trash.discard(`${this.directory}/${kind}/${topic}`);
   }
 
   /** Closes the open files. */

@@ -337,7 +337,7 @@ export interface Listener {
   close(): Promise<void>;
 }
 
-/** A TCP connection. No data is delivered before the first `receive`. Writes in one tick are sent together. */
+/** A TCP connection. No data is delivered before the first `receive`. Small writes in one tick are sent together. */
 export interface Connection {
   /** `ip:port` of the other end. */
   readonly remote: string;

@@ -3,6 +3,10 @@ import { HostError, textOf } from '../errors';
 import type { Connection, ConnectionHandlers, InputTurns, Logger, TimeOwner } from '../host';
 import { scheduleFlush } from './end-of-tick';
 
+const LARGE_OUTPUT_BYTES = 64 << 10;
+/** Node.js reads and decrypts input outside the turns. This much takes about as long as one. */
+const INPUT_BYTES_PER_TURN = 2 << 20;
+
 /**
  * Adapts a Node.js socket to Connection. `pending` buffers undelivered data: bytes received before handlers were set,
  * bytes pushed back or waiting for their turn, and anything after them. A graceful close is reported only after it is drained.
@@ -88,6 +92,8 @@ export class NodeConnection implements Connection {
         if (!error) taken();
         this.written(error);
       });
+    // At the end of the tick, encrypting and sending it would be in no user's turn.
+    if (this.handlers?.turns !== undefined && this.socket.writableLength >= LARGE_OUTPUT_BYTES) this.uncork();
   }
 
   pause(): void {
@@ -166,12 +172,13 @@ export class NodeConnection implements Connection {
     turns.shares.run(owner, () => this.takeTurn(turns, owner));
   }
 
-  /** @returns whether to keep the turn. An anonymous connection never does, because it shares it with strangers */
+  /** @returns whether to keep the turn. An anonymous connection never does, because it shares it with unknown clients */
   private takeTurn(turns: InputTurns, owner: TimeOwner): boolean {
     const { handlers, pending } = this;
     const [next] = pending;
     if (handlers?.turns === turns && this.deliverable && next !== undefined) {
       const length = turns.lengthOf(next);
+      turns.shares.charge(Math.min(length, next.length) / INPUT_BYTES_PER_TURN);
       if (length < next.length) pending[0] = next.subarray(length);
       else pending.shift();
       this.deliver(handlers, length < next.length ? next.subarray(0, length) : next);

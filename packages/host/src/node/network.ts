@@ -1,4 +1,5 @@
 import type { AddressInfo, BlockList, OnReadOpts, Server, Socket } from 'node:net';
+import type { SecureContext } from 'node:tls';
 import { listenHost } from '../address';
 import { HostError, codeOf, textOf } from '../errors';
 import type {
@@ -251,8 +252,14 @@ function readOptions(bufferBytes: number | undefined, onData: (bytes: Buffer) =>
   return { onread: { buffer, callback } };
 }
 
-function clientOptions({ checkHostName = true, ...options }: Exclude<ConnectAddress['tls'], 'host' | undefined>) {
-  return checkHostName ? options : { ...options, checkServerIdentity: () => undefined };
+/** Creating a context parses the key and the certificates, and a proxy can open thousands of connections at once. */
+const clientContexts = new WeakMap<object, SecureContext>();
+
+function clientOptions(secure: Exclude<ConnectAddress['tls'], 'host' | undefined>) {
+  const { checkHostName = true, ...options } = secure;
+  const secureContext = clientContexts.get(secure) ?? tlsModule().createSecureContext(options);
+  clientContexts.set(secure, secureContext);
+  return { ...options, secureContext, ...(!checkHostName && { checkServerIdentity: () => undefined }) };
 }
 
 /** @throws HostError NETWORK if an entry is not an IP address or CIDR range */

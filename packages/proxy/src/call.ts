@@ -17,6 +17,8 @@ export interface Call extends CallContext {
   readonly cancelled: boolean;
   /** Resolves when its user has time on the event loop. Undefined if that is not shared. */
   readonly nextTurn?: (() => Promise<void>) | undefined;
+  /** What the client signed with, if `credentials` are those for the brokers. @internal */
+  readonly clientCredentials?: CallContext['credentials'];
   /** By user: the entries of batches that are in progress, beyond one per call. @internal */
   readonly parallelEntries?: SharedCount | undefined;
   /** By user: the admitted calls of this kind. @internal */

@@ -162,7 +162,10 @@ export class Messaging implements Lifecycle {
       UpdateOffset: offsets.update,
       QueryOffset: offsets.query,
     };
-    this.streamingHandlers = { ReceiveMessage: this.receiving.respond, PullMessage: new PullMessage(deps).respond };
+    this.streamingHandlers = {
+      ReceiveMessage: this.receiving.respond,
+      PullMessage: new PullMessage({ ...deps, access }).respond,
+    };
     if (access === undefined) return;
     const authorizer = new CallAuthorizer(access);
     this.telemetry = authorizer.wrapTelemetry(this.telemetry);

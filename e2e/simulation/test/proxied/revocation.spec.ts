@@ -1,6 +1,6 @@
 import { RemotingClient, RequestCode, ResponseCode, signWith, writeJson } from '@batonmq/remoting';
 import { settle } from '../raw-client';
-import { GROUP, TOPIC } from './proxied-run';
+import { GROUP, OK, TOPIC, roundTrip, type GrpcResponse } from './proxied-run';
 import { SecuredProxy } from './secured-proxy';
 
 const DAY_MS = 86_400_000;
@@ -62,5 +62,33 @@ describe('30 s after a revocation', () => {
     expect(ended.sort()).toEqual([ResponseCode.SUCCESS, ResponseCode.PULL_NOT_FOUND, ResponseCode.POLLING_TIMEOUT]);
     expect([await leaver.isReachable(), await stayer.isReachable()]).toEqual([false, true]);
     expect([leaver.grpc.line.end.mock.calls.length, stayer.grpc.line.end.mock.calls.length]).toEqual([1, 0]);
+  });
+});
+
+describe.each(['ReceiveMessage', 'PullMessage'])('a %s call that the proxy signs for its user', (method) => {
+  it.each([
+    ['returns a message', false, OK],
+    ['returns none after the deletion of the user', true, 40300],
+  ])('%s', async (_, isDeleted, code) => {
+    const at = await new SecuredProxy().start();
+    await at.operate(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, {}, { groupName: GROUP.name });
+    await at.user('shop', { ...rule('Topic:Orders'), sourceIps: ['0.0.0.0/0'] }, rule('Group:billing'));
+    expect(await at.client('shop').invoke('Heartbeat')).not.toBe('UNAUTHORIZED');
+    const { messaging, host } = at.proxy;
+    const request = roundTrip(method, {
+      ...{ group: GROUP, messageQueue: { topic: TOPIC, broker: { name: 'broker-a' } } },
+      longPollingTimeout: { seconds: 20 },
+    });
+    const credentials = { accessKey: 'shop', secretKey: 'shop-secret' };
+    const who = { clientId: 'shop', language: 'JAVA', version: '5', remote: '192.0.2.1:1', credentials };
+    const call = { ...who, deadlineMs: host.clock.monotonicMs() + 30_000, cancelled: false };
+    const written: GrpcResponse[] = [];
+    void messaging.streamingHandlers[method]?.(request, call, (element) => written.push(element));
+    await at.cluster.world.run(1000);
+    if (isDeleted) await REVOCATIONS['deletion']?.(at, 'shop');
+    await at.cluster.world.run(11_000);
+    expect(await at.client('cluster').send()).toBe('OK');
+    await at.cluster.world.run(1000);
+    expect([written[0]?.status?.code, written.some((element) => 'message' in element)]).toEqual([code, !isDeleted]);
   });
 });

@@ -51,6 +51,7 @@ const signedBy = (call: Call, credentials: Credentials | undefined): Call =>
 class CallWithCredentials implements Call {
   readonly clientId: string;
   readonly user: string | undefined;
+  readonly clientCredentials: Credentials | undefined;
   readonly language: string;
   readonly version: string;
   readonly remote: string;
@@ -65,6 +66,7 @@ class CallWithCredentials implements Call {
   ) {
     this.clientId = call.clientId;
     this.user = userOf(call);
+    this.clientCredentials = call.credentials;
     this.language = call.language;
     this.version = call.version;
     this.remote = call.remote;

@@ -25,6 +25,13 @@ export const sendTo = (topic: string): RemotingCommand => command(Requests.SendM
 export const receiveFrom = (topic: string, consumerGroup: string): RemotingCommand =>
   command(Requests.PopMessage, { topic, consumerGroup });
 
+export const pullFrom = (topic: string, consumerGroup: string): RemotingCommand =>
+  command(Requests.PullMessage, { topic, consumerGroup });
+
+/** For a long poll that has outlasted its permission. */
+export const revokedError = (topic: string): StatusError =>
+  new StatusError('FORBIDDEN', `the permission to receive from ${topic} was revoked`);
+
 /** Each costs a permission check. */
 const MAX_DESTINATIONS = 10_000;
 

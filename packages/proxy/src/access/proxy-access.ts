@@ -113,10 +113,14 @@ export class ProxyAccess implements Lifecycle {
   }
 
   /** Returns a test of whether the caller may still receive. It does not keep the call in memory. */
-  receiveCheck({ credentials, remote }: Call, { topic, group }: { topic: string; group: string }): () => boolean {
+  receiveCheck(
+    { credentials, clientCredentials = credentials, remote }: Call,
+    { topic, group }: { topic: string; group: string },
+    requestFor = receiveFrom,
+  ): () => boolean {
     return () => {
-      const account = this.holderOf(credentials);
-      return account !== undefined && this.node.authorizer.allows(account, receiveFrom(topic, group), { remote });
+      const account = this.holderOf(clientCredentials);
+      return account !== undefined && this.node.authorizer.allows(account, requestFor(topic, group), { remote });
     };
   }
 

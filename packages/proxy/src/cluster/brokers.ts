@@ -9,6 +9,8 @@ import { turnOf, userOf } from '../call';
 import { StatusError } from '../errors';
 
 const RELEASE_MS = 3000;
+/** Abandoned pops being released, with up to 32 requests each. The messages of further ones stay invisible for their time. */
+const MAX_RELEASES = 2000;
 /** Requests that wait for a group that the name servers do not list. A client can invent such names, and they all retry together. */
 const MAX_UNLISTED = 4000;
 
@@ -20,6 +22,7 @@ export class Brokers extends MasterTable {
   private readonly caller: MasterCaller;
   private readonly signer: RequestSigner;
   private readonly unlisted = new SharedCount();
+  private readonly releases = new SharedCount();
   private readonly masterlessSinceMs = new Map<string, number>();
 
   constructor(
@@ -100,10 +103,14 @@ export class Brokers extends MasterTable {
   }
 
   private release(brokerName: string, request: OutgoingRequest, response: RemotingCommand, context: CallContext): void {
+    const user = userOf(context);
+    if (!this.releases.allows(user, MAX_RELEASES)) return;
+    this.releases.add(user, 1);
     const releaser = withDeadline(context, this.host.clock.monotonicMs() + RELEASE_MS);
-    releasePopped(request, response, brokerName, (one) => this.invoke(brokerName, one, releaser)).catch(
-      (error: unknown) =>
+    releasePopped(request, response, brokerName, (one) => this.invoke(brokerName, one, releaser))
+      .catch((error: unknown) =>
         this.host.log.warn({ brokerName, error: String(error) }, 'failed to release the messages of an abandoned pop'),
-    );
+      )
+      .finally(() => this.releases.add(user, -1));
   }
 }

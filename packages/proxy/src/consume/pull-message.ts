@@ -3,6 +3,8 @@ import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
 import { decodeMessages, encodeProperties, type ReceivedMessage } from '@batonmq/message';
 import { lmqOffsetOf } from '@batonmq/message/internals';
+import { pullFrom, revokedError } from '../access/call-permissions';
+import type { ProxyAccess } from '../access/proxy-access';
 import { pollContext, type Call } from '../call';
 import type { Brokers } from '../cluster/brokers';
 import { OK, StatusError, brokerError, statusOf } from '../errors';
@@ -31,6 +33,7 @@ interface PullDeps {
   readonly clientBodies: ClientBodies;
   readonly config: ProxySettings;
   readonly brokers: Pick<Brokers, 'invoke'>;
+  readonly access?: Pick<ProxyAccess, 'receiveCheck'> | undefined;
 }
 
 /** Handles PullMessage: reads one queue from an offset, without invisible time or acks. */
@@ -51,7 +54,7 @@ export class PullMessage {
   };
 
   private async pull(request: PullMessageRequest, call: Call, write: (element: object) => void): Promise<void> {
-    const { host, config, brokers } = this.deps;
+    const { host, config, brokers, access } = this.deps;
     const { topic, queueId, brokerName } = queueNamed(request.messageQueue);
     const filter = readFilter(request.filterExpression);
     const leftMs = call.deadlineMs - host.clock.monotonicMs() - RESERVE_MS;
@@ -59,8 +62,9 @@ export class PullMessage {
     const pollMs = Math.floor(
       Math.max(0, Math.min(wantedMs, leftMs, config.grpcClientConsumerMaxLongPollingTimeoutMillis)),
     );
+    const group = groupName(request.group);
     const outgoing = Requests.PullMessage.request({
-      consumerGroup: groupName(request.group),
+      consumerGroup: group,
       topic,
       queueId,
       queueOffset: numberOf(request.offset),
@@ -73,6 +77,7 @@ export class PullMessage {
       expressionType: filter.type,
     });
     const response = await brokers.invoke(brokerName, outgoing, pollContext(call, host.clock.monotonicMs() + pollMs));
+    if (access?.receiveCheck(call, { topic, group }, pullFrom)() === false) throw revokedError(topic);
     const isEmpty = EMPTY.has(response.code);
     if (!isEmpty && response.code !== ResponseCode.SUCCESS) throw brokerError(response, `messages of ${topic}`);
     const { nextBeginOffset, offsetDelta = 0 } = Requests.PullMessage.response.header.of(response);

@@ -2,6 +2,7 @@ import { canRead } from '@batonmq/cluster-client/internals';
 import type { Host } from '@batonmq/host';
 import { ResponseCode, type RemotingCommand } from '@batonmq/remoting';
 import { withDeadline } from '../access/call-context';
+import { revokedError } from '../access/call-permissions';
 import type { ProxyAccess } from '../access/proxy-access';
 import { mapInBackground } from '../batches';
 import { clientKeyOf, pollContext, userOf, type Call } from '../call';
@@ -113,6 +114,11 @@ export class ReceiveMessage {
       throw noMessageError(params);
     }
     if (response.code !== ResponseCode.SUCCESS) throw popError(response, params);
+    const isAllowed = this.deps.access?.receiveCheck(call, params);
+    if (isAllowed?.() === false) {
+      void release(popper.decode(response, brokerName));
+      throw revokedError(params.topic);
+    }
     const { popped, discarded } = this.forThisClient(() => popper.decode(response, brokerName), params, call);
     const messages = popped.map(({ message }) => message);
     const bodies = await this.deps.clientBodies.of(messages, call).catch((error: unknown) => {
@@ -126,7 +132,6 @@ export class ReceiveMessage {
     }
     void release(popped.splice(bodies.length), 0);
     write({ status: OK });
-    const isAllowed = this.deps.access?.receiveCheck(call, params);
     for (const [index, one] of popped.entries()) {
       const given = writeHandle(one.handle);
       const attempt = one.reconsumeTimes + 1;

@@ -222,6 +222,11 @@ export class RemotingClient {
       this.opened.set(address, inner);
       return inner;
     }
+    if (shares !== undefined && user !== undefined && this.host.network.connectsWithTls?.() === true) {
+      await shares.turn(user);
+      // Node.js runs the handshake later, in no user's turn.
+      shares.charge(1);
+    }
     let chosen: OpenPeer | undefined = undefined;
     const dial = (to: string) => this.dial(to, timeoutMs, (peer) => peer === chosen && this.lost(address, peer));
     const invokeOn = (peer: Peer) => (request: OutgoingRequest) => this.invokeOn(address, peer, request, timeoutMs);

@@ -45,7 +45,7 @@ async function setUp() {
     await once(connect(server.port, '127.0.0.1').resume().end(Buffer.concat(parts)), 'close');
   };
   const distinct = <K extends keyof (typeof handled)[0]>(key: K) => [...new Set(handled.map((one) => one[key]))];
-  return { server, pipeline, distinct, client, now, address: `127.0.0.1:${server.port}` };
+  return { host, server, pipeline, distinct, client, now, address: `127.0.0.1:${server.port}` };
 }
 
 it.each([
@@ -116,4 +116,17 @@ it('gives each user of a client a connection, and charges it for the responses',
   const earlier = client.forUser('one');
   await client.stop();
   await expect(earlier.invoke(address, { code: 1 }, LIMIT_MS)).rejects.toThrow('stopped');
+});
+
+it("opens one of a user's TLS connections per tick", async () => {
+  const { host, client, now } = await setUp();
+  const ticks = new Set<number>();
+  Object.assign(host.network, {
+    connectsWithTls: () => true,
+    connect: () => (ticks.add(now.tick), Promise.reject(new Error('connection refused'))),
+  });
+  await Promise.allSettled(
+    TEN.map((id) => client.forUser('tenant').invoke(`127.0.0.1:${id + 1}`, { code: 1 }, LIMIT_MS)),
+  );
+  expect(ticks.size).toBe(10);
 });

@@ -9,6 +9,8 @@ import { RemotingPeer, type Peer, type PeerOptions } from './peer';
 import { RequestRouter, type RequestHandler } from './router';
 import type { Sign } from './signature';
 
+const HANDSHAKES_PER_TURN = 8;
+
 /** Options of {@link RemotingClient}. */
 export interface RemotingClientOptions extends PeerOptions {
   /** Default 3000. */
@@ -223,9 +225,9 @@ export class RemotingClient {
       return inner;
     }
     if (shares !== undefined && user !== undefined && this.host.network.connectsWithTls?.() === true) {
-      await shares.turn(user);
-      // Node.js runs the handshake later, in no user's turn.
-      shares.charge(1);
+      // Node.js runs the handshake later, outside any turn. The user's open connections must not wait behind these.
+      await shares.turn(`TLS for ${user}`);
+      shares.charge(1 / HANDSHAKES_PER_TURN);
     }
     let chosen: OpenPeer | undefined = undefined;
     const dial = (to: string) => this.dial(to, timeoutMs, (peer) => peer === chosen && this.lost(address, peer));

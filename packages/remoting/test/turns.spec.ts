@@ -118,15 +118,20 @@ it('gives each user of a client a connection, and charges it for the responses',
   await expect(earlier.invoke(address, { code: 1 }, LIMIT_MS)).rejects.toThrow('stopped');
 });
 
-it("opens one of a user's TLS connections per tick", async () => {
+it("opens few of a user's TLS connections per tick, without delaying its other work", async () => {
   const { host, client, now } = await setUp();
   const ticks = new Set<number>();
   Object.assign(host.network, {
     connectsWithTls: () => true,
     connect: () => (ticks.add(now.tick), Promise.reject(new Error('connection refused'))),
   });
-  await Promise.allSettled(
-    TEN.map((id) => client.forUser('tenant').invoke(`127.0.0.1:${id + 1}`, { code: 1 }, LIMIT_MS)),
+  const calls = Promise.allSettled(
+    Array.from({ length: 40 }, (_, id) =>
+      client.forUser('tenant').invoke(`127.0.0.1:${id + 1}`, { code: 1 }, LIMIT_MS),
+    ),
   );
-  expect(ticks.size).toBe(10);
+  await host.network.timeShares?.turn('tenant');
+  expect(now.tick).toBe(0);
+  await calls;
+  expect(ticks.size).toBe(5);
 });

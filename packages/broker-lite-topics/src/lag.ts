@@ -9,6 +9,7 @@ import type { BoundGroup } from './topics/catalog';
 
 /** A parent with more lite topics is measured in the background. */
 const MAX_MEASURED_ON_REQUEST = 2000;
+const MAX_MEASURED_FOR_ALL = 10_000;
 /** The pause between two such measurements of a group. */
 const REFRESH_MS = 60_000;
 const EXAMINED_PER_STEP = 100;
@@ -70,6 +71,15 @@ export class LagMeter {
     }
   }
 
+  /** Like `of` for each group. After some, the others get their latest measurement. @throws HostError */
+  *ofEach(groups: readonly BoundGroup[]): Generator<[BoundGroup, GroupLag]> {
+    let left = MAX_MEASURED_FOR_ALL;
+    for (const group of groups) {
+      yield [group, left > 0 ? this.of(group) : this.inBackground(group)];
+      left -= Math.min(this.state.catalog.count(group.parent), MAX_MEASURED_ON_REQUEST);
+    }
+  }
+
   forget(group: string): void {
     this.latest.delete(group);
   }
@@ -81,7 +91,7 @@ export class LagMeter {
     if (clock.monotonicMs() < entry.dueMs) return entry.lag;
     entry.dueMs = Infinity;
     void this.scheduler
-      .run(this.measure(group), () => !this.state.isClosed)
+      .run(this.measure(group), () => !this.state.isClosed && this.latest.get(group.name) === entry)
       .then((lag) => (entry.lag = lag ?? entry.lag))
       .catch((error: unknown) =>
         log.warn({ group: group.name, error: textOf(error) }, 'failed to measure the lag of a lite group'),

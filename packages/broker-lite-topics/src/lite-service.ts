@@ -1,7 +1,6 @@
 import type { LifecycleHooks } from '@batonmq/broker';
 import type { BrokerCore } from '@batonmq/broker/internals';
 import { textOf, type Scope } from '@batonmq/host';
-import { TaskScheduler } from '@batonmq/host/internals';
 import { LITE_PREFIX } from '@batonmq/message/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { CURSOR_TOPIC } from './cursors/group-records';
@@ -87,7 +86,7 @@ export class LiteService implements LifecycleHooks {
     const { core, settings } = this;
     this.deletions.lead(scope);
     const state = new MasterState(core, settings, this.catalog, this.deletions);
-    scope.timers.every(settings.liteTtlCheckInterval, () => this.sweep(state));
+    scope.timers.every(settings.liteTtlCheckInterval, () => void this.sweep(state, scope));
     scope.timers.every(settings.liteSubscriptionCheckInterval, () => state.removeSilentClients());
     this.leadership = { state, lag: new LagMeter(core, settings, state) };
     scope.onEnd(() => {
@@ -126,24 +125,29 @@ export class LiteService implements LifecycleHooks {
   }
 
   private deleted(queues: readonly string[]): void {
-    const { offsets } = this.core;
-    const groups = this.catalog.groups();
     for (const queue of queues) {
       // Offsets that a Java broker left behind.
-      if (groups.some(({ name }) => offsets.query(queue, name, 0) !== undefined)) offsets.removeTopic(queue);
+      this.core.offsets.removeTopic(queue);
       this.leadership?.state.deleted(queue);
     }
   }
 
-  private sweep(state: MasterState): void {
-    const { clock, timers, log } = this.core.host;
+  private async sweep(state: MasterState, scope: Scope): Promise<void> {
+    const { host, store } = this.core;
     if (this.sweeping === state || !state.isReady) return;
     this.sweeping = state;
     // After an outage, consumers get this long to read what has expired in the meantime.
-    const byAge = clock.monotonicMs() - this.startedMs >= this.settings.minLiteTTl;
-    void new TaskScheduler(timers)
-      .run(this.expiry.sweep(state, byAge), () => !state.isClosed)
-      .catch((error: unknown) => log.warn({ error: textOf(error) }, 'failed to delete expired lite topics; retrying'))
-      .finally(() => this.sweeping === state && (this.sweeping = undefined));
+    const steps = this.expiry.sweep(state, host.clock.monotonicMs() - this.startedMs >= this.settings.minLiteTTl);
+    try {
+      while (!state.isClosed && steps.next().done !== true) {
+        // Otherwise the replicas would apply many records in one tick.
+        if (this.deletions.hasPending) await store.whenDispatched(store.log.maxOffset());
+        await scope.sleep(0);
+      }
+    } catch (error) {
+      if (!scope.hasEnded) host.log.warn({ error: textOf(error) }, 'failed to delete expired lite topics; retrying');
+    } finally {
+      if (this.sweeping === state) this.sweeping = undefined;
+    }
   }
 }

@@ -8,9 +8,9 @@ export function liteMetrics(service: LiteService): Metric[] {
   const byLabel = (label: string, values: Iterable<readonly [string, number]>): Point[] =>
     [...values].map(([name, value]) => ({ labels: { [label]: name }, value }));
   function* lag(valueOf: (lag: GroupLag) => number): Iterable<Point> {
-    for (const group of catalog.groups()) {
-      const measured = service.leadership?.state.isReady ? service.leadership.lag.of(group) : undefined;
-      if (measured?.measuredAt)
+    if (!service.leadership?.state.isReady) return;
+    for (const [group, measured] of service.leadership.lag.ofEach(catalog.groups())) {
+      if (measured.measuredAt)
         yield { labels: { consumer_group: group.name, topic: group.parent }, value: valueOf(measured) };
     }
   }

@@ -69,6 +69,7 @@ describe('LMQs', () => {
     await one.put({ ...message('T', 0, 'a', to('%LMQ%$T$other')), lmq: '%LMQ%$T$a' });
     await one.put({ ...message('rmq_sys_S', 0, 'b'), lmq: '%LMQ%$T$a' });
     await one.put(message('T', 0, 'c', to('%LMQ%$T$a')));
+    expect(one.store.put({ ...message('T', 0, 'x'), lmq: '%LMQ%$T$a,%LMQ%$U$a' }).status).toBe('MESSAGE_ILLEGAL');
     await one.store.stop();
     const again = await Fixture.open(root);
     await again.put({ ...message('T', 0, 'd'), lmq: '%LMQ%$T$a' });

@@ -134,7 +134,7 @@ export class Popper {
         session.block(liteTopic, RETRY_MS);
       }
     }
-    session.scan?.save();
+    session.scan?.save(call.client);
     if (candidates.size > 0 || scanned !== undefined || session.scan?.openCount !== openCount) inbox.wake();
     else if (session.scan?.isPaused) session.resumeScanLater();
     return found;
@@ -179,7 +179,7 @@ export class Popper {
       };
     // The store has skipped messages that are expired or corrupt.
     const next = Math.min(read.nextBeginOffset, from + limit);
-    if (next > from) state.cursors.set(group, liteTopic, skipBelow(cursor, next));
+    if (next > from) state.cursors.set(group, liteTopic, skipBelow(cursor, next), client.payer);
     return void session.block(liteTopic, next > from ? 0 : RETRY_MS);
   }
 }

@@ -21,13 +21,18 @@ it('saves a position only for queues with messages, from which the next master f
   const budget = new MemoryBudget(Infinity);
   const consumer = { payer: budget.payer('u', 1), peer: { id: 1 } };
   let value: unknown;
-  const records = { get: () => value && { value, logEnd: 1 }, set: (...args: unknown[]) => (value = args[2]) };
+  const records = {
+    charge: jest.fn(),
+    get: () => value && { value, logEnd: 1 },
+    set: (...args: unknown[]) => (value = args[2]),
+  };
   const newScan = () => new WildcardScan(core as never, records as never, { parent: 'P' } as never, budget);
   const namesOf = (scan: WildcardScan) => Array.from({ length: 9 }, () => scan.advance(consumer) ?? []).flat();
 
   const first = newScan();
   for (const name of namesOf(first)) if (name !== 'b') first.finish(name);
-  first.save();
+  first.save(consumer);
+  expect(records.charge).toHaveBeenCalledWith({ parent: 'P' }, '*', 'u');
   expect(value).toEqual({ 0: 1, 7: 2, 999: 0 });
   expect(namesOf(newScan())).toEqual(['b', 'c']);
 });

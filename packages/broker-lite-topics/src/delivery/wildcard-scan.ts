@@ -133,7 +133,7 @@ export class WildcardScan {
   }
 
   /** Stores the position, at most once a second. */
-  save(): void {
+  save({ payer }: Consumer): void {
     const nowMs = this.core.host.clock.monotonicMs();
     if (nowMs - this.savedMs < SAVE_MS) return;
     this.savedMs = nowMs;
@@ -143,10 +143,11 @@ export class WildcardScan {
     const json = JSON.stringify(oldest);
     if (json === this.saved) return;
     try {
+      this.records.charge(this.group, WILDCARD, payer.user);
       this.records.set(this.group, WILDCARD, oldest);
       this.saved = json;
     } catch {
-      // The log is not writable. An older position only makes the next scan longer.
+      // The log is not writable, or the user has no room. An older position only makes the next scan longer.
     }
   }
 }

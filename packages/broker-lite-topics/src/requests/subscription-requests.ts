@@ -141,7 +141,12 @@ export class SubscriptionRequests {
       const isOwner = group.isExclusive && cursor.owner === client.id;
       const rewinds = group.rewindsOnUnsubscribe && isKnown && (isOwner || !group.isExclusive);
       if (isOwner || rewinds) {
-        state.cursors.set(group, name, { ...(rewinds ? movedTo(cursor, first) : cursor), owner: undefined });
+        state.cursors.set(
+          group,
+          name,
+          { ...(rewinds ? movedTo(cursor, first) : cursor), owner: undefined },
+          client.payer,
+        );
         isLogged = true;
       }
       session.unsubscribe(client, name);

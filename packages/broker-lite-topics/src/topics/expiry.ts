@@ -14,8 +14,8 @@ import type { DeletionLog } from './deletion-log';
 const EXAMINED_PER_STEP = 500;
 /** Per record and tick. With names of the maximum length a record has 25 KB. */
 const DELETED_PER_STEP = 100;
-/** Each deleted name is looked up in the offsets of every lite group. */
-const LOOKUPS_PER_STEP = 100_000;
+/** Each deleted name is looked up in the cursors and sessions of its parent's groups. */
+const LOOKUPS_PER_STEP = 5000;
 /** Of one parent. A metric must not hold up the broker. */
 const MAX_COUNTED_GROUPS = 1000;
 
@@ -27,7 +27,7 @@ export class Expiry {
   readonly expiredUnread = new Map<string, number>();
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'groups'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics'>,
     private readonly settings: LiteSettings,
     private readonly catalog: Catalog,
     private readonly deletions: DeletionLog,
@@ -42,18 +42,22 @@ export class Expiry {
     const { host, store } = this.core;
     let groups: Map<string, BoundGroup[]> | undefined;
     let doomed: string[] = [];
-    const maxDeleted = Math.min(DELETED_PER_STEP, LOOKUPS_PER_STEP / this.core.groups.size);
-    let examined = 0;
+    let [examined, lookups] = [0, 0];
+    const groupsOf = (queue: string): readonly BoundGroup[] =>
+      (groups ??= this.groupsByParent()).get(parseLiteQueueName(queue)?.parent ?? '') ?? [];
     // Decisions are appended in the tick in which they were made.
     const flush = (): void => {
       if (doomed.length > 0) this.deletions.append(doomed);
-      for (const queue of doomed) this.count(state, queue, (groups ??= this.groupsByParent()));
-      [doomed, examined] = [[], 0];
+      for (const queue of doomed) this.count(state, queue, groupsOf(queue));
+      [doomed, examined, lookups] = [[], 0, 0];
     };
     const nowMs = byAge ? host.clock.wallMs() : -Infinity;
     for (const lmq of store.lmqs.list(LITE_PREFIX)) {
-      if (!this.deletions.isPending(lmq.name) && this.isObsolete(state, lmq, nowMs)) doomed.push(lmq.name);
-      if (++examined < EXAMINED_PER_STEP && doomed.length < maxDeleted) continue;
+      if (!this.deletions.isPending(lmq.name) && this.isObsolete(state, lmq, nowMs)) {
+        doomed.push(lmq.name);
+        lookups += groupsOf(lmq.name).length;
+      }
+      if (++examined < EXAMINED_PER_STEP && doomed.length < DELETED_PER_STEP && lookups < LOOKUPS_PER_STEP) continue;
       flush();
       yield;
     }
@@ -91,11 +95,11 @@ export class Expiry {
     return byParent;
   }
 
-  private count(state: MasterState, queue: string, groups: ReadonlyMap<string, BoundGroup[]>): void {
+  private count(state: MasterState, queue: string, groups: readonly BoundGroup[]): void {
     const { parent = '', liteTopic = '' } = parseLiteQueueName(queue) ?? {};
     if (!this.catalog.isParent(parent)) return;
     this.expired.set(parent, (this.expired.get(parent) ?? 0) + 1);
-    for (const group of groups.get(parent) ?? []) {
+    for (const group of groups) {
       const unread = lagOf(state, group, liteTopic)?.count ?? 0;
       if (unread > 0) this.expiredUnread.set(group.name, (this.expiredUnread.get(group.name) ?? 0) + unread);
     }

@@ -18,6 +18,8 @@ const HOLD_MS = 1000;
 const PARENTS_PER_MS = 50;
 
 const illegal = (remark: string): Response => ({ code: ResponseCode.MESSAGE_ILLEGAL, remark });
+/** Retries and dead letters keep the properties of their originals. */
+const holdsCopies = (topic: string): boolean => topic.startsWith(RETRY_PREFIX) || topic.startsWith(DLQ_PREFIX);
 
 /** Assigns messages to their lite topics, which they create (news-5.5.md 3.2). */
 export class LiteSends {
@@ -87,19 +89,19 @@ export class LiteSends {
     const hasSeveral = isBatch || (sysFlag & SYS_FLAG.innerBatch) !== 0;
     if (hasSeveral && this.catalog.isParent(topic) && body.includes(KEY))
       return illegal('the messages of a batch cannot have a lite topic; send them one by one');
-    if (!properties.includes(KEY) || topic.startsWith(RETRY_PREFIX) || topic.startsWith(DLQ_PREFIX)) return undefined;
+    if (!properties.includes(KEY)) return undefined;
     const liteTopic = propertyOf(properties, PROPERTY.liteTopic);
     if (liteTopic === undefined) return undefined;
     if (!this.catalog.isParent(topic))
-      return illegal(`the topic ${topic} has no lite topics; create it with message.type=LITE`);
+      return holdsCopies(topic)
+        ? undefined
+        : illegal(`the topic ${topic} has no lite topics; create it with message.type=LITE`);
     const isRedirected =
       (sysFlag & SYS_FLAG.transactionMask) !== 0 ||
       propertyOf(properties, 'TRAN_MSG')?.toLowerCase() === 'true' ||
       Number(propertyOf(properties, PROPERTY.delay)) > 0 ||
       REDIRECTING.some((name) => propertyOf(properties, name) !== undefined);
-    if (isRedirected) return illegal('a message with a lite topic cannot be delayed or transactional');
-    const problem = liteTopicProblem(liteTopic);
-    return problem === undefined ? undefined : illegal(problem);
+    return isRedirected ? illegal('a message with a lite topic cannot be delayed or transactional') : undefined;
   }
 
   /** With `enableLmq`, a producer can name any LMQ, and would need no permission on the parent. */
@@ -107,7 +109,7 @@ export class LiteSends {
     if (!topic.startsWith(LITE_PREFIX) && !properties.includes(LITE_PREFIX)) return undefined;
     // The store ignores the property in these.
     if (this.catalog.isParent(topic) && propertyOf(properties, PROPERTY.liteTopic) !== undefined) return undefined;
-    if (topic.startsWith(RETRY_PREFIX) || topic.startsWith(DLQ_PREFIX)) return undefined;
+    if (holdsCopies(topic)) return undefined;
     // A delayed message uses the last occurrence of the property, and others the first.
     const listed = properties
       .split('\u0002')
@@ -123,6 +125,10 @@ export class LiteSends {
   private place(message: MessageInput): MessageInput | Response {
     const liteTopic = propertyOf(message.properties, PROPERTY.liteTopic);
     if (liteTopic === undefined || !this.catalog.isParent(message.topic)) return message;
+    // The topic has become a parent since the half message was sent, so nobody was charged for the lite topic.
+    if ((message.sysFlag & SYS_FLAG.transactionMask) !== 0) return message;
+    const problem = liteTopicProblem(liteTopic);
+    if (problem !== undefined) return illegal(problem);
     const lmq = liteQueueName(message.topic, liteTopic);
     if (this.deletions.isPending(lmq))
       return { code: ResponseCode.SYSTEM_BUSY, remark: `[REJECTREQUEST]system busy: ${liteTopic} may be expiring` };

@@ -101,6 +101,8 @@ export class Appender {
     const { body } = message;
     if (body.length > this.options.maxMessageSize)
       return putFailure('MESSAGE_ILLEGAL', `body of ${body.length} B, limit ${this.options.maxMessageSize} B`);
+    // The stored property is a list, so a comma would name further LMQs.
+    if (message.lmq?.includes(',')) return putFailure('MESSAGE_ILLEGAL', 'the name of an LMQ cannot have a comma');
     const numbered = takesQueueOffset(message.sysFlag);
     const lmq = numbered ? this.lmqDispatch.plan(message.topic, message.properties, message.lmq) : undefined;
     if (lmq?.names.some((name) => this.queues.lmq.hasNoRoomFor(name)) === true) return tooManyLmqs();

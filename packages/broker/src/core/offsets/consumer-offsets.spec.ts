@@ -99,6 +99,15 @@ describe('ConsumerOffsets', () => {
     expect([...offsets.all()]).toHaveLength(4);
   });
 
+  it('keeps track of the groups of a lite topic', () => {
+    const [offsets, topic] = [make(), '%LMQ%$P$a'];
+    for (const group of ['g', 'h', 'i', 'g']) offsets.commit(topic, group, 0, 1);
+    offsets.removeGroup('h');
+    expect(offsets.groupsOf(topic)).toEqual(['g', 'i']);
+    offsets.removeTopic(topic);
+    expect([offsets.groupsOf(topic), offsets.size]).toEqual([[], 0]);
+  });
+
   it('removes a topic or a group', () => {
     const offsets = make();
     for (const topic of ['A', 'B']) for (const group of ['g', 'h']) offsets.commit(topic, group, 0, 1);

@@ -1,7 +1,7 @@
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
 import type { JsonContent } from '@batonmq/remoting/internals';
-import { type DataVersion, nextVersion, NO_VERSION, toVersion } from '@batonmq/message/internals';
+import { type DataVersion, LITE_PREFIX, nextVersion, NO_VERSION, toVersion } from '@batonmq/message/internals';
 import type { Pages } from '../metadata/change-log';
 import { tableOf } from '../metadata/patch';
 import { OffsetSyncState } from './offset-sync-state';
@@ -54,6 +54,8 @@ export class ConsumerOffsets {
   private readonly table = new OffsetTable();
   /** Key count per group, so that a topic's groups are found without scanning all keys. */
   private readonly groups = new Map<string, number>();
+  /** The groups of each lite topic that has offsets. Lite topics expire by the thousand, too many for that search. */
+  private readonly liteGroups = new Map<string, string[]>();
   private readonly check: OffsetCheck;
   private version: DataVersion = NO_VERSION;
   /** The changes that are being journaled, and the position in `share.order` that they reach. */
@@ -149,6 +151,13 @@ export class ConsumerOffsets {
     const keys = (this.groups.get(group) ?? 0) + more;
     if (keys > 0) this.groups.set(group, keys);
     else this.groups.delete(group);
+    if (!key.startsWith(LITE_PREFIX)) return;
+    const topic = key.slice(0, -group.length - 1);
+    const groups = this.liteGroups.get(topic) ?? [];
+    if (more > 0) groups.push(group);
+    else groups.splice(groups.indexOf(group), 1);
+    if (groups.length > 0) this.liteGroups.set(topic, groups);
+    else this.liteGroups.delete(topic);
   }
 
   /** Yields the queue offsets of every topic and group pair. @param maxLmqPairs further pairs with an LMQ are left out */
@@ -171,6 +180,7 @@ export class ConsumerOffsets {
   }
 
   groupsOf(topic: string): string[] {
+    if (topic.startsWith(LITE_PREFIX)) return [...(this.liteGroups.get(topic) ?? [])];
     return [...this.groups.keys()].filter((group) => this.table.has(`${topic}@${group}`));
   }
 

@@ -1,5 +1,13 @@
 import { type MessageInput } from '@batonmq/broker-store';
-import { numberOf, pair, propertyOf, type StoredMessage, SYS_FLAG, withProperty } from '@batonmq/message';
+import {
+  numberOf,
+  pair,
+  propertyOf,
+  type StoredMessage,
+  SYS_FLAG,
+  withProperty,
+  withoutProperty,
+} from '@batonmq/message';
 import { TRANS_CHECK_MAX_TIME_TOPIC, HALF_TOPIC, OP_TOPIC } from '@batonmq/message/internals';
 import { contentOf } from '../../core/content-of';
 import { withDestination } from '../../core/destination';
@@ -8,6 +16,8 @@ import { withDestination } from '../../core/destination';
 export const TRANSACTION_GROUP = 'CID_RMQ_SYS_TRANS';
 
 const DONE_TAG = 'd';
+/** The property with {@link Half.sender}. */
+export const SENDER = 'BATON_SENDER';
 
 /** The transaction fields of a half message. */
 export interface Half {
@@ -20,6 +30,8 @@ export interface Half {
   readonly realTopic: string;
   /** The message's own delay before the first check; undefined to use `transactionTimeOut`. */
   readonly immunityMs: number | undefined;
+  /** A hash of its user's name; undefined without access control, or if a Java broker stored it. */
+  readonly sender?: number | undefined;
 }
 
 /** Whether a send starts a transaction. A transactional message that is sent back for retry does not. */
@@ -53,7 +65,8 @@ export function halfOf(message: StoredMessage): Half | undefined {
   if (topic !== HALF_TOPIC || producerGroup === undefined || realTopic === undefined) return undefined;
   const immunitySeconds = numberOf(properties, 'CHECK_IMMUNITY_TIME_IN_SECONDS');
   const immunityMs = immunitySeconds === undefined || immunitySeconds < 0 ? undefined : immunitySeconds * 1000;
-  return { offset: queueOffset, physicalOffset, storeTimestamp, producerGroup, realTopic, immunityMs };
+  const sender = numberOf(properties, SENDER);
+  return { offset: queueOffset, physicalOffset, storeTimestamp, producerGroup, realTopic, immunityMs, sender };
 }
 
 /**
@@ -67,6 +80,7 @@ export function toReal(half: StoredMessage): MessageInput {
     queueId: numberOf(half.properties, 'REAL_QID') ?? 0,
     sysFlag: (half.sysFlag & ~SYS_FLAG.transactionMask) | SYS_FLAG.transactionCommit,
     preparedTransactionOffset: half.physicalOffset,
+    properties: withoutProperty(half.properties, SENDER),
   };
 }
 

@@ -19,6 +19,7 @@ it.each<[string, number, number[][], string]>([
     physicalOffset,
     realTopic: 'T',
     producerGroup: 'g',
+    sender: senders.charCodeAt(physicalOffset),
   }));
   const examined: number[] = [];
   const leader = {
@@ -32,13 +33,16 @@ it.each<[string, number, number[][], string]>([
     acks: { rejection() {} },
     clients: {
       producerGroup: () =>
-        Array.from({ length: 5000 }, (_, username) => ({ peer: { closed: false }, principal: { username } })),
+        Array.from({ length: 5000 }, (_, username) => ({
+          peer: { id: username, closed: false },
+          principal: { username },
+        })),
     },
     publishers: { mayPublish: (username: number) => username >= firstAllowed },
     store: { recordAtTrustedOffset() {}, log: { minOffset: () => 0 } },
   };
   const options = { transactionCheckMax: 15, transactionCheckInterval: 1 };
-  const service = { leader, senderOf: (offset: number) => senders[offset] };
+  const service = { leader };
   new TransactionCheck(deps as never, service as never, options as never).lead(scope as never);
   const tick = (): number[] => (due.splice(0).forEach((task) => task()), examined.splice(0));
   expect(Array.from({ length: expected.length }, tick)).toEqual(expected);
@@ -54,6 +58,7 @@ it("limits the bytes of one user's checks through a proxy, however many topics i
     offset,
     physicalOffset: offset,
     realTopic: `T${offset}`,
+    sender: offset < 6 ? 1 : 2,
   }));
   const leader = {
     log: {
@@ -72,7 +77,7 @@ it("limits the bytes of one user's checks through a proxy, however many topics i
     publishers: { mayPublish: () => true },
     store: { recordAtTrustedOffset: () => record },
   };
-  const service = { leader, senderOf: (offset: number) => (offset < 6 ? 'a' : 'b') };
+  const service = { leader };
   const after = jest.fn().mockImplementationOnce(leader.log.scope.timers.after);
   new TransactionCheck(deps as never, service as never, { transactionCheckMax: 15 } as never).lead({
     timers: { after },

@@ -47,11 +47,10 @@ export class TransactionCheck {
   private tickBytes = 0;
   /** Set until the round has examined every open transaction once. */
   private scanning: TransactionLeader | undefined;
-  private nextProducer = 0;
   /** In this round, by `accountOf`. */
   private readonly sentBytes = new Map<string, number>();
-  /** The results of long searches in this round, by topic and group. Another user can fill a group with its connections. */
-  private readonly found = new Map<string, ClientConnection>();
+  /** The eligible producers after long searches in this round, by topic and group. Another user can fill a group with its connections. */
+  private readonly found = new Map<string, readonly ClientConnection[]>();
   /** Due in this round, but not sent. */
   private unsent: Half[] = [];
 
@@ -85,9 +84,9 @@ export class TransactionCheck {
 
   /** Orders by the size of the backlog of each sender, or else topic, so that a long one delays only itself. */
   private shortestFirst(halves: Iterable<Half>): Half[] {
-    const backlogs = new Map<string, Half[]>();
+    const backlogs = new Map<string | number, Half[]>();
     for (const half of halves) {
-      const key = this.transactions.senderOf(half.offset) ?? half.realTopic;
+      const key = half.sender ?? half.realTopic;
       const backlog = backlogs.get(key) ?? [];
       if (backlog.push(half) === 1) backlogs.set(key, backlog);
     }
@@ -146,7 +145,7 @@ export class TransactionCheck {
     const tooOld = this.isExpired(half, checks, now);
     if (!tooOld && !this.hasWaited(half, checks, half.immunityMs ?? this.options.transactionTimeOut, now)) return 0;
     const shouldDiscard = tooOld || checks.count >= this.options.transactionCheckMax;
-    const producer = shouldDiscard ? undefined : this.producerOf(half);
+    const producer = shouldDiscard ? undefined : this.producerOf(half, checks);
     if (!shouldDiscard && producer === undefined)
       return clients.producerGroup(half.producerGroup) === undefined ? 0 : 1;
     const account = producer === undefined ? '' : this.accountOf(producer, half);
@@ -166,6 +165,7 @@ export class TransactionCheck {
       return 1;
     }
     this.sentBytes.set(account, sentBytes + record.length);
+    checks.lastPeerId = producer.peer.id;
     if (producer.peer.oneway(this.checkRequest(half, message, record))) checks.count++;
     else this.unsent.push(half);
     return 1;
@@ -185,19 +185,23 @@ export class TransactionCheck {
 
   /**
    * A check reveals the message and any client can join a producer group, so only authorized publishers are chosen. A proxy
-   * joins under the name of a topic, and has no producers for other topics.
+   * joins under the name of a topic, and has no producers for other topics. Each transaction visits the producers
+   * in turn: with a shared position, another user could steer all its checks to one that cannot decide.
    */
-  private producerOf({ producerGroup, realTopic }: Half): ClientConnection | undefined {
-    const key = pair(realTopic, producerGroup);
-    const known = this.found.get(key);
-    if (known?.peer.closed === false && this.mayPublish(known, realTopic)) return known;
-    const members = [...(this.deps.clients.producerGroup(producerGroup)?.values() ?? [])];
-    for (let left = members.length; left > 0; left--) {
-      const one = members[this.nextProducer++ % members.length] as ClientConnection;
-      if (one.peer.closed || (one.isProxy && producerGroup !== realTopic)) continue;
+  private producerOf({ producerGroup, realTopic, offset }: Half, { lastPeerId }: Checks): ClientConnection | undefined {
+    const isEligible = (one: ClientConnection): boolean => {
+      if (one.peer.closed || (one.isProxy && producerGroup !== realTopic)) return false;
       this.tickBytes += PRODUCER_COST;
-      if (!this.mayPublish(one, realTopic)) continue;
-      if (members.length - left > MAX_SKIPPED) this.found.set(key, one);
+      return this.mayPublish(one, realTopic);
+    };
+    const key = pair(realTopic, producerGroup);
+    const members = this.found.get(key) ?? [...(this.deps.clients.producerGroup(producerGroup)?.values() ?? [])];
+    const last = members.findIndex(({ peer }) => peer.id === lastPeerId);
+    const start = last < 0 ? offset : last + 1;
+    for (let skipped = 0; skipped < members.length; skipped++) {
+      const one = members[(start + skipped) % members.length] as ClientConnection;
+      if (!isEligible(one)) continue;
+      if (skipped > MAX_SKIPPED) this.found.set(key, members.filter(isEligible));
       return one;
     }
     return undefined;
@@ -210,10 +214,10 @@ export class TransactionCheck {
   }
 
   /** Whose bytes a check counts against. A proxy, which may publish anywhere, serves the users of many topics. */
-  private accountOf(producer: ClientConnection, { realTopic, offset }: Half): string {
+  private accountOf(producer: ClientConnection, { realTopic, sender }: Half): string {
     const isShared = this.deps.publishers !== undefined && this.mayPublish(producer, HALF_TOPIC);
-    const user = isShared ? this.transactions.senderOf(offset) : (producer.principal.username ?? '');
-    return user === undefined ? `topic ${realTopic}` : `user ${user}`;
+    if (!isShared) return `user ${producer.principal.username ?? ''}`;
+    return sender === undefined ? `topic ${realTopic}` : `sender ${sender}`;
   }
 
   /** Builds CHECK_TRANSACTION_STATE (39). The producer responds with END_TRANSACTION. */

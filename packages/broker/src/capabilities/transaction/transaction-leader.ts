@@ -14,6 +14,8 @@ const HALVES_PER_PROGRESS = 10_000;
 export interface Checks {
   /** The number of transaction checks sent. */
   count: number;
+  /** The id of the connection that was chosen for the last one. */
+  lastPeerId?: number;
   /** The monotonic time at which it first considered a check. */
   readonly seenMs: number;
   /** Until the first check. */

@@ -16,7 +16,7 @@ const MAX_OPEN = 100_000;
 export class TransactionService {
   private readonly open: OpenTransactions;
   private readonly state: StateHandle<ResolvedBelow, TransactionLeader>;
-  /** By half queue offset. The log does not name senders, so inherited transactions have none. */
+  /** By half queue offset. Inherited transactions have none. */
   private readonly reservations = new Map<number, Reservation>();
   private readonly charged = new SharedCount();
   private readonly waiting: (() => void)[] = [];
@@ -68,11 +68,6 @@ export class TransactionService {
     this.release(offset);
     this.reservations.set(offset, reservation);
     this.charged.add(reservation.user, 1);
-  }
-
-  /** Who sent the half message at this queue offset; undefined if it is inherited, or without access control. */
-  senderOf(offset: number): string | undefined {
-    return this.reservations.get(offset)?.user;
   }
 
   /** See `TransactionLeader.end`. */

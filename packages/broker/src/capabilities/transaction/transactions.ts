@@ -1,9 +1,11 @@
 import { brokerConfig, part } from '@batonmq/config';
+import { propertyOf, withProperty } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { TRANS_CHECK_MAX_TIME_TOPIC, HALF_TOPIC, OP_TOPIC } from '@batonmq/message/internals';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { EndTransaction } from './end-transaction';
+import { SENDER } from './half-message';
 import { HalfMessages } from './half-messages';
 import { resumeCheck } from './resume-check';
 import { TransactionCheck } from './transaction-check';
@@ -51,6 +53,12 @@ export const transactions = standardCapability(declaration, (core: Core, setting
   core.topics.reserve(
     ...[HALF_TOPIC, OP_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC].map((topicName) => ({ topicName, closed: true })),
   );
+  core.putHooks.addStamp((properties, request) => {
+    const user = propertyOf(properties, 'TRAN_MSG') === 'true' ? core.tenants.userOf(request) : undefined;
+    return user === undefined
+      ? properties
+      : withProperty(properties, SENDER, core.host.checksums.crc32(Buffer.from(user)));
+  });
   core.putHooks.add(new HalfMessages(service, settings, core.putHooks));
   core.requests.handle(Requests.EndTransaction, new EndTransaction(core, service, counts).handle);
   core.requests.handle(Requests.ResumeCheckHalfMessage, (incoming) => resumeCheck(core, incoming));

@@ -1,3 +1,4 @@
+import { mkdirSync } from 'node:fs';
 import { silentLog, nodeHost } from '@batonmq/host';
 import { decodeMessage, decodeProperties } from '@batonmq/message';
 import { LMQ_NAMES, LMQ_OFFSETS } from '../src/lmq/lmq-dispatch';
@@ -75,6 +76,24 @@ describe('LMQs', () => {
     await again.put({ ...message('T', 0, 'd'), lmq: '%LMQ%$T$a' });
     expect([...again.store.lmqs.list()]).toMatchObject([{ name: '%LMQ%$T$a', maxOffset: 3 }]);
     await again.store.stop();
+  });
+
+  it.each([
+    ['for a name that would change in the log', LMQ, '%LMQ%a\ud800'],
+    ['without enableMultiDispatch', { enableLmq: true }, '%LMQ%a'],
+  ])('get no offset %s', async (_, options, name) => {
+    const one = await Fixture.open(tempRoot(), options);
+    await one.put(message('T', 0, 'a', to(name)));
+    expect(String(one.store.getMessages('T', 0, 0, 1, 1000).messages[0])).not.toContain('INNER_MULTI_QUEUE_OFFSET');
+    await one.store.stop();
+  });
+
+  it.each(['\0', '单'.repeat(100)])('can be forgotten under a name that no directory can have (%#)', async (end) => {
+    const root = tempRoot();
+    const { store } = await Fixture.open(root, LMQ);
+    mkdirSync(`${root}/consumequeue_ext`, { recursive: true });
+    expect(() => store.forgetTopic(`%LMQ%a${end}`, 1)).not.toThrow();
+    await store.stop();
   });
 
   it('notify arrival listeners', async () => {

@@ -49,6 +49,8 @@ describe('a tenant', () => {
     const remove = (topic: string) => hostile.invoke({ code: RequestCode.DELETE_TOPIC_IN_BROKER, header: { topic } });
     for (const separator of ['/', '\\'])
       expect((await remove(['%LMQ%own', '..', '..', '..', 'commitlog'].join(separator))).code).toBe(INVALID_PARAMETER);
+    for (const end of ['\0', '\ud800', '单'.repeat(100)])
+      expect((await remove(`%LMQ%own${end}`)).code).toBe(INVALID_PARAMETER);
     expect((await remove('%LMQ%own.room')).code).toBe(SUCCESS);
   });
 

@@ -28,14 +28,10 @@ export interface LmqPlan {
  * @source LmqDispatch, MultiDispatchUtils
  */
 export class LmqDispatch {
-  /**
-   * @param enableLmq assign LMQ offsets
-   * @param enableMultiDispatch write LMQ units
-   */
+  /** @param isEnabled whether properties can name LMQs. An offset that is assigned but never dispatched would stay in memory */
   constructor(
     private readonly index: LmqIndex,
-    private readonly enableLmq: boolean,
-    private readonly enableMultiDispatch: boolean,
+    private readonly isEnabled: boolean,
   ) {}
 
   /**
@@ -57,7 +53,7 @@ export class LmqDispatch {
 
   /** Unlike RocketMQ, excludes dead letters and half messages: a consumer can create them without LMQ permissions. */
   private supportsLmq(topic: string): boolean {
-    if (!this.enableLmq || topic === SCHEDULE_TOPIC || topic === HALF_TOPIC || topic === TRANS_CHECK_MAX_TIME_TOPIC)
+    if (!this.isEnabled || topic === SCHEDULE_TOPIC || topic === HALF_TOPIC || topic === TRANS_CHECK_MAX_TIME_TOPIC)
       return false;
     return !topic.startsWith(RETRY_PREFIX) && !topic.startsWith(DLQ_PREFIX) && !topic.startsWith(SYSTEM_PREFIX);
   }
@@ -68,7 +64,7 @@ export class LmqDispatch {
 
   /** Visits each LMQ of a stored record with its offset. Takes the raw property values, and ignores malformed ones. */
   eachUnit(names: string, offsets: string, unit: (name: string, offset: number) => void): void {
-    if (!(this.enableLmq && this.enableMultiDispatch) && !names.startsWith(LITE_PREFIX)) return;
+    if (!this.isEnabled && !names.startsWith(LITE_PREFIX)) return;
     const [nameList, offsetList] = [names.split(','), offsets.split(',')];
     if (nameList.length !== offsetList.length) return;
     for (const [i, name] of nameList.entries()) {

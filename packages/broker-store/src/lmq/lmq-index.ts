@@ -1,3 +1,4 @@
+import { copyString } from '@batonmq/host/internals';
 import { type AppendResult, MAX_GAP_UNITS } from '../queue/consume-queue';
 import { emptyHead, endingWith, type Head, NONE } from './journal-records';
 import type { LmqCatalog, LmqInfo } from './lmq-catalog';
@@ -81,7 +82,8 @@ export class LmqIndex implements LmqCatalog {
 
   /** Notes an undispatched record of the LMQ, unless the LMQ was deleted after it. */
   assign(name: string, nextOffset: number, recordEnd: number): void {
-    if (!this.deletions.covers(name, recordEnd - 1)) this.assigned.set(name, { nextOffset, recordEnd });
+    // A copy: a slice would keep all properties of the request in memory.
+    if (!this.deletions.covers(name, recordEnd - 1)) this.assigned.set(copyString(name), { nextOffset, recordEnd });
   }
 
   clearAssigned(): void {

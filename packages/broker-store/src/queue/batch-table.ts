@@ -107,7 +107,7 @@ export class BatchTable {
     if (queues === undefined) return;
     for (const queue of queues.values()) queue.series.abandon();
     this.removalsUnsynced = true;
-    this.trash.discard(`${this.directory}/${topic}`);
+    this.trash.discard(this.directory, topic);
     this.topics.delete(topic);
   }
 

@@ -93,7 +93,7 @@ export class ExtUnits {
     this.open.closeAll();
     this.windowQueue = -1;
     this.topics.delete(topic);
-    this.trash.discard(`${this.directory}/${topic}`);
+    this.trash.discard(this.directory, topic);
   }
 
   close(): void {

@@ -355,7 +355,7 @@ export class QueueTable {
     this.dirty = this.dirty.filter((queue) => queue.topic !== name);
     this.removalsUnsynced = true;
     this.round = this.round.filter((queue) => queue.topic !== name);
-    if (topic.usable) this.trash.discard(`${this.directory}/${name}`);
+    this.trash.discard(this.directory, name);
     this.remove(name);
     this.rememberDeletion(name, logEnd);
   }

@@ -73,7 +73,7 @@ export function createComponents(host: Host, options: ResolvedOptions): StoreCom
     : undefined;
   const arrivals = new Listeners<Parameters<ArrivalListener>>(logger);
   const levels = parseDelayLevels(o.messageDelayLevel);
-  const lmq = new LmqDispatch(lmqs, o.enableLmq, o.enableMultiDispatch);
+  const lmq = new LmqDispatch(lmqs, o.enableLmq && o.enableMultiDispatch);
   const checksums = new RecordChecksums(host, `${root}/checksums`, commitLog.fileSize, o.forceVerifyPropCRC);
   const damage = new LogDamage(commitLog, checksums, logger);
   const dispatcher = new Dispatcher(commitLog, checksums, damage, table, lmq, levels, index, arrivals, logger);

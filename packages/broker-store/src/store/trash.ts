@@ -1,4 +1,5 @@
 import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { isUsableTopic } from '../queue/topic-name';
 
 /** Removing a queue's directory takes about half a millisecond. */
 const QUEUES_PER_STEP = 8;
@@ -14,8 +15,14 @@ export class Trash {
     private readonly directory: string,
   ) {}
 
-  /** The path is free on return, and durably so once its parent is synced. Close its files first. @throws HostError */
-  discard(path: string): void {
+  /**
+   * Removes the directory of a topic, durably once `parent` is synced. Close its files first.
+   * @param topic any name; one that is no directory name has no files
+   * @throws HostError
+   */
+  discard(parent: string, topic: string): void {
+    if (!isUsableTopic(topic)) return;
+    const path = `${parent}/${topic}`;
     const { files, random } = this.host;
     if (files.list(path).length <= QUEUES_PER_STEP) return files.removeTree(path);
     try {

@@ -75,9 +75,9 @@ export class Tenants {
     return this.unconfirmed.payer(this.userOf(request), peer.id);
   }
 
-  /** Charges `holderOf` for the request itself until `work` ends. @throws RequestRejected SYSTEM_BUSY; what `work` throws */
-  async holding<T>({ request, peer }: Sender, work: () => T | Promise<T>): Promise<T> {
-    const held = this.holderOf(request, peer).reserve(entryBytes(request));
+  /** Charges `holderOf` for the request and `extraBytes` until `work` ends. @throws RequestRejected SYSTEM_BUSY; what `work` throws */
+  async holding<T>({ request, peer }: Sender, work: () => T | Promise<T>, extraBytes = 0): Promise<T> {
+    const held = this.holderOf(request, peer).reserve(entryBytes(request) + extraBytes);
     try {
       return await work();
     } finally {

@@ -22,6 +22,12 @@ import { deliverAs } from './rewritten';
 type HandlerResult = Response | undefined | Promise<Response | undefined>;
 type Translate = (request: RemotingCommand, peer: Peer, queue: LeaderQueue) => HandlerResult;
 
+const ITEM_BYTES = 128;
+
+/** A request keeps the items of its queue in memory, even after their mapping is replaced. */
+const bytesOf = ({ items }: LeaderQueue): number =>
+  items.reduce((sum, { bname }) => sum + ITEM_BYTES + 2 * bname.length, 0);
+
 const offsetResponse = (offset: number): Response => ({
   code: ResponseCode.SUCCESS,
   header: Requests.QueryConsumerOffset.response.header.encode({ offset }),
@@ -39,7 +45,7 @@ export class LogicalQueues {
   ) {
     this.pulls = new LogicalPulls(core, physical, (request, peer, queue, group, offset) => {
       void this.core.tenants
-        .holding({ request, peer }, () => this.commit(request, queue, group, offset))
+        .holding({ request, peer }, () => this.commit(request, queue, group, offset), bytesOf(queue))
         .catch(() => {});
     });
     const pull: Translate = (request, peer, queue) => this.pulls.pull(request, peer, queue);
@@ -94,7 +100,7 @@ export class LogicalQueues {
         throw new RequestRejected(ResponseCode.NOT_LEADER_FOR_QUEUE, `${topic}-${queueId} is led by another broker`);
       if (variantOf(sendRequests, code)) return translate(request, peer, queue);
       // It may wait for one earlier broker of the queue after the other.
-      return this.core.tenants.holding({ request, peer }, () => translate(request, peer, queue));
+      return this.core.tenants.holding({ request, peer }, () => translate(request, peer, queue), bytesOf(queue));
     };
   };
 

@@ -72,7 +72,7 @@ export class CompactedQueues {
       this.queues.delete(name);
     }
     for (const topic of topics)
-      for (const kind of ['compactionLog', 'compactionCq']) trash.discard(`${this.directory}/${kind}/${topic}`);
+      for (const kind of ['compactionLog', 'compactionCq']) trash.discard(`${this.directory}/${kind}`, topic);
   }
 
   /** Closes the open files. */

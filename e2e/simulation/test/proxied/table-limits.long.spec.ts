@@ -316,3 +316,18 @@ it('rejects statistics of more queues than a response can hold', async () => {
   const header = { consumerGroup: 'hostile', topicList: topics.join(';') };
   expect(await invoke('hostile', { code: RequestCode.GET_CONSUME_STATS, header })).toBe(INVALID_PARAMETER);
 });
+
+it('stores no offset of a static topic for a group that does not exist', async () => {
+  const { invoke, core } = await startTenants({ autoCreateSubscriptionGroup: 'false' });
+  await invoke('hostile', staticTopic('hostile-s', core.config.brokerName));
+  for (const group of ['hostile', 'hostile-unknown']) await invoke('hostile', commit('hostile-s', group));
+  expect(core.offsets.groupsOf('hostile-s')).toEqual(['hostile']);
+});
+
+it("paces a user's changes of request modes", async () => {
+  const { invoke, core } = await startTenants({});
+  const paced = jest.spyOn(core.limits.changes, 'run');
+  const body = writeJson({ topic: 'hostile', consumerGroup: 'hostile', mode: 'POP' });
+  expect(await invoke('hostile', { code: RequestCode.SET_MESSAGE_REQUEST_MODE, body })).toBe(SUCCESS);
+  expect(paced).toHaveBeenCalledTimes(1);
+});

@@ -13,7 +13,7 @@ const MAX_WAIT_MS = 3000;
 const UNFINISHED = "system busy: this user's earlier administrative changes are not finished; try again";
 
 /**
- * Paces the deletions, offset resets, forbidden topics and static topic mappings of each user.
+ * Paces the deletions, offset resets, forbidden topics, request modes and static topic mappings of each user.
  * Every replica applies their records between messages, outside any
  * user's share of CPU time. Without access control, changes run at once and in one piece.
  */

@@ -108,7 +108,12 @@ export class PhysicalQueues {
     const problem = this.deps.groups.get(consumerGroup) === undefined ? groupNameProblem(consumerGroup) : undefined;
     if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
     if (this.isHere(where)) {
-      const { offsets, offsetChanges, slaveCommits } = this.deps;
+      const { groups, offsets, offsetChanges, slaveCommits } = this.deps;
+      if (groups.find(consumerGroup, charges) === undefined)
+        throw new RequestRejected(
+          ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
+          `the group ${consumerGroup} does not exist`,
+        );
       if (offsetChanges.isPending(topic, consumerGroup, where.queueId)) return;
       charges.offset(topic, consumerGroup, where.queueId);
       slaveCommits.record(topic, consumerGroup, where.queueId, offset);

@@ -48,13 +48,16 @@ export class ChangeLog {
     this.move(key);
     this.tombstones.add(key);
     if (this.tombstones.size <= MAX_TOMBSTONES) return;
-    const [oldest] = this.tombstones as Iterable<string>;
-    if (oldest === undefined) return;
-    const batch = this.batchOf.get(oldest);
-    this.horizon = Math.max(this.horizon, batch?.number ?? 0);
-    batch?.keys.delete(oldest);
-    this.batchOf.delete(oldest);
-    this.tombstones.delete(oldest);
+    // Several at once: V8 steps over all deleted entries to find the first of a Set.
+    let left = BATCH_KEYS;
+    for (const oldest of this.tombstones) {
+      const batch = this.batchOf.get(oldest);
+      this.horizon = Math.max(this.horizon, batch?.number ?? 0);
+      batch?.keys.delete(oldest);
+      this.batchOf.delete(oldest);
+      this.tombstones.delete(oldest);
+      if (--left === 0) return;
+    }
   }
 
   /** Records the key's last change or deletion again. An unknown key is recorded as deleted. */

@@ -55,7 +55,7 @@ export class ConsumerOffsets {
   /** Key count per group, so that a topic's groups are found without scanning all keys. */
   private readonly groups = new Map<string, number>();
   /** The groups of each lite topic that has offsets. Lite topics expire by the thousand, too many for that search. */
-  private readonly liteGroups = new Map<string, string[]>();
+  private readonly liteGroups = new Map<string, Set<string>>();
   private readonly check: OffsetCheck;
   private version: DataVersion = NO_VERSION;
   /** The changes that are being journaled, and the position in `share.order` that they reach. */
@@ -153,10 +153,10 @@ export class ConsumerOffsets {
     else this.groups.delete(group);
     if (!key.startsWith(LITE_PREFIX)) return;
     const topic = key.slice(0, -group.length - 1);
-    const groups = this.liteGroups.get(topic) ?? [];
-    if (more > 0) groups.push(group);
-    else groups.splice(groups.indexOf(group), 1);
-    if (groups.length > 0) this.liteGroups.set(topic, groups);
+    const groups = this.liteGroups.get(topic) ?? new Set<string>();
+    if (more > 0) groups.add(group);
+    else groups.delete(group);
+    if (groups.size > 0) this.liteGroups.set(topic, groups);
     else this.liteGroups.delete(topic);
   }
 

@@ -65,8 +65,9 @@ export class OrphanedTransactions {
         transactionId: writeTransactionId(half),
       },
     };
+    // Not by PGROUP, in which the sender can name another user's topic.
     sessions.offerToProducers(
-      message.properties.get('PGROUP') ?? message.topic,
+      message.topic,
       (session) => access?.mayPublish(session, message.topic) !== false && session.channel?.send(command) === true,
     );
   }

@@ -5,15 +5,15 @@ it.each<[string, number, number[][], string]>([
   [
     'checks few transactions per tick among unauthorized producers, and reaches the last although rounds overlap',
     Infinity,
-    [[0], [1], [2], [], [0]],
+    [[0], [1], [2], [0]],
     'aaa',
   ],
   ['looks no further than the next authorized producer', 0, [[0, 1, 2]], 'aaa'],
   ['searches among many unauthorized producers once per round', 4999, [[0], [1, 2]], 'aaa'],
   ['starts with the user that has the fewest transactions', 0, [[2, 0, 1]], 'aab'],
 ])('%s', (_what, firstAllowed, expected, senders) => {
-  const due: (() => void)[] = [];
-  const scope = { timers: { after: (_: number, task: () => void) => (due.push(task), () => {}) } };
+  const due = new Set<() => void>();
+  const scope = { timers: { after: (_: number, task: () => void) => (due.add(task), () => due.delete(task)) } };
   const halves = [0, 1, 2].map((physicalOffset) => ({
     offset: physicalOffset,
     physicalOffset,
@@ -43,8 +43,11 @@ it.each<[string, number, number[][], string]>([
   };
   const options = { transactionCheckMax: 15, transactionCheckInterval: 1 };
   const service = { leader };
-  new TransactionCheck(deps as never, service as never, options as never).lead(scope as never);
-  const tick = (): number[] => (due.splice(0).forEach((task) => task()), examined.splice(0));
+  const after = jest
+    .fn(firstAllowed === Infinity ? scope.timers.after : undefined)
+    .mockImplementationOnce(scope.timers.after);
+  new TransactionCheck(deps as never, service as never, options as never).lead({ timers: { after } } as never);
+  const tick = (): number[] => ([...due].forEach((task) => due.delete(task) && task()), examined.splice(0));
   expect(Array.from({ length: expected.length }, tick)).toEqual(expected);
 });
 
@@ -62,7 +65,7 @@ it("limits the bytes of one user's checks through a proxy, however many topics i
   }));
   const leader = {
     log: {
-      scope: { timers: { after: (_: number, task: () => void) => due.push(task) } },
+      scope: { timers: { after: (_: number, task: () => void) => (due.push(task), () => {}) } },
       now: () => ({ monotonicMs: 0 }),
     },
     open: () => halves,

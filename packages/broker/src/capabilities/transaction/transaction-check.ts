@@ -7,6 +7,7 @@ import type { ClientConnection } from '../../core/clients/client-registry';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';
 import type { Now } from '../../state/state-machine';
+import { CheckQueue } from './check-queue';
 import { toDiscarded, type Half } from './half-message';
 import type { Checks, TransactionLeader } from './transaction-leader';
 import type { TransactionService } from './transaction-service';
@@ -29,6 +30,7 @@ const BYTES_PER_TICK = 4 << 20;
 const PRODUCER_COST = 1024;
 /** A search that passes more members than this is not repeated in the same round. */
 const MAX_SKIPPED = 16;
+const MAX_REMEMBERED_SEARCHES = 128;
 /**
  * Checks include the message, so this bounds what is buffered for a user's stalled producers. The rest wait for
  * later rounds.
@@ -45,7 +47,9 @@ const RESEND_MS = 500;
 export class TransactionCheck {
   private cancelTick: Cancel = () => {};
   private tickBytes = 0;
-  /** Set until the round has examined every open transaction once. */
+  private cancelResend: Cancel | undefined;
+  private queue = new CheckQueue();
+  /** Whose transactions are in the queue. */
   private scanning: TransactionLeader | undefined;
   /** In this round, by `accountOf`. */
   private readonly sentBytes = new Map<string, number>();
@@ -73,51 +77,39 @@ export class TransactionCheck {
   private round(): void {
     const { leader } = this.transactions;
     if (leader === undefined || this.deps.acks.rejection() !== undefined) return;
-    // Starting over would never reach the transactions behind another user's backlog.
-    if (this.scanning === leader) return;
+    if (this.scanning !== leader) this.queue = new CheckQueue();
     this.scanning = leader;
-    this.cancelTick();
+    this.cancelResend?.();
+    this.cancelResend = undefined;
     this.sentBytes.clear();
+    this.found.clear();
     this.unsent = [];
-    this.scan(leader, this.shortestFirst(leader.open()).values());
+    this.queue.beginRound(leader.open());
+    this.scan(leader);
   }
 
-  /** Orders by the size of the backlog of each sender, or else topic, so that a long one delays only itself. */
-  private shortestFirst(halves: Iterable<Half>): Half[] {
-    const backlogs = new Map<string | number, Half[]>();
-    for (const half of halves) {
-      const key = half.sender ?? half.realTopic;
-      const backlog = backlogs.get(key) ?? [];
-      if (backlog.push(half) === 1) backlogs.set(key, backlog);
-    }
-    return [...backlogs.values()].sort((a, b) => a.length - b.length).flat();
-  }
-
-  private scan(leader: TransactionLeader, halves: IterableIterator<Half>): void {
-    let checked = 0;
+  private scan(leader: TransactionLeader): void {
+    const { timers } = leader.log.scope;
+    let [looked, checked] = [0, 0];
+    this.cancelTick();
     this.tickBytes = 0;
-    for (
-      let looked = 0;
-      looked < SCANNED_PER_TICK && checked < CHECKS_PER_TICK && this.tickBytes < BYTES_PER_TICK;
-      looked++
-    ) {
-      const next = halves.next();
-      if (next.done === true) return this.resendLater(leader);
-      if (leader.hasEnded(next.value)) continue;
+    const hasMore = this.queue.serve((half) => {
       try {
-        checked += this.examine(next.value, leader.checksOf(next.value), leader.log.now());
+        if (!leader.hasEnded(half)) checked += this.examine(half, leader.checksOf(half), leader.log.now());
       } catch (error) {
         this.deps.host.log.error({ error: textOf(error) }, 'transaction check failed; retrying next round');
       }
-    }
-    this.cancelTick = leader.log.scope.timers.after(1, () => this.scan(leader, halves));
+      return ++looked < SCANNED_PER_TICK && checked < CHECKS_PER_TICK && this.tickBytes < BYTES_PER_TICK;
+    });
+    if (hasMore) this.cancelTick = timers.after(1, () => this.scan(leader));
+    else this.found.clear();
+    if (this.unsent.length > 0) this.cancelResend ??= timers.after(RESEND_MS, () => this.resend(leader));
   }
 
-  private resendLater(leader: TransactionLeader): void {
-    this.scanning = undefined;
-    this.found.clear();
-    if (this.unsent.length === 0) return;
-    this.cancelTick = leader.log.scope.timers.after(RESEND_MS, () => this.scan(leader, this.unsent.splice(0).values()));
+  private resend(leader: TransactionLeader): void {
+    this.cancelResend = undefined;
+    this.unsent = this.queue.resend(this.unsent);
+    this.scan(leader);
   }
 
   /** Store timestamps stay in the future after a clock was ahead. */
@@ -201,6 +193,7 @@ export class TransactionCheck {
     for (let skipped = 0; skipped < members.length; skipped++) {
       const one = members[(start + skipped) % members.length] as ClientConnection;
       if (!isEligible(one)) continue;
+      if (this.found.size >= MAX_REMEMBERED_SEARCHES) this.found.clear();
       if (skipped > MAX_SKIPPED) this.found.set(key, members.filter(isEligible));
       return one;
     }

@@ -17,7 +17,7 @@ afterEach(() => rmSync(root, { recursive: true }));
 
 it('frees the path at once, and removes its queues in steps, also after a restart', () => {
   const first = newTrash();
-  first.discard(`${root}/topic`);
+  first.discard(root, 'topic');
   expect(files.list(root)).toEqual(['trash']);
   due.shift()?.();
   first.stop();
@@ -29,6 +29,6 @@ it('frees the path at once, and removes its queues in steps, also after a restar
 
 it('removes a directory that it cannot move', () => {
   files.replace(`${root}/trash`, 'not a directory');
-  newTrash().discard(`${root}/topic`);
+  newTrash().discard(root, 'topic');
   expect(files.list(root)).toEqual(['trash']);
 });

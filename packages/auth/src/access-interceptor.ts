@@ -5,12 +5,14 @@ import { RequestCode, ResponseCode, readJson, type Peer, type RemotingCommand, t
 import { RequestSigner, accessKeyOf, commandOf, entryBytes } from '@batonmq/remoting/internals';
 import { actionNames } from './action';
 import { addressOf } from './addresses';
+import { BEST_SOURCE } from './acl-index';
 import { Audit } from './audit';
 import type { Account, Accounts } from './directory';
 import { lmqNamesOf } from './lmq-names';
 import {
   findDeniedPermission,
   findDeniedPublish,
+  type AuthorizationContext,
   type DeniedPermission,
   type MayHavePopped,
 } from './denied-permission';
@@ -53,12 +55,16 @@ export interface Publishers {
   userOf(request: RemotingCommand, remote: string): string | undefined;
   /** Whether this user may currently send to `topic` from `remote` (`ip:port`). */
   mayPublish(username: string | undefined, remote: string, topic: string): boolean;
+  /** False if `mayPublish` is false for every address that is not trusted. It grants nothing. */
+  mayPublishFromSomewhere(username: string | undefined, topic: string): boolean;
 }
 
 /** The sender of an admitted request, for state that outlives the request. */
 export interface Principal {
   /** The authenticated user; undefined if there is none. */
   readonly username: string | undefined;
+  /** Whether it was admitted by its address. */
+  readonly isTrusted?: boolean;
   /**
    * Whether the sender's credentials are still valid, and it would now be admitted with this request.
    * @param request called only if the account has changed. Default: no policy is needed
@@ -168,6 +174,7 @@ export class AccessInterceptor implements Publishers {
     const username = isTrusted || typeof signer !== 'string' ? claimed : undefined;
     return {
       username,
+      isTrusted,
       isStillAllowed: (request) => {
         if (this.isOpen(code) || this.trusted?.trusts(claimed, remote)) return true;
         if (typeof signer === 'string') return false;
@@ -180,14 +187,22 @@ export class AccessInterceptor implements Publishers {
   }
 
   mayPublish(username: string | undefined, remote: string, topic: string): boolean {
+    return this.trusted?.trusts(username, remote) || this.grantsPublish(username, () => addressOf(remote), topic);
+  }
+
+  mayPublishFromSomewhere(username: string | undefined, topic: string): boolean {
+    return this.grantsPublish(username, () => BEST_SOURCE, topic);
+  }
+
+  private grantsPublish(username: string | undefined, source: AuthorizationContext['source'], topic: string): boolean {
     const { authorizationEnabled, authorizationWhitelist, authenticationWhitelist, clusterName } = this.options;
     const free = SENDS.filter((code) => !authorizationEnabled || authorizationWhitelist.has(code));
-    if (free.some((code) => authenticationWhitelist.has(code)) || this.trusted?.trusts(username, remote)) return true;
+    if (free.some((code) => authenticationWhitelist.has(code))) return true;
     const account = username === undefined ? undefined : this.accounts.account(username);
     if (account === undefined || account.user.userStatus === 'disable') return false;
     if (free.length > 0 || this.isExempt(account, RequestCode.SEND_MESSAGE)) return true;
     const request = commandOf({ code: RequestCode.SEND_MESSAGE });
-    const context = { request, acl: account.acl, source: () => addressOf(remote), clusterName };
+    const context = { request, acl: account.acl, source, clusterName };
     return topic !== '' && findDeniedPublish(context, [topic]) === undefined;
   }
 

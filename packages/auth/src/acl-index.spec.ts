@@ -3,7 +3,7 @@ import { readAction } from './action';
 import { readPolicies } from './acl-json';
 import { readAddress } from './addresses';
 import type { ResourceType } from './resource';
-import { AclIndex } from './acl-index';
+import { AclIndex, BEST_SOURCE } from './acl-index';
 
 /** `Topic:orders Pub,Sub Allow 10.0.0.0/8`, after `Default ` for the default policy. */
 function aclFor(rules: readonly string[]): AclIndex {
@@ -24,6 +24,17 @@ function decide(acl: AclIndex, request: string): string {
 }
 
 describe('AclIndex', () => {
+  it.each([
+    [['Topic:a Pub Allow 10.0.0.0/8'], 'allowed'],
+    [['Topic:a Pub Deny 10.0.0.0/8', 'Topic:* Pub Allow'], 'allowed'],
+    [['Topic:a Pub Deny', 'Topic:* Pub Allow 10.0.0.0/8'], 'denied'],
+    [['Topic:* Pub Deny 10.0.0.0/8'], 'not mentioned'],
+  ])('%j from the best address: %s', (rules, verdict) => {
+    const acl = aclFor(rules);
+    expect(acl.verdict('Topic', 'a', Action.Pub, () => BEST_SOURCE)).toBe(verdict);
+    expect(acl.verdict('Topic', 'a', Action.Pub, () => undefined)).not.toBe('allowed');
+  });
+
   it.each([
     [['Topic:a Pub Allow'], 'Topic:a Pub', 'allowed'],
     [['Topic:a Pub Allow'], 'Topic:a Sub', 'not mentioned'],

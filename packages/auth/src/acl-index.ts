@@ -88,9 +88,13 @@ function decide(entries: readonly PolicyEntry[], action: number, source: () => A
   return verdict;
 }
 
+/** As a source, it matches every Allow entry and no Deny entry that names addresses. */
+export const BEST_SOURCE: AddressSegments = [];
+
 function matchesSource(entry: PolicyEntry, source: () => AddressSegments | undefined): boolean {
   if (entry.from.length === 0) return true;
   const address = source();
+  if (address === BEST_SOURCE) return entry.allow;
   // Fail closed: with an unknown source address, Deny entries match and Allow entries do not.
   return address === undefined ? !entry.allow : entry.from.some((range) => isInside(address, range));
 }

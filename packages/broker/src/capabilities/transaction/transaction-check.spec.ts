@@ -1,15 +1,15 @@
+import { pair } from '@batonmq/message';
 import { MAGIC_V1 } from '@batonmq/message/internals';
 import { TransactionCheck } from './transaction-check';
 
 it.each<[string, number, number[][], string]>([
   [
-    'checks few transactions per tick among unauthorized producers, and reaches the last although rounds overlap',
+    'checks few transactions per tick among producers at denied addresses, and reaches the last although rounds overlap',
     Infinity,
     [[0], [1], [2], [0]],
     'aaa',
   ],
   ['looks no further than the next authorized producer', 0, [[0, 1, 2]], 'aaa'],
-  ['searches among many unauthorized producers once per round', 4999, [[0], [1, 2]], 'aaa'],
   ['starts with the user that has the fewest transactions', 0, [[2, 0, 1]], 'aab'],
 ])('%s', (_what, firstAllowed, expected, senders) => {
   const due = new Set<() => void>();
@@ -33,12 +33,12 @@ it.each<[string, number, number[][], string]>([
     acks: { rejection() {} },
     clients: {
       producerGroup: () =>
-        Array.from({ length: 5000 }, (_, username) => ({
-          peer: { id: username, closed: false },
-          principal: { username },
-        })),
+        new Map(Array.from({ length: 5000 }, (_, id) => [id, { peer: { id, remote: id }, principal: {} }])),
     },
-    publishers: { mayPublish: (username: number) => username >= firstAllowed },
+    publishers: {
+      mayPublishFromSomewhere: () => true,
+      mayPublish: (_: string, remote: number) => remote >= firstAllowed,
+    },
     store: { recordAtTrustedOffset() {}, log: { minOffset: () => 0 } },
   };
   const options = { transactionCheckMax: 15, transactionCheckInterval: 1 };
@@ -51,17 +51,23 @@ it.each<[string, number, number[][], string]>([
   expect(Array.from({ length: expected.length }, tick)).toEqual(expected);
 });
 
-it("limits the bytes of one user's checks through a proxy, however many topics it has", () => {
-  const record = Buffer.concat([Buffer.alloc(88 + (4 << 20)), Buffer.from('\u0001T\0\0')]);
+it.each([
+  ['however many topics it has', 4 << 20, 'id', 0, 4],
+  ['with their headers', 0, '\u0003'.repeat(16_000), 0, 81],
+  ['without those that were not sent', 4 << 20, 'id', 20, 4],
+])("limits the bytes of each user's checks through a proxy, %s", (_what, bodyBytes, id, refused, perUser) => {
+  const properties = pair('UNIQ_KEY', id);
+  const record = Buffer.concat([Buffer.alloc(88 + bodyBytes), Buffer.from(`\u0001T\0\0${properties}`)]);
+  record.writeInt16BE(properties.length, 90 + bodyBytes);
   record.writeInt32BE(record.length, 0);
   record.writeInt32BE(MAGIC_V1, 4);
-  record.writeInt32BE(4 << 20, 84);
+  record.writeInt32BE(bodyBytes, 84);
   const due: (() => void)[] = [];
-  const halves = Array.from({ length: 12 }, (_, offset) => ({
+  const halves = Array.from({ length: 200 }, (_, offset) => ({
     offset,
     physicalOffset: offset,
     realTopic: `T${offset}`,
-    sender: offset < 6 ? 1 : 2,
+    sender: offset % 2,
   }));
   const leader = {
     log: {
@@ -72,12 +78,13 @@ it("limits the bytes of one user's checks through a proxy, however many topics i
     hasEnded: () => false,
     checksOf: () => ({ count: 0, seenMs: 0, countdown: { remainingMs: () => 0 } }),
   };
-  const oneway = jest.fn(() => true);
+  let attempts = 0;
+  const oneway = () => ++attempts > refused;
   const deps = {
     topics: { get: () => ({}), deletedAt() {} },
     acks: { rejection() {} },
-    clients: { producerGroup: () => [{ peer: { oneway }, principal: { username: 'proxy' } }] },
-    publishers: { mayPublish: () => true },
+    clients: { producerGroup: () => new Map([[1, { peer: { oneway }, principal: { username: 'proxy' } }]]) },
+    publishers: { mayPublish: () => true, mayPublishFromSomewhere: () => true },
     store: { recordAtTrustedOffset: () => record },
   };
   const service = { leader };
@@ -86,5 +93,5 @@ it("limits the bytes of one user's checks through a proxy, however many topics i
     timers: { after },
   } as never);
   for (const task of due) task();
-  expect(oneway).toHaveBeenCalledTimes(8);
+  expect(attempts - refused).toBe(2 * perUser);
 });

@@ -1,7 +1,7 @@
 import { textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { OutgoingRequest } from '@batonmq/remoting';
-import { decodeMessage, numberOf, pair, propertyOf, type StoredMessage } from '@batonmq/message';
+import { decodeMessage, numberOf, propertyOf, type StoredMessage } from '@batonmq/message';
 import { HALF_TOPIC, TRANS_CHECK_MAX_TIME_TOPIC, readdressed } from '@batonmq/message/internals';
 import type { ClientConnection } from '../../core/clients/client-registry';
 import type { BrokerCore } from '../../core/core';
@@ -9,6 +9,7 @@ import { ensureTopic } from '../../core/topics/create-topic';
 import type { Now } from '../../state/state-machine';
 import { CheckQueue } from './check-queue';
 import { toDiscarded, type Half } from './half-message';
+import { ProducerSearch } from './producer-search';
 import type { Checks, TransactionLeader } from './transaction-leader';
 import type { TransactionService } from './transaction-service';
 import { isForDeletedTopic } from '../../core/destination';
@@ -28,9 +29,6 @@ const CHECKS_PER_TICK = 64;
 const BYTES_PER_TICK = 4 << 20;
 /** The cost of checking the permission of one producer, in bytes read. */
 const PRODUCER_COST = 1024;
-/** A search that passes more members than this is not repeated in the same round. */
-const MAX_SKIPPED = 16;
-const MAX_REMEMBERED_SEARCHES = 128;
 /**
  * Checks include the message, so this bounds what is buffered for a user's stalled producers. The rest wait for
  * later rounds.
@@ -53,8 +51,9 @@ export class TransactionCheck {
   private scanning: TransactionLeader | undefined;
   /** In this round, by `accountOf`. */
   private readonly sentBytes = new Map<string, number>();
-  /** The eligible producers after long searches in this round, by topic and group. Another user can fill a group with its connections. */
-  private readonly found = new Map<string, readonly ClientConnection[]>();
+  /** The same for checks that found no room, since the last resend. They were read from the log all the same. */
+  private readonly refusedBytes = new Map<string, number>();
+  private readonly producers: ProducerSearch;
   /** Due in this round, but not sent. */
   private unsent: Half[] = [];
 
@@ -64,7 +63,9 @@ export class TransactionCheck {
     },
     private readonly transactions: TransactionService,
     private readonly options: TransactionCheckOptions,
-  ) {}
+  ) {
+    this.producers = new ProducerSearch(deps, (checks) => (this.tickBytes += checks * PRODUCER_COST));
+  }
 
   lead(scope: Scope): void {
     // Not `every`: the interval can change at runtime.
@@ -82,7 +83,8 @@ export class TransactionCheck {
     this.cancelResend?.();
     this.cancelResend = undefined;
     this.sentBytes.clear();
-    this.found.clear();
+    this.refusedBytes.clear();
+    this.producers.refresh();
     this.unsent = [];
     this.queue.beginRound(leader.open());
     this.scan(leader);
@@ -102,12 +104,13 @@ export class TransactionCheck {
       return ++looked < SCANNED_PER_TICK && checked < CHECKS_PER_TICK && this.tickBytes < BYTES_PER_TICK;
     });
     if (hasMore) this.cancelTick = timers.after(1, () => this.scan(leader));
-    else this.found.clear();
+    else this.producers.refresh();
     if (this.unsent.length > 0) this.cancelResend ??= timers.after(RESEND_MS, () => this.resend(leader));
   }
 
   private resend(leader: TransactionLeader): void {
     this.cancelResend = undefined;
+    this.refusedBytes.clear();
     this.unsent = this.queue.resend(this.unsent);
     this.scan(leader);
   }
@@ -137,12 +140,17 @@ export class TransactionCheck {
     const tooOld = this.isExpired(half, checks, now);
     if (!tooOld && !this.hasWaited(half, checks, half.immunityMs ?? this.options.transactionTimeOut, now)) return 0;
     const shouldDiscard = tooOld || checks.count >= this.options.transactionCheckMax;
-    const producer = shouldDiscard ? undefined : this.producerOf(half, checks);
+    const producer = shouldDiscard ? undefined : this.producers.next(half, checks.lastPeerId);
     if (!shouldDiscard && producer === undefined)
       return clients.producerGroup(half.producerGroup) === undefined ? 0 : 1;
     const account = producer === undefined ? '' : this.accountOf(producer, half);
     const sentBytes = this.sentBytes.get(account) ?? 0;
     if (producer !== undefined && sentBytes >= BYTES_PER_ROUND) return 1;
+    const refusedBytes = this.refusedBytes.get(account) ?? 0;
+    if (producer !== undefined && sentBytes + refusedBytes >= BYTES_PER_ROUND) {
+      this.unsent.push(half);
+      return 1;
+    }
     const record = store.recordAtTrustedOffset(half.physicalOffset);
     if (record === undefined) {
       if (!tooOld && half.physicalOffset >= store.log.minOffset()) return 1;
@@ -156,10 +164,18 @@ export class TransactionCheck {
       this.discard(half, message);
       return 1;
     }
-    this.sentBytes.set(account, sentBytes + record.length);
+    const request = this.checkRequest(half, message, record);
+    // The sender chooses the id, which escaping can make much larger than the record.
+    const headerBytes = Buffer.byteLength(JSON.stringify(request.header));
+    this.tickBytes += headerBytes;
     checks.lastPeerId = producer.peer.id;
-    if (producer.peer.oneway(this.checkRequest(half, message, record))) checks.count++;
-    else this.unsent.push(half);
+    if (producer.peer.oneway(request)) {
+      this.sentBytes.set(account, sentBytes + headerBytes + record.length);
+      checks.count++;
+    } else {
+      this.refusedBytes.set(account, refusedBytes + headerBytes + record.length);
+      this.unsent.push(half);
+    }
     return 1;
   }
 
@@ -175,40 +191,9 @@ export class TransactionCheck {
     host.log.warn({ transactionId, producerGroup: half.producerGroup }, 'discarding unresolved transaction');
   }
 
-  /**
-   * A check reveals the message and any client can join a producer group, so only authorized publishers are chosen. A proxy
-   * joins under the name of a topic, and has no producers for other topics. Each transaction visits the producers
-   * in turn: with a shared position, another user could steer all its checks to one that cannot decide.
-   */
-  private producerOf({ producerGroup, realTopic, offset }: Half, { lastPeerId }: Checks): ClientConnection | undefined {
-    const isEligible = (one: ClientConnection): boolean => {
-      if (one.peer.closed || (one.isProxy && producerGroup !== realTopic)) return false;
-      this.tickBytes += PRODUCER_COST;
-      return this.mayPublish(one, realTopic);
-    };
-    const key = pair(realTopic, producerGroup);
-    const members = this.found.get(key) ?? [...(this.deps.clients.producerGroup(producerGroup)?.values() ?? [])];
-    const last = members.findIndex(({ peer }) => peer.id === lastPeerId);
-    const start = last < 0 ? offset : last + 1;
-    for (let skipped = 0; skipped < members.length; skipped++) {
-      const one = members[(start + skipped) % members.length] as ClientConnection;
-      if (!isEligible(one)) continue;
-      if (this.found.size >= MAX_REMEMBERED_SEARCHES) this.found.clear();
-      if (skipped > MAX_SKIPPED) this.found.set(key, members.filter(isEligible));
-      return one;
-    }
-    return undefined;
-  }
-
-  private mayPublish({ principal: { username }, peer, clientAddress }: ClientConnection, topic: string): boolean {
-    const isAllowedFrom = (remote: string): boolean =>
-      this.deps.publishers?.mayPublish(username, remote, topic) ?? true;
-    return isAllowedFrom(peer.remote) && (clientAddress === undefined || isAllowedFrom(clientAddress));
-  }
-
   /** Whose bytes a check counts against. A proxy, which may publish anywhere, serves the users of many topics. */
   private accountOf(producer: ClientConnection, { realTopic, sender }: Half): string {
-    const isShared = this.deps.publishers !== undefined && this.mayPublish(producer, HALF_TOPIC);
+    const isShared = this.deps.publishers !== undefined && this.producers.mayPublish(producer, HALF_TOPIC);
     if (!isShared) return `user ${producer.principal.username ?? ''}`;
     return sender === undefined ? `topic ${realTopic}` : `sender ${sender}`;
   }

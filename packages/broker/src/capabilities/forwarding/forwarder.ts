@@ -72,6 +72,8 @@ export interface ForwarderOptions {
 /** Maximum number of requests in flight. */
 const MAX_OPEN = 20_000;
 const MAX_BYTES = 128 << 20;
+/** Abandoned pops whose messages are being released. */
+const MAX_RELEASES = 2000;
 const MAX_POLL_MS = 60_000;
 /** Retry delay if the target was unreachable or not yet master. */
 const RETRY_MS = 20;
@@ -97,6 +99,7 @@ const unavailable = (reason: string): Response => ({
 export class Forwarder {
   private readonly open = new SharedCount();
   private readonly bytes = new SharedCount();
+  private readonly releases = new SharedCount();
   private readonly sendIds: SendIds;
   /** The target of the last request. */
   private lastTarget: Master = { address: '', epoch: 0 };
@@ -192,13 +195,18 @@ export class Forwarder {
     return (this.options.catalog ?? standardRequests).get(code);
   }
 
-  private release({ address }: Master, request: OutgoingRequest, response: RemotingCommand, client: Origin): void {
+  /** Makes popped messages visible again, within the shares of their user. If that fails, they reappear after their invisible time. */
+  private release({ address }: Master, pop: RemotingCommand, response: RemotingCommand, client: Origin): void {
     const { brokerName, forwardTimeout, sign } = this.options;
-    releasePopped(request, response, brokerName, (one) =>
-      this.invoke(address, sign?.(one, address) ?? one, forwardTimeout, client),
-    )
-      // The messages then reappear after their invisible time.
-      .catch(() => {});
+    const user = this.userOf(pop);
+    if (!this.releases.allows(user, MAX_RELEASES)) return;
+    this.releases.add(user, 1);
+    void releasePopped(relayedRequest(pop), response, brokerName, ({ code, header }) => {
+      const one = { code, header: { ...header, ...ForwardingHeader.encodeSome({ sentBy: user }) } };
+      return this.invoke(address, sign?.(one, address) ?? one, forwardTimeout, client).catch(() => {});
+    })
+      .catch(() => {})
+      .finally(() => this.releases.add(user, -1));
   }
 
   /** @returns the response, or the reason for a retry */
@@ -229,7 +237,7 @@ export class Forwarder {
       const pending = this.invoke(master.address, request, timeoutMs, client);
       const response = await (isRepeatable ? this.unlessReplaced(master, pending) : pending);
       if (ForwardingHeader.field(response, 'notMaster')) return 'there is no master';
-      if (client.closed) this.release(master, request, response, client);
+      if (client.closed) this.release(master, original, response, client);
       return relayedResponse(response);
     } catch (error) {
       if (codeOf(error) === 'CONNECT_FAILED') return textOf(error);

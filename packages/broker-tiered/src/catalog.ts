@@ -1,6 +1,7 @@
 import type { MetadataChange } from '@batonmq/broker';
 import type { BrokerCore, MetadataTable } from '@batonmq/broker/internals';
 import { firstIndex } from './first-index';
+import type { Trail } from './format/trail';
 import type { Extent } from './object-store';
 
 const FILE = 'tieredStore.json';
@@ -20,6 +21,8 @@ export interface CatalogState {
 
 /** A verified upload of the commit log range [`start`, `end`), which is within one file. */
 export interface RemoteSegment {
+  /** One more than that of the previous segment. */
+  readonly number: number;
   readonly start: number;
   readonly end: number;
   readonly folder: string;
@@ -40,6 +43,8 @@ export interface RemoteQueue {
   /** Commit log offsets of its first and last run. Earlier runs have expired, or are of a deleted topic of this name. */
   readonly firstRun: number;
   readonly lastRun: number;
+  /** Of the segments after its first. */
+  readonly trail?: Trail;
 }
 
 /** By queue id. */

@@ -178,3 +178,32 @@ it('index pages stay small despite repeated keys and colliding names', async () 
   expect(bodies(await tiered.readAll(colliding(8000)))).toEqual(['m']);
   expect(bodiesOf(await query('x'))).toEqual(['m']);
 });
+
+it("finds a queue's messages without reading the indexes of other queues' segments", async () => {
+  const tiered = await TieredGroup.start();
+  const { group } = tiered;
+  await group.createTopic('Orders');
+  for (const body of numbered(5)) {
+    await group.send('Orders', 1, {}, { body });
+    for (let file = 0; file < 3; file++) await group.fill();
+  }
+  await group.expireLog();
+  const turn = jest.fn(async () => {});
+  const { host, queues } = group.master.service!.core;
+  Object.defineProperty(host.network, 'timeShares', { value: { turn }, configurable: true });
+  const found = queues.offsetByTime('Orders', 0, queues.earliestTime('Orders', 0) + 1, 'LOWER', 'tenant');
+  Object.defineProperty(host.network, 'timeShares', { value: undefined });
+  expect(await settle(tiered.cluster, found)).toBe(1);
+  // One turn per index: those of messages 0, 4, 2 and 1, and a guess by time.
+  expect(turn.mock.calls.length).toBeLessThanOrEqual(5);
+});
+
+it('keeps tombstones for the uploaded log, with access control', async () => {
+  const { group, core } = await start();
+  await group.expireLog();
+  core.tenants.access = {} as never;
+  const keptFrom = [core.topics, core.groups].map(({ tombstones }) => tombstones.keptFrom());
+  core.tenants.access = undefined;
+  expect(core.store.log.minOffset()).toBeGreaterThan(0);
+  expect(keptFrom).toEqual([0, 0]);
+});

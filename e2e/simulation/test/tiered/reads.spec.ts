@@ -72,6 +72,23 @@ describe('messages that only the object store has', () => {
     expect(await query('none')).toEqual([]);
   });
 
+  it('are not found after the deletion of their topic, and neither are local ones', async () => {
+    const {
+      group,
+      logOffsets: [offset = ''],
+    } = await archived();
+    await group.send('Orders', 1, { KEYS: 'all' }, { body: 'old' });
+    await group.invoke(RequestCode.DELETE_TOPIC_IN_BROKER, { topic: 'Orders' });
+    await group.createTopic('Orders');
+    await group.send('Orders', 1, { KEYS: 'all' }, { body: 'new' });
+    expect(
+      bodiesOf(await group.invoke(RequestCode.QUERY_MESSAGE, { topic: 'Orders', key: 'all', ...ALL_TIME })),
+    ).toEqual(['new']);
+    expect(await group.invoke(RequestCode.VIEW_MESSAGE_BY_ID, { topic: 'Orders', offset })).toMatchObject({
+      code: ResponseCode.SYSTEM_ERROR,
+    });
+  });
+
   it('are found by time', async () => {
     const { tiered, group } = await archived();
     await group.send('Orders');

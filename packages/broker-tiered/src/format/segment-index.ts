@@ -1,5 +1,6 @@
 import { javaHash } from '@batonmq/message/internals';
 import type { Extent } from '../object-store';
+import type { Trail } from './trail';
 
 /**
  * A remote segment is a range of one commit log file, cut into chunks. Within a chunk the records are grouped by queue
@@ -30,18 +31,20 @@ export interface Run extends BlockLocation {
   /** storeTimestamp of the first and the last record. */
   readonly firstMs: number;
   readonly lastMs: number;
+  /** In the first run of a queue: its trail before this segment. */
+  readonly trail?: Trail | undefined;
 }
 
 /** The runs of each queue of a page, by {@link queueName}. */
 export type RunPage = ReadonlyMap<string, readonly Run[]>;
 
-const encodeRun = ({ queueOffset, count, logOffset, firstMs, lastMs, chunk, position, bytes }: Run) =>
-  [queueOffset, count, logOffset, firstMs, lastMs, chunk, position, bytes] as const;
+const encodeRun = ({ queueOffset, count, logOffset, firstMs, lastMs, chunk, position, bytes, trail }: Run) =>
+  [queueOffset, count, logOffset, firstMs, lastMs, chunk, position, bytes, ...(trail ? [trail] : [])] as const;
 
 type EncodedRun = ReturnType<typeof encodeRun>;
 
-function decodeRun([queueOffset, count, logOffset, firstMs, lastMs, chunk, position, bytes]: EncodedRun): Run {
-  return { queueOffset, count, logOffset, firstMs, lastMs, chunk, position, bytes };
+function decodeRun([queueOffset, count, logOffset, firstMs, lastMs, chunk, position, bytes, trail]: EncodedRun): Run {
+  return { queueOffset, count, logOffset, firstMs, lastMs, chunk, position, bytes, trail };
 }
 
 export const encodeRunPage = (page: RunPage): string =>

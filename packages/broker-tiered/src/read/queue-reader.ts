@@ -30,6 +30,8 @@ export interface QueueReaderDeps {
 interface Span extends SegmentRuns {
   readonly from: number;
   readonly end: number;
+  /** Who loaded it, and is charged for reading ahead. */
+  readonly reader: SegmentReader;
   /** The search for the next span has been started. */
   isFollowed: boolean;
 }
@@ -126,8 +128,8 @@ export class QueueReader implements ArchivedQueue {
   }
 
   private readAhead(span: Span, at: number): void {
-    const { reader, store } = this.deps;
-    const localMin = store.minOffsetInQueue(this.topic, this.queueId);
+    const { reader } = span;
+    const localMin = this.deps.store.minOffsetInQueue(this.topic, this.queueId);
     const prefetch = ({ segment, runs }: Span, from: number, count: number): void => {
       for (const run of runs.slice(from, from + count)) if (run.queueOffset < localMin) reader.prefetch(segment, run);
     };
@@ -136,7 +138,8 @@ export class QueueReader implements ArchivedQueue {
     if (left <= 0 || span.end >= Math.min(localMin, this.queue.endOffset)) return;
     const next = this.spanAt(span.end);
     if (next !== undefined) prefetch(next, 0, left);
-    else if (!span.isFollowed && reader.cache.hasSpareCapacity) this.loadSpan(reader, span.end).catch(() => {});
+    else if (!span.isFollowed && reader.cache.hasSpareCapacity(reader.account))
+      this.loadSpan(reader, span.end).catch(() => {});
     span.isFollowed = true;
   }
 
@@ -159,7 +162,7 @@ export class QueueReader implements ArchivedQueue {
     const { catalog } = this.deps;
     const { topic, queueId, queue } = this;
     const previous = this.spans().find(({ end, segment }) => end === offset && catalog.has(segment));
-    const range = { ...queue, firstRun: previous?.segment.end ?? queue.firstRun };
+    const range = { ...queue, minOffset: offset, firstRun: previous?.segment.end ?? queue.firstRun };
     const found = await new RunFinder(catalog, reader).find(topic, queueId, range, (run) => endOf(run) > offset);
     if (found === undefined)
       throw new TieredError('TIERED_CORRUPT', `no segment has offset ${offset} of queue ${queueId} of ${topic}`, {
@@ -168,7 +171,7 @@ export class QueueReader implements ArchivedQueue {
     const { segment, runs } = found;
     const from = Math.min(offset, (runs[0] as Run).queueOffset);
     const others = this.spans().filter((span) => span.segment !== segment);
-    const span: Span = { segment, runs, from, end: endOf(runs.at(-1) as Run), isFollowed: false };
+    const span: Span = { segment, runs, reader, from, end: endOf(runs.at(-1) as Run), isFollowed: false };
     const spans = [span, ...others].slice(0, MAX_SPANS);
     reader.cache.set(
       this.spansKey,

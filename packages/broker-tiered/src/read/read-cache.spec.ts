@@ -1,3 +1,4 @@
+import { TieredError } from '../errors';
 import { ReadCache } from './read-cache';
 
 const never = (): Promise<never> => new Promise(() => {});
@@ -20,7 +21,7 @@ it('counts downloads in progress, and rejects those that do not fit', async () =
   const cache = new ReadCache(35_000);
   cache.set('old', 'value', 10_000);
   void cache.load('a', 30_000, never);
-  expect([cache.get('old'), cache.bytes, cache.hasSpareCapacity]).toEqual([undefined, 30_000, false]);
+  expect([cache.get('old'), cache.bytes, cache.hasSpareCapacity()]).toEqual([undefined, 30_000, false]);
   await expect(cache.load('b', 10_000, never)).rejects.toMatchObject({ code: 'TIERED_BUSY' });
 });
 
@@ -37,4 +38,27 @@ it.each([1, 1 << 20])('leaves room for other topics when one floods it with down
   const cache = new ReadCache(64 << 20);
   for (let i = 0; i < 1024; i++) cache.load(`a${i}`, bytes, () => new Promise(() => {}), 'A').catch(() => {});
   expect(await cache.load('b', bytes, () => Promise.resolve('read'), 'B')).toBe('read');
+});
+
+it('runs few downloads of one account at a time, and lets another overtake the rest', async () => {
+  const cache = new ReadCache(64 << 20);
+  let open = (_: string): void => {};
+  const gate = new Promise<string>((resolve) => (open = resolve));
+  const fetch = jest.fn(() => gate);
+  const flood = Array.from({ length: 500 }, (_, key) => cache.load(`${key}`, 1, fetch, 'A'));
+  expect(await cache.load('499', 1, async () => 'of B', 'B')).toBe('of B');
+  expect([fetch.mock.calls.length, cache.hasSpareCapacity('A'), cache.hasSpareCapacity('B')]).toEqual([
+    16,
+    false,
+    true,
+  ]);
+  open('of A');
+  expect((await Promise.all(flood)).slice(-2)).toEqual(['of A', 'of B']);
+});
+
+it('fails waiting downloads at the first timeout', async () => {
+  const cache = new ReadCache(64 << 20);
+  const fetch = jest.fn().mockRejectedValue(new TieredError('TIERED_UNAVAILABLE', 'no response'));
+  await Promise.allSettled(Array.from({ length: 500 }, (_, key) => cache.load(`${key}`, 1, fetch, 'A')));
+  expect(fetch).toHaveBeenCalledTimes(16);
 });

@@ -1,9 +1,14 @@
+import { codeOf } from '@batonmq/host';
 import { SharedCount } from '@batonmq/remoting/internals';
 import { TieredError } from '../errors';
 
 /** Charged for each entry's key and bookkeeping. */
 const ENTRY_BYTES = 512;
 const MAX_LOADS = 1024;
+/** All downloads share a thread, and the 50 connections of the AWS SDK. */
+const ACCOUNT_LOADS = 16;
+/** Of those, the ones that reading ahead leaves free. */
+const RESERVED_LOADS = 4;
 
 /** This part of an equal share of the cache is never evicted for others. */
 const KEPT_SHARE = 1 / 4;
@@ -12,6 +17,12 @@ interface Entry {
   readonly value: unknown;
   readonly bytes: number;
   readonly account: string | undefined;
+}
+
+/** The downloads of an account. */
+interface Lane {
+  running: number;
+  readonly waiting: { readonly start: () => void; readonly fail: (error: unknown) => void }[];
 }
 
 /**
@@ -25,7 +36,7 @@ export class ReadCache {
   private readonly loads = new Map<string, Promise<unknown>>();
   private storedBytes = 0;
   private readonly loadingBytes = new SharedCount();
-  private readonly loadCount = new SharedCount();
+  private readonly lanes = new Map<string | undefined, Lane>();
 
   constructor(private readonly maxBytes: number) {}
 
@@ -34,7 +45,8 @@ export class ReadCache {
   }
 
   /** Whether reading ahead would leave enough room for reads that a client waits for. */
-  get hasSpareCapacity(): boolean {
+  hasSpareCapacity(account?: string): boolean {
+    if ((this.lanes.get(account)?.running ?? 0) >= ACCOUNT_LOADS - RESERVED_LOADS) return false;
     return this.loadingBytes.total < this.maxBytes / 4 && this.loads.size < MAX_LOADS / 16;
   }
 
@@ -61,14 +73,20 @@ export class ReadCache {
 
   /**
    * Returns the cached value, or loads it once for all concurrent callers. Failures are not cached.
-   * @param account gets at most half of the capacity for downloads that is free
+   * @param account gets a few downloads at a time, and at most half of the free bytes. The caller limits how many wait
    * @throws TieredError TIERED_BUSY; the error of `fetch`
    */
   async load<T>(key: string, bytes: number, fetch: () => Promise<T>, account?: string): Promise<T> {
     const known = this.get<T>(key) ?? (this.loads.get(key) as Promise<T> | undefined);
     if (known !== undefined) return known;
+    const lane = this.lanes.get(account) ?? { running: 0, waiting: [] };
+    // Not in `loads` yet: another account that needs the same key must not wait in this lane.
+    if (lane.running >= ACCOUNT_LOADS)
+      return new Promise((resolve, fail) =>
+        lane.waiting.push({ start: () => resolve(this.load(key, bytes, fetch, account)), fail }),
+      );
     if (
-      !this.loadCount.allows(account, MAX_LOADS) ||
+      this.loads.size >= MAX_LOADS ||
       (this.loads.size > 0 && !this.loadingBytes.allows(account, this.maxBytes, bytes))
     )
       throw new TieredError('TIERED_BUSY', 'too many downloads from the object store are in progress', {
@@ -76,19 +94,24 @@ export class ReadCache {
       });
     this.makeRoom(bytes);
     this.loadingBytes.add(account, bytes);
-    this.loadCount.add(account, 1);
+    this.lanes.set(account, lane);
+    lane.running++;
     const loading = fetch();
     this.loads.set(key, loading);
-    let value: T;
     try {
-      value = await loading;
+      const value = await loading.finally(() => this.loadingBytes.add(account, -bytes));
+      this.set(key, value, bytes, account);
+      return value;
+    } catch (error) {
+      // Otherwise they would wait for one timeout after another.
+      if (codeOf(error) === 'TIERED_UNAVAILABLE') for (const { fail } of lane.waiting.splice(0)) fail(error);
+      throw error;
     } finally {
       this.loads.delete(key);
-      this.loadingBytes.add(account, -bytes);
-      this.loadCount.add(account, -1);
+      lane.running--;
+      while (lane.running < ACCOUNT_LOADS && lane.waiting.length > 0) lane.waiting.shift()?.start();
+      if (lane.running === 0) this.lanes.delete(account);
     }
-    this.set(key, value, bytes, account);
-    return value;
   }
 
   private makeRoom(bytes: number): void {

@@ -1,6 +1,7 @@
 import type { Catalog, RemoteQueue, RemoteSegment } from '../catalog';
 import { firstIndex } from '../first-index';
-import { queueName, type Run } from '../format/segment-index';
+import { endOf, queueName, type Run } from '../format/segment-index';
+import type { Trail } from '../format/trail';
 import type { SegmentReader } from './segment-reader';
 
 /** The runs of one queue in one segment; never empty. */
@@ -17,35 +18,48 @@ export class RunFinder {
   ) {}
 
   /**
-   * Finds the first segment with a run that satisfies a condition. It tries the first candidate, which suits sequential
-   * reads, and then bisects. A segment without messages of the queue gives no direction, so the next one is tried.
+   * Finds the first segment with a run that satisfies a condition. It tries the likely one, which suits sequential reads, and
+   * then bisects along the queue's trails. Without those it must pass over every segment that has nothing of the queue.
+   * @param queue no run that ends by its `minOffset` satisfies the condition
    * @param isReached must also hold for all later runs
    * @throws TieredError
    */
   async find(
     topic: string,
     queueId: number,
-    { firstRun, lastRun }: Pick<RemoteQueue, 'firstRun' | 'lastRun'>,
+    { minOffset, firstRun, lastRun, trail }: RemoteQueue,
     isReached: (run: Run) => boolean,
-    mayContain: (segment: RemoteSegment) => boolean = () => true,
+    isLikely: (segment: RemoteSegment) => boolean = () => true,
   ): Promise<SegmentRuns | undefined> {
-    const segments = firstRun > lastRun ? [] : this.catalog.between(firstRun, lastRun).filter(mayContain);
-    const name = queueName(topic, queueId);
+    const segments = firstRun > lastRun ? [] : this.catalog.between(firstRun, lastRun);
+    const indexesOf = (one?: Trail): number[] =>
+      one?.slice(1).map((number) => number - (segments[0]?.number ?? 0)) ?? [];
+    const runsIn = (index: number) =>
+      this.runsFrom(firstRun, segments[index] as RemoteSegment, queueName(topic, queueId));
+    let [low, high, passedOffset] = [0, segments.length, minOffset];
+    let hints = [0, ...indexesOf(trail)];
+    let hint: number | undefined = Math.max(0, segments.findIndex(isLikely));
     let found: SegmentRuns | undefined;
-    for (let [low, high] = [0, segments.length]; low < high;) {
-      const middle = low === 0 && found === undefined ? 0 : (low + high) >> 1;
-      let [at, runs]: [number, readonly Run[]] = [middle - 1, []];
-      while (runs.length === 0 && ++at < high) {
-        const all = await this.reader.runs(segments[at] as RemoteSegment, name);
-        const from = firstIndex(all.length, (index) => (all[index] as Run).logOffset >= firstRun);
-        runs = from === 0 ? all : all.slice(from);
-      }
-      if (at < high && !isReached(runs.at(-1) as Run)) low = at + 1;
-      else {
-        if (at < high) found = { segment: segments[at] as RemoteSegment, runs };
-        high = middle;
-      }
+    while (low < high) {
+      const middle: number = hint ?? (low + high) >> 1;
+      let [at, runs] = [middle, await runsIn(middle)];
+      while (runs.length === 0 && hint === undefined && ++at < high) runs = await runsIn(at);
+      const last = runs.at(-1);
+      if (last === undefined) high = hint === undefined ? middle : high;
+      else if (isReached(last)) [high, found] = [middle, { segment: segments[at] as RemoteSegment, runs }];
+      else [low, passedOffset] = [at + 1, Math.max(passedOffset, endOf(last))];
+      const first = found?.runs[0];
+      if (first !== undefined && (first.queueOffset <= passedOffset || !isReached(first))) break;
+      hints = [...hints, ...indexesOf(runs[0]?.trail)].filter((one) => one >= low && one < high && one !== middle);
+      // The oldest divides the others' segments about evenly.
+      hint = hints.length > 0 ? Math.min(...hints) : undefined;
     }
     return found;
+  }
+
+  private async runsFrom(logOffset: number, segment: RemoteSegment, name: string): Promise<readonly Run[]> {
+    const all = await this.reader.runs(segment, name);
+    const from = firstIndex(all.length, (index) => (all[index] as Run).logOffset >= logOffset);
+    return from === 0 ? all : all.slice(from);
   }
 }

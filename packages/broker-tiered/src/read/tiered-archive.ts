@@ -47,6 +47,10 @@ export class TieredArchive implements Archive {
     this.deps = { store: core.store, catalog, reader, watched, accountOf };
   }
 
+  get minLogOffset(): number {
+    return this.deps.catalog.start;
+  }
+
   queue(topic: string, queueId: number): ArchivedQueue | undefined {
     const queue = this.deps.catalog.queue(topic, queueId);
     return queue && new QueueReader(this.deps, topic, queueId, queue);

@@ -1,7 +1,7 @@
 import type { BrokerCore } from '@batonmq/broker/internals';
 import type { Checksums } from '@batonmq/host';
 import type { Steps } from '@batonmq/host/internals';
-import type { RemoteQueue } from '../catalog';
+import type { Catalog, RemoteQueue } from '../catalog';
 import { encodeFrame } from '../format/frame';
 import {
   KEY_ENTRY_BYTES,
@@ -35,7 +35,10 @@ export class IndexBuilder {
   private runCount = 0;
   private keyCount = 0;
 
-  constructor(private readonly topics: Pick<BrokerCore['topics'], 'deletedAt' | 'isClosed'>) {}
+  constructor(
+    private readonly topics: Pick<BrokerCore['topics'], 'deletedAt' | 'isClosed'>,
+    private readonly catalog: Pick<Catalog, 'queue'>,
+  ) {}
 
   get chunks(): number {
     return this.chunkStarts.length;
@@ -63,7 +66,8 @@ export class IndexBuilder {
     this.runs.set(topic, queues);
     const runs = queues.get(queueId);
     // Offset 0 means that the queue was deleted and created again.
-    if (runs === undefined || run.queueOffset === 0) queues.set(queueId, [run]);
+    if (runs === undefined || run.queueOffset === 0)
+      queues.set(queueId, [{ ...run, trail: this.catalog.queue(topic, queueId)?.trail }]);
     // A Java master can assign an offset twice (`shared-queue-offset`). As in the local queue, the first record counts.
     else if (endOf(run) > endOf(runs.at(-1) as Run)) runs.push(run);
     this.runCount++;

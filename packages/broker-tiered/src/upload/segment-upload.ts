@@ -3,6 +3,7 @@ import type { BrokerCore } from '@batonmq/broker/internals';
 import type { Bucket } from '../bucket';
 import type { Catalog, RemoteQueue, RemoteSegment } from '../catalog';
 import { chunkName, nonce, segmentFolder } from '../format/paths';
+import { extendTrail } from '../format/trail';
 import type { EncodedChunk } from '../jobs/chunk-builder';
 import { readChunk } from './chunk-reader';
 import { IndexBuilder } from './index-builder';
@@ -42,13 +43,24 @@ export class SegmentUpload {
   async run(): Promise<Iterable<MetadataChange>> {
     const { host, topics, bucket, catalog, session } = this.deps;
     const { start, folder } = this;
-    const index = new IndexBuilder(topics);
+    const index = new IndexBuilder(topics, catalog);
     const { end, firstMs, lastMs } = await this.uploadChunks(index);
     // Unlike a chunk, the index can differ between attempts, and an earlier request may still take effect.
     const name = `index-${nonce(host)}`;
     const { object, header } = await session.run(index.encode(host.checksums, folder + name));
     await bucket.putVerified(folder + name, object);
-    const segment: RemoteSegment = { start, end, folder, chunks: index.chunks, index: name, header, firstMs, lastMs };
+    const number = (catalog.lastBelow(start)?.number ?? 0) + 1;
+    const segment: RemoteSegment = {
+      number,
+      start,
+      end,
+      folder,
+      chunks: index.chunks,
+      index: name,
+      header,
+      firstMs,
+      lastMs,
+    };
     return changesOf(catalog, index, segment);
   }
 
@@ -93,13 +105,13 @@ function* changesOf(catalog: Catalog, index: IndexBuilder, segment: RemoteSegmen
   for (const [topic, added] of index.queues())
     yield catalog.changeQueues(topic, (queues) => ({
       ...queues,
-      ...Object.fromEntries(added.map(([queueId, queue]) => [queueId, extended(queues[queueId], queue)])),
+      ...Object.fromEntries(added.map(([queueId, queue]) => [queueId, extended(queues[queueId], queue, segment)])),
     }));
   yield catalog.segmentTable.change(String(segment.start), segment);
 }
 
 /** A queue after the upload of more of its messages. If they start at offset 0, it was deleted and created again. */
-function extended(current: RemoteQueue | undefined, added: RemoteQueue): RemoteQueue {
+function extended(current: RemoteQueue | undefined, added: RemoteQueue, { number }: RemoteSegment): RemoteQueue {
   if (current === undefined || added.minOffset <= current.minOffset) return added;
-  return { ...current, endOffset: added.endOffset, lastRun: added.lastRun };
+  return { ...current, endOffset: added.endOffset, lastRun: added.lastRun, trail: extendTrail(current.trail, number) };
 }

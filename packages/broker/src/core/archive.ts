@@ -44,6 +44,8 @@ export interface KeyQuery {
  * absent would move consumers past it.
  */
 export interface Archive {
+  /** It has no record below this commit log offset. */
+  readonly minLogOffset: number;
   /** Undefined if the archive has nothing of the queue. Does no I/O. */
   queue(topic: string, queueId: number): ArchivedQueue | undefined;
   /** The record that the archive's index has at this commit log offset, which comes from a client. @throws NotLoaded */

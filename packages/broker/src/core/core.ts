@@ -170,7 +170,7 @@ export class BrokerCore implements Lifecycle {
       isLiteTopic: (topic) => this.topics.get(topic)?.attributes['message.type'] === 'LITE',
     });
     this.rates = new Rates(host, this.traffic);
-    this.queues = new Queues(host.timers, this.store);
+    this.queues = new Queues(host.timers, this.store, (topic) => this.topics.deletedAt(topic));
     this.tenants = new Tenants(config.maxClientStateBytes, clock);
     this.tenants.timers.isNewBatchQueue = (topic, queueId) =>
       hasBatchQueues(this.topics.get(topic)) && this.store.maxOffsetInQueue(topic, queueId) === 0;

@@ -35,8 +35,14 @@ export class Queues {
   constructor(
     timers: Host['timers'],
     private readonly store: MessageStore,
+    private readonly deletedAt: (topic: string) => number | undefined,
   ) {
     this.dispatchWaits = new DispatchWaits(timers, store);
+  }
+
+  /** The commit log offset of the oldest record that can be read, locally or from the archive. */
+  get minLogOffset(): number {
+    return Math.min(this.store.log.minOffset(), this.archive?.minLogOffset ?? Infinity);
   }
 
   /** @throws BrokerError BAD_CONFIG if there is one already */
@@ -164,7 +170,10 @@ export class Queues {
    * @throws NotLoaded, also until the record is dispatched; `readThrough` handles it
    */
   messageAt(physicalOffset: UntrustedOffset, request: RemotingCommand): Buffer | undefined {
-    if (physicalOffset < this.store.log.minOffset()) return this.archive?.messageAt(physicalOffset);
+    if (physicalOffset < this.store.log.minOffset()) {
+      const record = this.archive?.messageAt(physicalOffset);
+      return record && this.isCurrent(record) ? record : undefined;
+    }
     const dispatched = this.untilDispatched(physicalOffset, request);
     if (dispatched !== undefined) throw new NotLoaded(() => dispatched);
     return this.store.indexedRecordAt(physicalOffset);
@@ -178,7 +187,8 @@ export class Queues {
   /** See `MessageStore.queryByKey`. @returns a promise only if it has to search the archive */
   queryByKey(query: KeyQuery): KeyQueryResult | Promise<KeyQueryResult> {
     const { store, archive } = this;
-    const local = store.queryByKey(query.topic, query.key, query.maxNum, query.beginMs, query.endMs, query.kind);
+    const indexed = store.queryByKey(query.topic, query.key, query.maxNum, query.beginMs, query.endMs, query.kind);
+    const local = { ...indexed, records: indexed.records.filter(this.isCurrent) };
     const limit = Math.min(query.maxNum, store.options.maxMsgsNumBatch);
     const isComplete = local.records.length >= (query.isUnique ? 1 : limit);
     if (archive === undefined || isComplete || !store.options.messageIndexEnable) return local;
@@ -188,10 +198,16 @@ export class Queues {
     const budget = new KeyQueryBudget(query.topic);
     for (const record of newer) budget.match(record);
     return archive.queryByKey({ ...query, maxNum: limit - newer.length }, logStart, budget).then((older) => {
-      const records = [...older, ...newer];
+      const records = [...older, ...newer].filter(this.isCurrent);
       return { ...local, records, isTruncated: records.length < limit && (local.isTruncated || budget.isSpent) };
     });
   }
+
+  /** The key index and the archive keep the records of a deleted topic, whose name can pass to another user. */
+  private readonly isCurrent = (record: Buffer): boolean => {
+    const { topic, physicalOffset } = decodeMessage(record);
+    return physicalOffset >= (this.deletedAt(topic) ?? 0);
+  };
 
   /** The archived queue, if it begins before the local one. */
   private archived(topic: string, queueId: number): ArchivedQueue | undefined {

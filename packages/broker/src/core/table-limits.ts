@@ -17,7 +17,7 @@ import {
 } from './table-entries';
 import type { TopicConfig } from './topics/topic-config';
 
-type Deps = Pick<BrokerCore, 'host' | 'config' | 'store' | 'tenants' | 'topics' | 'groups' | 'offsets'>;
+type Deps = Pick<BrokerCore, 'host' | 'config' | 'store' | 'queues' | 'tenants' | 'topics' | 'groups' | 'offsets'>;
 
 /** Pairs of a group and a topic that it may not read. */
 const MAX_FORBIDDEN = 200_000;
@@ -96,13 +96,13 @@ export class TableLimits {
   }
 
   /**
-   * Keeps tombstones while the log has records that they invalidate. Otherwise one user's deletions would evict those of another,
+   * Keeps tombstones while the log or the archive has records that they invalidate. Otherwise one user's deletions would evict those of another,
    * whose old offsets would then apply to a new topic of the same name.
    */
   private keep(what: string, tombstones: Tombstones): SharedTable {
-    const { config, store, tenants } = this.deps;
-    const isKept = (offset = -1): boolean => offset >= store.log.minOffset();
-    tombstones.keptFrom = () => (tenants.access === undefined ? Infinity : store.log.minOffset());
+    const { config, queues, tenants } = this.deps;
+    const isKept = (offset = -1): boolean => offset >= queues.minLogOffset;
+    tombstones.keptFrom = () => (tenants.access === undefined ? Infinity : queues.minLogOffset);
     return tenants.share({
       limit: `${what} in the commit log`,
       maxEntries: () => Math.min(config.maxTopicEntries + EXTRA_DELETIONS, MAX_DELETIONS),

@@ -83,6 +83,17 @@ describe('Forwarder', () => {
     expect(group.forwarder.openCount).toBe(0);
   });
 
+  it("continues a held request in its user's turn", async () => {
+    let response: Promise<unknown> | undefined;
+    const takeTurn = await new Promise<() => void>((inTurn) => {
+      response = group.forwarder.forward(request(SEND), { remote: '', closed: false, inTurn });
+      group.becomes(b);
+    });
+    expect(group.asked).toEqual([]);
+    takeTurn();
+    expect(await response).toMatchObject({ code: 0 });
+  });
+
   it('does not repeat a request that is too large to forward', async () => {
     group.now = b;
     group.responses = [new RemotingError('HEADER_TOO_LARGE', 'too large')];

@@ -47,7 +47,13 @@ export interface MasterWatch {
 }
 
 /** The connection on which a request arrived. */
-export type Origin = Pick<Peer, 'remote' | 'closed' | 'user'>;
+export type Origin = Pick<Peer, 'remote' | 'closed' | 'user'> & {
+  readonly inTurn?: ((task: () => void) => void) | undefined;
+};
+
+/** Resolves in a turn of the client's user. An election ends the waits of all requests at once. */
+export const turnOf = (client: Origin): Promise<void> | undefined =>
+  client.inTurn && new Promise((resolve) => client.inTurn?.(resolve));
 
 const NO_ORIGIN: Origin = { remote: '', closed: false };
 
@@ -151,11 +157,10 @@ export class Forwarder {
     const sendId = fields[SEND_ID]?.toString() ?? this.sendIds.nextFor(code);
     // A proxy that set the id may have retried at the master itself in the meantime.
     let again = fields[SEND_ID] !== undefined;
-    for (let reason = 'there is no master'; ;) {
+    for (let reason = 'there is no master'; ; await turnOf(client)) {
       if (client.closed && (pollMs > 0 || type?.leasesMessages)) return unavailable('the client has disconnected');
       const elapsedMs = clock.monotonicMs() - begunMs;
       const remaining = remainingPollTime(type, fields, elapsedMs);
-      const request = isVerbatim ? original : withFields(original, { ...remaining, [SEND_ID]: sendId });
       const master = this.watch.current();
       if (master === 'self') {
         setFields(original, remaining);
@@ -168,6 +173,7 @@ export class Forwarder {
         await this.waitForChange(Math.min(POLL_MS, leftMs));
         continue;
       }
+      const request = isVerbatim ? original : withFields(original, { ...remaining, [SEND_ID]: sendId });
       const outcome = await this.attempt(master, request, client, again, leftMs);
       if (typeof outcome !== 'string') return outcome;
       reason = outcome;

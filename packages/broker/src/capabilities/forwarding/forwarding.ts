@@ -11,7 +11,7 @@ import {
 import { ACCESS_KEY, PROTOCOL_LANGUAGE, accessKeyOf, commandOf, withFields } from '@batonmq/remoting/internals';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
-import { Forwarder, type Origin } from './forwarder';
+import { Forwarder, turnOf, type Origin } from './forwarder';
 import { hopRule } from './hop-rule';
 import { Drain } from './drain';
 import { RoleWatch } from './role-watch';
@@ -101,7 +101,8 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
         if (!isMaster) drain.recordActivity();
         return forwarder.forward(request, client);
       case 'serve':
-        if (rejoining !== undefined && isWrite(code)) return rejoining.then(() => decide(request, client));
+        if (rejoining !== undefined && isWrite(code))
+          return rejoining.then(() => turnOf(client)).then(() => decide(request, client));
         if (!isMaster && variantOf(pullRequests, code)) forwardCommit(request, client);
         return undefined;
     }
@@ -110,7 +111,9 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
   /** The sender learned of the election first. Waiting for the role change saves it a retry. */
   async function hold(request: RemotingCommand, client: Origin, limitMs: number): Promise<Response | undefined> {
     const leftMs = limitMs - host.clock.monotonicMs();
-    return leftMs > 0 && (await watch.next(host.timers, leftMs)) ? decide(request, client, limitMs) : notMaster;
+    if (leftMs <= 0 || !(await watch.next(host.timers, leftMs))) return notMaster;
+    await turnOf(client);
+    return decide(request, client, limitMs);
   }
 
   /** Whether too few replicas would make it fail. A request that a retry can duplicate appends to the log. */
@@ -127,7 +130,7 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
   }
 
   /** A slave serves the pull itself and forwards the offset commit in it to the master. */
-  function forwardCommit(request: RemotingCommand, { user }: Origin): void {
+  function forwardCommit(request: RemotingCommand, client: Origin): void {
     const pull = Requests.PullMessage.header.of(request);
     if ((pull.sysFlag & COMMIT_FLAG) === 0 || core.slaveCommits.isWithoutMaster) return;
     const commit = commandOf(Requests.UpdateConsumerOffset.request(pull));
@@ -135,7 +138,8 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
     void forwarder.forward(withFields(commit, { [ACCESS_KEY]: accessKeyOf(request) }), {
       remote: '',
       closed: false,
-      user,
+      user: client.user,
+      inTurn: client.inTurn?.bind(client),
     });
   }
 

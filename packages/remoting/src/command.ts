@@ -55,7 +55,7 @@ export interface Response {
   readonly fieldsJson?: string;
   /** An array is written in order; large bodies are not concatenated. */
   readonly body?: Buffer | readonly Buffer[];
-  /** Called at most once, when the body has been flushed and its buffers may be reused. May never be called. */
+  /** Called at most once, when the body has been flushed or copied, and its buffers may be reused. May never be called. */
   readonly onFlushed?: (() => void) | undefined;
 }
 

@@ -334,3 +334,21 @@ describe('untrusted length fields', () => {
     );
   });
 });
+
+it.each([
+  [1, false],
+  [5000, false],
+  [200_000, true],
+])('slices of %i B keep a buffer of 1 MiB until they are sent: %s', (bytes, isKept) => {
+  const backing = Buffer.alloc(1 << 20, 'abc');
+  const body = [backing.subarray(0, bytes), backing.subarray(-bytes)];
+  const [parts, onFlushed] = [[] as Buffer[], jest.fn()];
+  encodeFrame({ code: 0, opaque: 1, flag: 1, body }, (part) => parts.push(part), onFlushed);
+  expect(parts.some(({ buffer }) => buffer === backing.buffer)).toBe(isKept);
+  expect(onFlushed).toHaveBeenCalledTimes(isKept ? 0 : 1);
+  expect(
+    Buffer.concat(parts)
+      .subarray(-2 * bytes)
+      .equals(Buffer.concat(body)),
+  ).toBe(true);
+});

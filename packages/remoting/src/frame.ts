@@ -152,10 +152,21 @@ export interface OutgoingFrame {
 
 /** Bodies up to this size share the header's buffer, because one write is cheaper than two. */
 const COPY_BODY_BYTES = 4096;
+/** Unread output is charged by its length, so it must not keep much more memory alive. */
+const MAX_BACKING_FACTOR = 4;
+
+/** The size of the buffers that a body is sliced from. */
+function backingBytes(body: Buffer | readonly Buffer[] = []): number {
+  if (Buffer.isBuffer(body)) return body.buffer.byteLength;
+  return body.reduce(
+    (sum, { buffer }, at) => sum + (at > 0 && buffer === body[at - 1]?.buffer ? 0 : buffer.byteLength),
+    0,
+  );
+}
 
 /**
- * Encodes a frame and calls `write` for each buffer. Bodies up to 4 KiB are copied; larger ones are not.
- * @param onFlushed passed to `write` with the last buffer
+ * Encodes a frame and calls `write` for each buffer. Bodies are copied only up to 4 KiB, or if they are slices of much larger buffers.
+ * @param onFlushed passed to `write` with the last buffer, or called at once if the body is copied
  * @throws RemotingError FRAME_TOO_LARGE, HEADER_TOO_LARGE
  */
 export function encodeFrame(
@@ -171,7 +182,8 @@ export function encodeFrame(
       : single
         ? (body as Buffer).length
         : (body as readonly Buffer[]).reduce((sum, part) => sum + part.length, 0);
-  const copied = bodyBytes <= COPY_BODY_BYTES ? bodyBytes : 0;
+  const isCopied = bodyBytes <= COPY_BODY_BYTES || backingBytes(body) > MAX_BACKING_FACTOR * bodyBytes;
+  const copied = isCopied ? bodyBytes : 0;
   const { bytes, end } = frame.serializeType === 'ROCKETMQ' ? binaryStart(frame, copied) : jsonStart(frame, copied);
   const length = end - 4 + bodyBytes;
   if (length + 4 > MAX_FRAME_BYTES) {
@@ -186,8 +198,8 @@ export function encodeFrame(
     if (single) (body as Buffer).copy(bytes, at);
     else for (const part of body as readonly Buffer[]) at += part.copy(bytes, at);
   }
-  if (bodyBytes === copied || body === undefined) return write(bytes, onFlushed);
   write(bytes);
+  if (isCopied) return onFlushed?.();
   if (single) return write(body as Buffer, onFlushed);
   const chunks = body as readonly Buffer[];
   for (let i = 0; i < chunks.length - 1; i++) write(chunks[i] as Buffer);

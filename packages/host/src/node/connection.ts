@@ -23,6 +23,8 @@ export class NodeConnection implements Connection {
   private pending: Buffer[] = [];
   private pumpScheduled = false;
   private corked = false;
+  /** The output of an earlier tick is still unsent. */
+  private isBackedUp = false;
   private drainPending = false;
   private ending = false;
   private peerEnded = false;
@@ -82,11 +84,12 @@ export class NodeConnection implements Connection {
     if (this.ending || !this.socket.writable || bytes.length === 0) return;
     if (!this.corked) {
       this.corked = true;
+      this.isBackedUp = this.socket.writableLength > 0;
       this.socket.cork();
       scheduleFlush(this.uncork);
     }
     this.drainPending = true;
-    if (taken === undefined) this.socket.write(bytes, this.written);
+    if (taken === undefined) this.socket.write(this.isBackedUp ? unpooled(bytes) : bytes, this.written);
     else
       this.socket.write(bytes, (error) => {
         if (!error) taken();
@@ -231,6 +234,11 @@ export class NodeConnection implements Connection {
       this.destroy(error instanceof Error ? error : new Error(String(error)));
     }
   }
+}
+
+/** A small buffer keeps a whole block of Node.js's pool alive, which `bufferedBytes` does not show. */
+function unpooled(bytes: Buffer): Uint8Array {
+  return bytes.length < Buffer.poolSize / 4 ? new Uint8Array(bytes) : bytes;
 }
 
 /** Formats an address as RocketMQ does, converting IPv4-mapped IPv6 addresses to IPv4. */

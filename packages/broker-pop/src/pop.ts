@@ -130,7 +130,9 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   core.requests.handle(Requests.PopMessage, pops.pop);
   core.requests.handle(Requests.AckMessage, acks.ack);
   core.requests.handle(Requests.BatchAckMessage, acks.batchAck);
-  core.requests.handle(Requests.ChangeMessageInvisibleTime, acks.changeInvisibleTime);
+  core.requests.handle(Requests.ChangeMessageInvisibleTime, (incoming) =>
+    readThrough(incoming, () => acks.changeInvisibleTime(incoming)),
+  );
   core.requests.handle(Requests.Notification, notifications.notify);
   core.requests.handle(Requests.PollingInfo, notifications.pollingInfo);
   core.requests.handle(Requests.PeekMessage, (incoming) => readThrough(incoming, () => notifications.peek(incoming)));

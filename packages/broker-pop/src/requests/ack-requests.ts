@@ -111,12 +111,13 @@ export class AckRequests {
     const popTime = now <= handle.popTime && handle.popTime - now < MAX_AHEAD_MS ? handle.popTime + 1 : now;
     const user = tenants.userOf(request);
     tenants.timers.requireRoom(user, popTime + invisibleTime, true);
-    this.chargeAck(request, handle, nameWeight(topic, group));
+    // Before any other change: the request is repeated if the message must be downloaded.
     tenants.timers.add(
       user,
       popTime + invisibleTime,
-      () => nameWeight(topic, group) * renewalWeight(this.deps, topic, queueId, offset, user),
+      () => nameWeight(topic, group) * renewalWeight(this.deps, topic, queueId, offset),
     );
+    this.chargeAck(request, handle, nameWeight(topic, group));
     const id = { topic, group, queueId, startOffset: offset, popTime, brokerName };
     const longer = { ...handle, startOffset: offset, popTime, invisibleTime, queueId, queueOffset: offset };
     const end = points.putRenewal({ ...id, invisibleTime, offsets: [offset], rePutTimes: 0, suspend, user }, longer);

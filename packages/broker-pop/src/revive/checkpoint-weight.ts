@@ -1,4 +1,4 @@
-import { NotLoaded, timerWeightOf } from '@batonmq/broker/internals';
+import { timerWeightOf } from '@batonmq/broker/internals';
 import type { GetResult, MessageStore } from '@batonmq/broker-store';
 import { decodeMessage } from '@batonmq/message';
 import { splitRecord } from '@batonmq/message/internals';
@@ -9,8 +9,6 @@ import { recordsOf } from '../read/pop-accumulator';
 /** Reading this much takes about as long as copying a small message. */
 const READ_BYTES_PER_MESSAGE = 32 << 10;
 const NAME_BYTES_PER_MESSAGE = 128;
-/** For a message that cannot be read yet: that of 512 KiB. */
-const UNKNOWN_WEIGHT = 128;
 
 /** A factor for long names, which checkpoints and acks have in their body and key. A retry topic has that of its original. */
 export const nameWeight = (topic: string, group: string): number =>
@@ -29,23 +27,15 @@ export interface RenewalSources {
   readonly queues: Pick<MessageStore, 'getMessages'>;
 }
 
-/** The {@link checkpointWeight} of the message at an offset. */
+/** The {@link checkpointWeight} of the message at an offset. @throws NotLoaded */
 export function renewalWeight(
   { store, queues }: RenewalSources,
   topic: string,
   queueId: number,
   offset: number,
-  user?: string,
 ): number {
   const found = store.scan(topic, queueId, offset, 1, 1);
-  if (offset >= found.minOffset) return weightAt(offset, found);
-  try {
-    return weightAt(offset, queues.getMessages(topic, queueId, offset, 1, 1));
-  } catch (error) {
-    if (!(error instanceof NotLoaded)) throw error;
-    error.user = user;
-    return UNKNOWN_WEIGHT;
-  }
+  return weightAt(offset, offset >= found.minOffset ? found : queues.getMessages(topic, queueId, offset, 1, 1));
 }
 
 /** A message in an inner batch weighs as much as a pop of only that message. */

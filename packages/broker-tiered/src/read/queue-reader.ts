@@ -14,6 +14,8 @@ import type { SegmentReader } from './segment-reader';
 const READ_AHEAD_RUNS = 6;
 /** Segments remembered per queue, for groups at different offsets. */
 const MAX_SPANS = 8;
+/** They are one entry of the cache, which must not displace all others. */
+const MAX_OTHER_RUNS = 100_000;
 const RUN_BYTES = 128;
 
 export interface QueueReaderDeps {
@@ -172,7 +174,8 @@ export class QueueReader implements ArchivedQueue {
     const from = Math.min(offset, (runs[0] as Run).queueOffset);
     const others = this.spans().filter((span) => span.segment !== segment);
     const span: Span = { segment, runs, reader, from, end: endOf(runs.at(-1) as Run), isFollowed: false };
-    const spans = [span, ...others].slice(0, MAX_SPANS);
+    let left = MAX_OTHER_RUNS;
+    const spans = [span, ...others.filter((one) => (left -= one.runs.length) >= 0)].slice(0, MAX_SPANS);
     reader.cache.set(
       this.spansKey,
       spans,

@@ -22,7 +22,7 @@ it('counts downloads in progress, and rejects those that do not fit', async () =
   cache.set('old', 'value', 10_000);
   void cache.load('a', 30_000, never);
   expect([cache.get('old'), cache.bytes, cache.hasSpareCapacity()]).toEqual([undefined, 30_000, false]);
-  await expect(cache.load('b', 10_000, never)).rejects.toMatchObject({ code: 'TIERED_BUSY' });
+  await expect(cache.load('b', 10_000, never, 'other')).rejects.toMatchObject({ code: 'TIERED_BUSY' });
 });
 
 it('shares a download, and repeats one that failed', async () => {
@@ -37,6 +37,7 @@ it('shares a download, and repeats one that failed', async () => {
 it.each([1, 1 << 20])('leaves room for other topics when one floods it with downloads of %i B', async (bytes) => {
   const cache = new ReadCache(64 << 20);
   for (let i = 0; i < 1024; i++) cache.load(`a${i}`, bytes, () => new Promise(() => {}), 'A').catch(() => {});
+  expect(cache.hasSpareCapacity('B', bytes)).toBe(true);
   expect(await cache.load('b', bytes, () => Promise.resolve('read'), 'B')).toBe('read');
 });
 

@@ -22,7 +22,8 @@ interface Entry {
 /** The downloads of an account. */
 interface Lane {
   running: number;
-  readonly waiting: { readonly start: () => void; readonly fail: (error: unknown) => void }[];
+  bytes: number;
+  readonly waiting: { readonly bytes: number; readonly start: () => void; readonly fail: (error: unknown) => void }[];
 }
 
 /**
@@ -45,9 +46,13 @@ export class ReadCache {
   }
 
   /** Whether reading ahead would leave enough room for reads that a client waits for. */
-  hasSpareCapacity(account?: string): boolean {
-    if ((this.lanes.get(account)?.running ?? 0) >= ACCOUNT_LOADS - RESERVED_LOADS) return false;
-    return this.loadingBytes.total < this.maxBytes / 4 && this.loads.size < MAX_LOADS / 16;
+  hasSpareCapacity(account?: string, bytes = 0): boolean {
+    const { running = 0, bytes: held = 0, waiting = [] } = this.lanes.get(account) ?? {};
+    const { total } = this.loadingBytes;
+    if (waiting.length > 0 || running >= ACCOUNT_LOADS - RESERVED_LOADS || this.loads.size >= MAX_LOADS / 16)
+      return false;
+    // One account can hold half, which must not end the reading ahead of others.
+    return total < this.maxBytes / 4 || held + bytes <= (this.maxBytes - total) / 8;
   }
 
   /** Whether the value is present or being loaded. */
@@ -79,11 +84,11 @@ export class ReadCache {
   async load<T>(key: string, bytes: number, fetch: () => Promise<T>, account?: string): Promise<T> {
     const known = this.get<T>(key) ?? (this.loads.get(key) as Promise<T> | undefined);
     if (known !== undefined) return known;
-    const lane = this.lanes.get(account) ?? { running: 0, waiting: [] };
+    const lane = this.lanes.get(account) ?? { running: 0, bytes: 0, waiting: [] };
     // Not in `loads` yet: another account that needs the same key must not wait in this lane.
-    if (lane.running >= ACCOUNT_LOADS)
+    if (this.mustWait(lane, account, bytes))
       return new Promise((resolve, fail) =>
-        lane.waiting.push({ start: () => resolve(this.load(key, bytes, fetch, account)), fail }),
+        lane.waiting.push({ bytes, start: () => resolve(this.load(key, bytes, fetch, account)), fail }),
       );
     if (
       this.loads.size >= MAX_LOADS ||
@@ -96,6 +101,7 @@ export class ReadCache {
     this.loadingBytes.add(account, bytes);
     this.lanes.set(account, lane);
     lane.running++;
+    lane.bytes += bytes;
     const loading = fetch();
     this.loads.set(key, loading);
     try {
@@ -109,9 +115,15 @@ export class ReadCache {
     } finally {
       this.loads.delete(key);
       lane.running--;
-      while (lane.running < ACCOUNT_LOADS && lane.waiting.length > 0) lane.waiting.shift()?.start();
+      lane.bytes -= bytes;
+      while (lane.waiting[0] !== undefined && !this.mustWait(lane, account, lane.waiting[0].bytes))
+        lane.waiting.shift()?.start();
       if (lane.running === 0) this.lanes.delete(account);
     }
+  }
+
+  private mustWait({ running }: Lane, account: string | undefined, bytes: number): boolean {
+    return running >= ACCOUNT_LOADS || (running > 0 && !this.loadingBytes.allows(account, this.maxBytes, bytes));
   }
 
   private makeRoom(bytes: number): void {

@@ -1,14 +1,18 @@
 import { RemotingClient, RequestCode, signWith, writeJson, type RemotingCommand } from '@batonmq/remoting';
 import { pair, parseOffsetMessageId } from '@batonmq/message';
 import { Forwarder } from '../src/capabilities/forwarding/forwarder';
+import { replies } from '../src/capabilities/replies/replies';
 import { AuthBrokerFixture, credentialsOf } from './auth-broker-fixture';
 
 describe('transactions under access control', () => {
-  const work = new AuthBrokerFixture({
-    ...{ transactionTimeOut: '10', transactionCheckInterval: '20', transactionCheckMax: '100000' },
-    // Lets a heartbeat claim a user without a valid signature.
-    ...{ authenticationWhitelist: '34', authorizationWhitelist: '34' },
-  });
+  const work = new AuthBrokerFixture(
+    {
+      ...{ transactionTimeOut: '10', transactionCheckInterval: '20', transactionCheckMax: '100000' },
+      // Lets a heartbeat claim a user without a valid signature.
+      ...{ authenticationWhitelist: '34', authorizationWhitelist: '34' },
+    },
+    [replies],
+  );
   const clients: RemotingClient[] = [];
   const address = (): string => `127.0.0.1:${work.port}`;
 
@@ -35,6 +39,7 @@ describe('transactions under access control', () => {
   beforeAll(async () => {
     await work.start();
     await work.allow('shop', ['Topic:orders']);
+    await work.allow('tracer', ['Topic:DefaultCluster_REPLY_TOPIC', 'Topic:RMQ_SYS_TRACE_TOPIC']);
     await work.allow('payer', ['Topic:bills']);
     await work.allow('branch', ['Topic:bills'], ['10.0.0.7']);
   });
@@ -54,6 +59,17 @@ describe('transactions under access control', () => {
     await work.until('three transaction checks', async () => payer.asked >= 3);
     expect(others.map(({ asked }) => asked)).toEqual([0, 0, 0]);
   });
+
+  it.each(['DefaultCluster_REPLY_TOPIC', 'RMQ_SYS_TRACE_TOPIC'])(
+    'cannot be opened on %s, which all users share',
+    async (topic) => {
+      const send = (properties: string) => work.as('tracer').send(topic, 'body', { properties });
+      expect((await send('')).code).toBe(0);
+      expect((await send(pair('TRAN_MSG', 'true') + pair('PGROUP', 'payers'))).remark).toMatch(
+        /does not accept transactional/,
+      );
+    },
+  );
 
   it('cannot be ended with the message id alone', async () => {
     const header = await half('old', 'known');

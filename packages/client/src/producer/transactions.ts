@@ -52,9 +52,10 @@ export class Transactions {
   /** Responds on the same connection: RocketMQ 4 omits the broker name, and a replaced master needs no response. */
   private async handleCheck({ header, body, peer }: Incoming<typeof Requests.CheckTransactionState>): Promise<void> {
     const { checkTransaction } = this.options;
+    if (checkTransaction === undefined) return;
     const { tranStateTableOffset, commitLogOffset, msgId, bname } = header;
     const [message] = readDeliveries(body, bname ?? '', this.session.host.compression);
-    if (checkTransaction === undefined || message === undefined) return;
+    if (message === undefined) return;
     const resolution = await checkTransaction(message);
     if (resolution === 'unknown') return;
     const half = {

@@ -53,7 +53,7 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
   const { host, clients, topics, requests, role, acks, internalProducer } = core;
   const hasTenants = core.config.authorizationEnabled || core.config.aclEnable;
   const replyTopic = `${settings.brokerClusterName}_REPLY_TOPIC`;
-  topics.reserve({ topicName: replyTopic, queues: 1 });
+  topics.reserve({ topicName: replyTopic, queues: 1, shared: true });
 
   /** Replies require no permission, so they are stored only in topics that any user may write to. */
   const isKept = ({ topic, queueId }: Reply): boolean => {

@@ -9,5 +9,5 @@ const keys = part(brokerConfig, 'traces', ['traceTopicEnable', 'msgTraceTopicNam
  * @source TopicConfigManager
  */
 export const traceTopic = capability(keys, ({ topics }, { traceTopicEnable, msgTraceTopicName }) => {
-  if (traceTopicEnable) topics.reserve({ topicName: msgTraceTopicName, queues: 1 });
+  if (traceTopicEnable) topics.reserve({ topicName: msgTraceTopicName, queues: 1, shared: true });
 });

@@ -4,6 +4,7 @@ import { entryBytes, type Payer } from '@batonmq/remoting/internals';
 import { propertyOf, SYS_FLAG } from '@batonmq/message';
 import { HALF_TOPIC, MAX_PROPERTIES_BYTES } from '@batonmq/message/internals';
 import type { PutHooks, PutMessageHook } from '../../core/put-hooks';
+import type { TopicTable } from '../../core/topics/topic-table';
 import { isTransactional, toHalf } from './half-message';
 import type { TransactionService } from './transaction-service';
 
@@ -24,6 +25,7 @@ export class HalfMessages implements PutMessageHook {
     private readonly service: Pick<TransactionService, 'isFull' | 'hasRoomFor' | 'makeTopics' | 'opened'>,
     private readonly rules: HalfMessageRules,
     private readonly putHooks: Pick<PutHooks, 'place'>,
+    private readonly topics: Pick<TopicTable, 'isShared'>,
   ) {}
 
   place(message: MessageInput): MessageInput | Response {
@@ -57,8 +59,11 @@ export class HalfMessages implements PutMessageHook {
     };
   }
 
-  private rejection({ properties }: MessageInput): Response | undefined {
+  private rejection({ topic, properties }: MessageInput): Response | undefined {
     const { rejectTransactionMessage, brokerName } = this.rules;
+    // Its checks could be directed at the producers of any user.
+    if (this.topics.isShared(topic))
+      return { code: ResponseCode.NO_PERMISSION, remark: `the topic ${topic} does not accept transactional messages` };
     if (rejectTransactionMessage) {
       const remark = `the broker ${brokerName} does not accept transactional messages`;
       return { code: ResponseCode.NO_PERMISSION, remark };

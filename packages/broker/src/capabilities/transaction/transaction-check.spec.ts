@@ -1,5 +1,5 @@
 import { pair } from '@batonmq/message';
-import { MAGIC_V1 } from '@batonmq/message/internals';
+import { HALF_TOPIC, MAGIC_V1 } from '@batonmq/message/internals';
 import { TransactionCheck } from './transaction-check';
 
 it.each<[string, number, number[][], string]>([
@@ -55,7 +55,7 @@ it.each([
   ['however many topics it has', 4 << 20, 'id', 0, 4],
   ['with their headers', 0, '\u0003'.repeat(16_000), 0, 81],
   ['without those that were not sent', 4 << 20, 'id', 20, 4],
-])("limits the bytes of each user's checks through a proxy, %s", (_what, bodyBytes, id, refused, perUser) => {
+])("limits the bytes of each user's checks to one producer, %s", (_what, bodyBytes, id, refused, perUser) => {
   const properties = pair('UNIQ_KEY', id);
   const record = Buffer.concat([Buffer.alloc(88 + bodyBytes), Buffer.from(`\u0001T\0\0${properties}`)]);
   record.writeInt16BE(properties.length, 90 + bodyBytes);
@@ -83,8 +83,11 @@ it.each([
   const deps = {
     topics: { get: () => ({}), deletedAt() {} },
     acks: { rejection() {} },
-    clients: { producerGroup: () => new Map([[1, { peer: { oneway }, principal: { username: 'proxy' } }]]) },
-    publishers: { mayPublish: () => true, mayPublishFromSomewhere: () => true },
+    clients: { producerGroup: () => new Map([[1, { peer: { oneway }, principal: { username: 'shared' } }]]) },
+    publishers: {
+      mayPublish: (_user: string, _remote: string, topic: string) => topic !== HALF_TOPIC,
+      mayPublishFromSomewhere: () => true,
+    },
     store: { recordAtTrustedOffset: () => record },
   };
   const service = { leader };

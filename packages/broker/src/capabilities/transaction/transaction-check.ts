@@ -193,9 +193,9 @@ export class TransactionCheck {
 
   /** Whose bytes a check counts against. A proxy, which may publish anywhere, serves the users of many topics. */
   private accountOf(producer: ClientConnection, { realTopic, sender }: Half): string {
+    if (sender !== undefined && this.deps.publishers !== undefined) return `sender ${sender}`;
     const isShared = this.deps.publishers !== undefined && this.producers.mayPublish(producer, HALF_TOPIC);
-    if (!isShared) return `user ${producer.principal.username ?? ''}`;
-    return sender === undefined ? `topic ${realTopic}` : `sender ${sender}`;
+    return isShared ? `topic ${realTopic}` : `user ${producer.principal.username ?? ''}`;
   }
 
   /** Builds CHECK_TRANSACTION_STATE (39). The producer responds with END_TRANSACTION. */

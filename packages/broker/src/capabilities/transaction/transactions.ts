@@ -59,7 +59,7 @@ export const transactions = standardCapability(declaration, (core: Core, setting
       ? properties
       : withProperty(properties, SENDER, core.host.checksums.crc32(Buffer.from(user)));
   });
-  core.putHooks.add(new HalfMessages(service, settings, core.putHooks));
+  core.putHooks.add(new HalfMessages(service, settings, core.putHooks, core.topics));
   core.requests.handle(Requests.EndTransaction, new EndTransaction(core, service, counts).handle);
   core.requests.handle(Requests.ResumeCheckHalfMessage, (incoming) => resumeCheck(core, incoming));
   return {

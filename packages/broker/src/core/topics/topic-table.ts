@@ -3,7 +3,7 @@ import type { Host } from '@batonmq/host';
 import { RequestCode } from '@batonmq/remoting';
 import type { JsonContent } from '@batonmq/remoting/internals';
 import { isSystemTopic } from '@batonmq/message';
-import { type DataVersion, isForbiddenToSend } from '@batonmq/message/internals';
+import { type DataVersion, isForbiddenToSend, TRACE_TOPIC } from '@batonmq/message/internals';
 import { rowsOf } from '../replicated-table';
 import type { Metadata } from '../metadata/metadata';
 import type { MetadataWriter } from '../metadata/metadata-log';
@@ -24,6 +24,8 @@ export interface ReservedTopic {
   readonly queues?: number;
   /** Clients may not send to it either. */
   readonly closed?: boolean;
+  /** Users who do not trust each other send to it. */
+  readonly shared?: boolean;
 }
 
 /** Extra topic metadata that a capability adds to responses and registrations. */
@@ -110,6 +112,11 @@ export class TopicTable {
 
   isSystem(name: string): boolean {
     return isSystemTopic(name) || this.reserved.has(name);
+  }
+
+  /** See {@link ReservedTopic.shared}. ACL 1.0 opens the default trace topic to all accounts. */
+  isShared(name: string): boolean {
+    return name === TRACE_TOPIC || this.reserved.get(name)?.shared === true;
   }
 
   /** Whether clients may not send to it. */

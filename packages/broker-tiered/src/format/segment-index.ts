@@ -12,6 +12,8 @@ export interface IndexHeader {
   readonly chunkStarts: readonly number[];
   readonly chunkBytes: readonly number[];
   readonly runPages: readonly Extent[];
+  /** Queues with so many runs that each has one of the last `runPages` to itself. */
+  readonly largeQueues: readonly string[];
   readonly keyPages: readonly Extent[];
 }
 
@@ -86,6 +88,12 @@ export class Paging {
     for (let at = 0; at < name.length; at++) hash = mix(hash ^ name.charCodeAt(at));
     return this.ofKey(hash);
   }
+}
+
+/** The page that has the runs of a queue, if any has. */
+export function runPageOf(indexPath: string, { runPages, largeQueues }: IndexHeader, name: string): Extent {
+  const [shared, own] = [runPages.length - largeQueues.length, largeQueues.indexOf(name)];
+  return runPages[own < 0 ? new Paging(indexPath, shared).ofQueue(name) : shared + own] as Extent;
 }
 
 /** An entry of a key page: hash, chunk, position and bytes, each an i32. Entries are in the order of their chunks. */

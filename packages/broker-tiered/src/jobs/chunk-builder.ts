@@ -151,6 +151,7 @@ export class ChunkBuilder {
     };
     topic.open.set(queueId, block);
     this.blocks.push(block);
+    if (isLmqTopic(topic.name)) this.lmqEntries++;
     if (isQueued && !isLocalOnly(topic.name)) this.entries.push({ block });
     return block;
   }

@@ -9,6 +9,7 @@ import {
   blocksWithKey,
   decodeRunPage,
   Paging,
+  runPageOf,
   type BlockLocation,
   type IndexHeader,
   type Run,
@@ -57,9 +58,8 @@ export class SegmentReader {
   async runs(segment: RemoteSegment, queueName: string): Promise<readonly Run[]> {
     // Before the download, because thousands of waiting reads must not each hold a page outside the cache.
     await this.nextTurn();
-    const { runPages } = await this.header(segment);
-    const number = new Paging(segment.folder + segment.index, runPages.length).ofQueue(queueName);
-    return (await this.runPage(segment, runPages[number] as Extent)).get(queueName) ?? [];
+    const extent = runPageOf(segment.folder + segment.index, await this.header(segment), queueName);
+    return (await this.runPage(segment, extent)).get(queueName) ?? [];
   }
 
   runPage(segment: RemoteSegment, extent: Extent): Promise<RunPage> {

@@ -1,7 +1,6 @@
 import type { MetadataChange } from '@batonmq/broker';
 import type { Catalog, RemoteQueue, RemoteQueues, RemoteSegment } from '../catalog';
-import { Paging, queueName, type Run } from '../format/segment-index';
-import type { Extent } from '../object-store';
+import { queueName, runPageOf, type Run } from '../format/segment-index';
 import type { SegmentReader } from '../read/segment-reader';
 import type { UploadSession } from './upload-session';
 
@@ -77,10 +76,11 @@ async function firstRuns({ catalog, reader, session }: ExpiryDeps, wanted: Set<s
   const found = new Map<string, Run>();
   for (const segment of catalog.between(from, Infinity)) {
     if (wanted.size === 0) break;
-    const { runPages } = await reader.header(segment);
-    const paging = new Paging(segment.folder + segment.index, runPages.length);
+    const header = await reader.header(segment);
     const extents =
-      wanted.size > QUEUES_PER_STEP ? runPages : [...wanted].map((name) => runPages[paging.ofQueue(name)] as Extent);
+      wanted.size > QUEUES_PER_STEP
+        ? header.runPages
+        : [...wanted].map((name) => runPageOf(segment.folder + segment.index, header, name));
     for (const extent of new Set(extents)) {
       for (const [name, [run]] of await reader.runPage(segment, extent))
         if (wanted.delete(name)) found.set(name, run as Run);

@@ -89,18 +89,20 @@ export class IndexBuilder {
       return [(position += frame.length) - frame.length, frame.length];
     };
     const [runPages, keyPages]: [Extent[], Extent[]] = [[], []];
-    for (const page of yield* this.runPages(path)) {
+    const { pages, largeQueues } = yield* this.runPages(path);
+    for (const page of pages) {
       runPages.push(add(Buffer.from(encodeRunPage(page))));
       yield;
     }
     for (const page of yield* this.keyPages(path)) keyPages.push(add(page));
     yield;
     const { chunkStarts, chunkBytes } = this;
-    const header = add(jsonOf({ chunkStarts, chunkBytes, runPages, keyPages } satisfies IndexHeader));
+    const header = add(jsonOf({ chunkStarts, chunkBytes, runPages, largeQueues, keyPages } satisfies IndexHeader));
     return { object: Buffer.concat(frames), header };
   }
 
-  private *runPages(path: string): Steps<RunPage[]> {
+  private *runPages(path: string): Steps<{ pages: RunPage[]; largeQueues: string[] }> {
+    const largeQueues: string[] = [];
     const length = 1 + Math.floor(this.runCount / RUNS_PER_PAGE);
     const pages = Array.from({ length }, () => new Map<string, Run[]>());
     const paging = new Paging(path, length);
@@ -108,11 +110,14 @@ export class IndexBuilder {
     for (const [topic, queues] of this.runs) {
       for (const [queueId, runs] of queues) {
         const name = queueName(topic, queueId);
-        pages[paging.ofQueue(name)]?.set(name, runs);
+        if (runs.length > RUNS_PER_PAGE) {
+          largeQueues.push(name);
+          pages.push(new Map([[name, runs]]));
+        } else pages[paging.ofQueue(name)]?.set(name, runs);
         if (++done % RUNS_PER_PAGE === 0) yield;
       }
     }
-    return pages;
+    return { pages, largeQueues };
   }
 
   private *keyPages(path: string): Steps<Buffer[]> {

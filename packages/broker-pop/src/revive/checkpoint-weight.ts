@@ -1,6 +1,6 @@
 import { timerWeightOf } from '@batonmq/broker/internals';
 import type { GetResult, MessageStore } from '@batonmq/broker-store';
-import { decodeMessage } from '@batonmq/message';
+import { decodeMessage, type StoredMessage } from '@batonmq/message';
 import { splitRecord } from '@batonmq/message/internals';
 import { originalTopic } from '@batonmq/protocol/internals';
 import { splitCost } from '../read/message-reader';
@@ -20,6 +20,10 @@ export function checkpointWeight(records: readonly Buffer[], rereadBytes = 0): n
   for (const bytes of records) for (const { at } of recordsOf(bytes)) weight += timerWeightOf(decodeMessage(bytes, at));
   return weight;
 }
+
+/** What a retry has cost. @param message undefined if it was not found */
+export const retryWeight = (readBytes: number, message: StoredMessage | undefined): number =>
+  Math.floor(readBytes / READ_BYTES_PER_MESSAGE) + (message === undefined ? 1 : timerWeightOf(message));
 
 export interface RenewalSources {
   readonly store: Pick<MessageStore, 'scan'>;

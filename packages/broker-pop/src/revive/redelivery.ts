@@ -10,7 +10,7 @@ import type { GroupOffsets } from '../in-flight/in-flight-batches';
 import type { PopCounts } from '../pop-metrics';
 import type { MessagesRead, QueueReader } from '../read/message-reader';
 import { reviveTime, type CheckPoint } from '../records/check-point';
-import { nameWeight } from './checkpoint-weight';
+import { nameWeight, retryWeight } from './checkpoint-weight';
 import { toRetryMessage } from './retry-message';
 import type { RetryTopicDeps, RetryTopics } from './retry-topics';
 
@@ -115,6 +115,9 @@ export class Redelivery {
     this.attemptFrom = this.spentBytes;
     this.spend(ENTRY_COST);
     if (this.isObsolete(expired, offset)) return 0;
+    const weight = this.deps.tenants.timers.retryOverrun(expired.point.user, reviveTime(expired.point));
+    if (weight !== undefined)
+      return this.reschedule(expired.point, offset, reviveQueueId, { seconds: 1, weight }, time);
     try {
       const outcome = this.copy(expired, offset);
       return typeof outcome === 'string' ? this.postpone(expired.point, offset, reviveQueueId, outcome, time) : outcome;
@@ -157,6 +160,9 @@ export class Redelivery {
     const { store, host, topics, offsets, retryTopics, makeTopic, counts } = this.deps;
     const { topic, group, queueId } = point;
     const message = this.read(point, offset);
+    this.deps.tenants.timers.retried(point.user, reviveTime(point), () =>
+      retryWeight(this.spentBytes - this.attemptFrom, message),
+    );
     if (message === undefined) {
       host.log.warn({ topic, queueId, offset, group }, 'an unacked message is no longer in the store');
       return 0;
@@ -228,7 +234,6 @@ export class Redelivery {
     cause: string | NotLoaded,
     time: Time,
   ): number | undefined {
-    const { points, tenants } = this.deps;
     const { topic, queueId, group, rePutTimes } = point;
     const isLoading = cause instanceof NotLoaded;
     if (!isLoading || rePutTimes > 0) this.warn({ topic, queueId, offset, group, reason: textOf(cause) }, time);
@@ -237,8 +242,20 @@ export class Redelivery {
     // The load continues, and usually ends within a second.
     const seconds = Math.min(backoff, isLoading ? 2 ** rePutTimes : Infinity, this.settings().timerMaxDelaySec);
     const weight = nameWeight(topic, group) * Math.ceil((this.spentBytes - this.attemptFrom) / COST_PER_MESSAGE);
+    return this.reschedule({ ...point, rePutTimes: rePutTimes + 1 }, offset, reviveQueueId, { seconds, weight }, time);
+  }
+
+  /** Gives one message a new checkpoint, within its user's share. */
+  private reschedule(
+    point: CheckPoint,
+    offset: number,
+    reviveQueueId: number,
+    { seconds, weight }: { seconds: number; weight: number },
+    time: Time,
+  ): number | undefined {
+    const { points, tenants } = this.deps;
     const invisibleTime = tenants.timers.postpone(point.user, seconds * 1000, FAILURE_WEIGHT + weight);
-    const times = { popTime: time.now().wallMs, invisibleTime, rePutTimes: rePutTimes + 1 };
+    const times = { popTime: time.now().wallMs, invisibleTime };
     const end = points.putPoint({ ...point, ...times, startOffset: offset, offsets: [offset] }, reviveQueueId);
     return typeof end === 'string' ? undefined : end;
   }

@@ -31,3 +31,16 @@ it('charges for a batch queue that the delivery will create', () => {
   [0, 1, 7].forEach(scheduleFor);
   expect(() => scheduleFor(0)).toThrow('flow control');
 });
+
+it('reports retries that have cost more than can be scheduled, for their user and slot only', () => {
+  const shares = new TimerShares({ wallMs: () => 5000 });
+  shares.settings = { timerCongestNumEachSlot: 100, timerPrecisionMs: 1000, timerMaxDelaySec: 60 };
+  shares.retried('heavy', 1000, () => 300);
+  expect(shares.retryOverrun('heavy', 1000)).toBeUndefined();
+  shares.retried('heavy', 1000, () => 100);
+  expect([
+    shares.retryOverrun('heavy', 1000),
+    shares.retryOverrun('heavy', 2000),
+    shares.retryOverrun('light', 1000),
+  ]).toEqual([200, undefined, undefined]);
+});

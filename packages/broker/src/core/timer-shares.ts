@@ -5,6 +5,8 @@ import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 
 /** The default of `timerCongestNumEachSlot`. */
 const UNLIMITED = 0x7fff_ffff;
+/** Those for pops, for renewals and for postponed retries. */
+const RETRY_SHARES = 3;
 const SWEEP_MS = 60_000;
 /** The last pop may exceed a share by one batch. */
 const EXTRA_COMPLETIONS = 64;
@@ -27,6 +29,9 @@ interface Usage {
   scheduled: number;
   completed: number;
   postponed: number;
+  /** What the retries have really cost, and their number. */
+  retried: number;
+  retries: number;
 }
 
 /** As how many small messages a message counts in {@link TimerShares}; at least one. */
@@ -121,6 +126,23 @@ export class TimerShares {
     return Math.round(dueMs - nowMs);
   }
 
+  /** Counts the real cost of a retry. Compaction and archiving can make it far exceed what was scheduled. */
+  retried(user: string | undefined, dueMs: number, weight: () => number): void {
+    if (user === undefined || this.settings.timerCongestNumEachSlot === UNLIMITED) return;
+    this.sweep(this.clock.wallMs());
+    const usage = this.usageAt(user, dueMs);
+    usage.retried += weight();
+    usage.retries++;
+  }
+
+  /** The mean cost of a user's retries in a slot, once they have used up its shares. Further ones must then be postponed. */
+  retryOverrun(user: string | undefined, dueMs: number): number | undefined {
+    const limit = this.settings.timerCongestNumEachSlot;
+    if (user === undefined || limit === UNLIMITED) return undefined;
+    const { retried, retries } = this.usageAt(user, dueMs);
+    return retried > RETRY_SHARES * limit ? retried / retries : undefined;
+  }
+
   private rejection(): RequestRejected {
     this.rejections++;
     const limit = `timerCongestNumEachSlot (${this.settings.timerCongestNumEachSlot})`;
@@ -142,7 +164,7 @@ export class TimerShares {
   private usageAt(user: string, timeMs: number): Usage {
     const slot = Math.ceil(timeMs / this.settings.timerPrecisionMs);
     const slots = this.usage.get(user) ?? new Map<number, Usage>();
-    const usage = slots.get(slot) ?? { scheduled: 0, completed: 0, postponed: 0 };
+    const usage = slots.get(slot) ?? { scheduled: 0, completed: 0, postponed: 0, retried: 0, retries: 0 };
     this.usage.set(user, slots.set(slot, usage));
     return usage;
   }

@@ -1,3 +1,4 @@
+import { parseOffsetMessageId } from '@batonmq/message';
 import { RequestCode } from '@batonmq/remoting';
 import { allowErrorLogs } from '../error-logs';
 import { Group } from '../in-sync/group';
@@ -71,4 +72,31 @@ it('a consumer of the deleted topic cannot commit its old offset to the new one'
     return (await group.invoke(RequestCode.QUERY_CONSUMER_OFFSET, queue)).extFields['offset']?.toString();
   };
   expect([await commit('5'), await commit('2')]).toEqual(['0', '2']);
+});
+
+it('the next user of a deleted LMQ gets neither its waiting messages nor its old ones', async () => {
+  const group = await Group.start(LMQ, { brokers: 1 });
+  const names = ['%LMQ%kept', '%LMQ%deleted'];
+  const send = async (properties = {}) => {
+    const { msgId } = await group.send('Parent', 1, { INNER_MULTI_DISPATCH: names.join(), ...properties });
+    return parseOffsetMessageId(String(msgId)).physicalOffset;
+  };
+  const offset = await send();
+  await send({ DELAY: '2' });
+  await send({ TIMER_DELAY_SEC: '5' });
+  const commitLogOffset = await send({ TRAN_MSG: 'true', PGROUP: 'shop' });
+  await deleteTopic(group, '%LMQ%deleted');
+  await group.invoke(RequestCode.END_TRANSACTION, {
+    producerGroup: 'shop',
+    msgId: 'id',
+    commitLogOffset,
+    tranStateTableOffset: 0,
+    commitOrRollback: 8,
+  });
+  await group.cluster.world.run(8000);
+  expect(names.map((name) => group.count(name))).toEqual([4, 0]);
+  for (const [code, originTopic] of names.entries())
+    expect(
+      await group.invoke(RequestCode.CONSUMER_SEND_MSG_BACK, { offset, group: 'billing', delayLevel: 1, originTopic }),
+    ).toMatchObject({ code });
 });

@@ -1,5 +1,5 @@
 import type { MessageInput } from '@batonmq/broker-store';
-import { withProperty } from '@batonmq/message';
+import { PROPERTY, propertyOf, withProperty, withoutProperty, type StoredMessage } from '@batonmq/message';
 import type { TopicTable } from './topics/topic-table';
 
 export type TopicDeletions = Pick<TopicTable, 'get' | 'deletedAt'>;
@@ -13,4 +13,13 @@ export function withDestination(properties: string, { topic, queueId }: MessageI
 export function isForDeletedTopic(topics: TopicDeletions, topic: string, logOffset: number): boolean {
   const deletedAt = topics.deletedAt(topic);
   return deletedAt !== undefined && (logOffset < deletedAt || topics.get(topic) === undefined);
+}
+
+/** A waiting message without the LMQs that were deleted after it was stored. Their names may now be another user's. */
+export function withoutDeletedLmqs(topics: TopicDeletions, message: StoredMessage): StoredMessage {
+  const names = propertyOf(message.properties, PROPERTY.lmqNames)?.split(',') ?? [];
+  const kept = names.filter((name) => message.physicalOffset >= (topics.deletedAt(name) ?? 0));
+  if (kept.length === names.length) return message;
+  const others = withoutProperty(message.properties, PROPERTY.lmqNames);
+  return { ...message, properties: kept.length === 0 ? others : withProperty(others, PROPERTY.lmqNames, kept.join()) };
 }

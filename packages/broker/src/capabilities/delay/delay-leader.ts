@@ -4,7 +4,7 @@ import type { Logger } from '@batonmq/host';
 import { numberOf, propertyOf, withoutProperty, type StoredMessage } from '@batonmq/message';
 import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
 import { contentOf } from '../../core/content-of';
-import { isForDeletedTopic, type TopicDeletions } from '../../core/destination';
+import { isForDeletedTopic, withoutDeletedLmqs, type TopicDeletions } from '../../core/destination';
 import { Countdown } from '../../state/countdown';
 import { readQueue } from '../../state/log-reader';
 import type { Leader, LeaderLog, Now } from '../../state/state-machine';
@@ -99,7 +99,7 @@ export class DelayLeader implements Leader<DelayOffsets> {
       sysFlag: message.sysFlag,
       preparedTransactionOffset: originMarkOf(message),
       // Keep DELAY, REAL_TOPIC and REAL_QID: consumers can read the delay level (broker.md 12.2).
-      properties: withoutProperty(message.properties, CLOCK_AT_PUT),
+      properties: withoutProperty(withoutDeletedLmqs(topics, message).properties, CLOCK_AT_PUT),
     };
     const outcome = this.log.put(copy);
     if (outcome === 'illegal')

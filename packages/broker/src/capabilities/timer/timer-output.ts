@@ -1,7 +1,7 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
 import { decodeMessage, type StoredMessage } from '@batonmq/message';
-import { isForDeletedTopic, type TopicDeletions } from '../../core/destination';
+import { isForDeletedTopic, withoutDeletedLmqs, type TopicDeletions } from '../../core/destination';
 import type { LeaderLog } from '../../state/state-machine';
 import { isDelivered } from './delivered-copies';
 import { slotTime } from './files/slot-assignment';
@@ -102,8 +102,9 @@ export class TimerOutput implements SlotPorts {
     }
   }
 
-  private put(message: StoredMessage, roll: boolean, enqueueMs: string): boolean {
-    const { host, store, counts } = this.deps;
+  private put(stored: StoredMessage, roll: boolean, enqueueMs: string): boolean {
+    const { host, store, topics, counts } = this.deps;
+    const message = withoutDeletedLmqs(topics, stored);
     const copy = copyOf(message, roll, enqueueMs, this.log.now().wallMs);
     if (this.mayHaveJavaCopy(message) && isDelivered(store, message, copy.topic, roll)) return true;
     let outcome = this.log.put(copy);

@@ -20,7 +20,7 @@ import { halfOf, toReal, type Half } from './half-message';
 import type { TransactionCounts } from './transaction-metrics';
 import type { TransactionLeader } from './transaction-leader';
 import type { TransactionService } from './transaction-service';
-import { isForDeletedTopic } from '../../core/destination';
+import { isForDeletedTopic, withoutDeletedLmqs } from '../../core/destination';
 
 type End = HeaderOf<typeof Requests.EndTransaction.header>;
 
@@ -85,7 +85,7 @@ export class EndTransaction {
     const record = this.deps.store.indexedRecordAt(commitLogOffset);
     if (record === undefined)
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `there is no half message at offset ${commitLogOffset}`);
-    return decodeMessage(record);
+    return withoutDeletedLmqs(this.deps.topics, decodeMessage(record));
   }
 
   private checked(message: StoredMessage, end: End, request: RemotingCommand, peer: Peer): Half {

@@ -4,7 +4,7 @@ import { RequestRejected, ResponseCode, type RemotingCommand } from '@batonmq/re
 import type { BrokerCore } from '../../core/core';
 import { isForeignRetry } from '../../core/retry-owner';
 
-type Deps = Pick<BrokerCore, 'host' | 'config' | 'queues'>;
+type Deps = Pick<BrokerCore, 'host' | 'config' | 'queues' | 'topics'>;
 
 interface Reference {
   /** In the commit log. */
@@ -24,7 +24,7 @@ interface Reference {
 export function findFailedMessages(deps: Deps, reference: Reference, request: RemotingCommand): Buffer[] {
   const { offset, originMsgId, originQueueOffset, originTopic = '' } = reference;
   const record = deps.queues.messageAt(offset, request) ?? compactedRecord(deps, reference);
-  if (record === undefined)
+  if (record === undefined || isOfDeletedOrigin(deps, record, reference))
     throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `there is no message at offset ${offset}`);
   if ((deps.config.authorizationEnabled || deps.config.aclEnable) && !isAuthorized(decodeMessage(record), reference))
     throw new RequestRejected(ResponseCode.NO_PERMISSION, `the message at this offset is not one of ${originTopic}`);
@@ -51,6 +51,11 @@ function isAnother(records: readonly Buffer[], reference: Reference): boolean {
     const message = decodeMessage(record);
     return !isAuthorized(message, reference) && propertyOf(message.properties, 'UNIQ_KEY') !== originMsgId;
   });
+}
+
+/** A record in a topic and its LMQs outlives the deletion of one of them, whose name can pass to another user. */
+function isOfDeletedOrigin({ topics }: Deps, record: Buffer, { offset, originTopic = '' }: Reference): boolean {
+  return offset < (topics.deletedAt(originTopic) ?? 0) && !decodeMessage(record).topic.startsWith(RETRY_PREFIX);
 }
 
 function compactedRecord({ queues }: Deps, reference: Reference): Buffer | undefined {

@@ -5,6 +5,9 @@ import { SnapshotFile, type LogPoint, type SavedState } from './snapshot-file';
 import type { StateMachine } from './state-machine';
 
 const BYTES_PER_ROUND = 1 << 20;
+/** A restart replays this many records, or this much of the log, in about a second. */
+const MAX_REPLAYED_RECORDS = 40_000;
+const MAX_REPLAYED_BYTES = 512 << 20;
 
 export interface SnapshotsDeps {
   readonly host: Pick<Host, 'files' | 'checksums' | 'log'>;
@@ -27,6 +30,8 @@ export class Snapshots<Progress, Snapshot> {
   /** Changes whenever the state is replaced, which abandons a save in progress. */
   private generation = 0;
   private rounds = 0;
+  /** The changes since a save was last due, and the commit log offsets of the first and the last. */
+  private replay = { records: 0, from: 0, to: 0 };
 
   constructor(
     private readonly deps: SnapshotsDeps,
@@ -43,6 +48,8 @@ export class Snapshots<Progress, Snapshot> {
 
   /** Call before the state changes because of the log at `offset`. */
   beforeChange(offset: number): void {
+    if (this.replay.records++ === 0) this.replay.from = offset;
+    this.replay.to = offset;
     this.unsavedFrom ??= Math.min(offset, this.machine.neededFrom?.(this.applier.progress) ?? Infinity);
   }
 
@@ -91,9 +98,12 @@ export class Snapshots<Progress, Snapshot> {
     }
   }
 
-  /** Whether to save in this round. A slow disk accumulates no saves, and a large snapshot is saved less often. */
+  /** Whether to save in this round. A slow disk accumulates no saves, and a large snapshot is saved less often if little changes. */
   isDue(): boolean {
-    if (this.saving !== undefined || ++this.rounds * BYTES_PER_ROUND < this.file.bytes) return false;
+    const { records, from, to } = this.replay;
+    const isReplayShort = records < MAX_REPLAYED_RECORDS && to - from < MAX_REPLAYED_BYTES;
+    if (this.saving !== undefined || (++this.rounds * BYTES_PER_ROUND < this.file.bytes && isReplayShort)) return false;
+    this.replay = { records: 0, from: 0, to: 0 };
     this.rounds = 0;
     return true;
   }

@@ -54,7 +54,8 @@ export class EndTransaction {
     const arrivedMs = this.deps.host.clock.wallMs();
     // Only the half queue can confirm that the offset is that of a half message.
     await this.deps.queues.untilDispatched(end.commitLogOffset, request);
-    await transactions.whenReady();
+    if (transactions.leader === undefined)
+      await this.deps.tenants.holding({ request, peer }, () => transactions.whenReady());
     const { leader } = transactions;
     if (!this.deps.role.isMaster)
       throw new RequestRejected(

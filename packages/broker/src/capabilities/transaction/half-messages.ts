@@ -8,8 +8,9 @@ import type { TopicTable } from '../../core/topics/topic-table';
 import { isTransactional, toHalf } from './half-message';
 import type { TransactionService } from './transaction-service';
 
-/** The limit of RocketMQ's clients. Measured as JSON, because every snapshot has the groups of all open transactions. */
-const MAX_GROUP_LENGTH = 255;
+/** The limit of RocketMQ's clients. Measured as JSON, because every snapshot has the groups and topics of all open transactions. */
+const MAX_NAME_BYTES = 255;
+const isTooLong = (name: string): boolean => Buffer.byteLength(JSON.stringify(name)) - 2 > MAX_NAME_BYTES;
 const TOO_MANY = '[TRANSACTIONS]broker busy: too many transactions are open';
 
 export interface HalfMessageRules {
@@ -69,8 +70,8 @@ export class HalfMessages implements PutMessageHook {
       return { code: ResponseCode.NO_PERMISSION, remark };
     }
     const group = propertyOf(properties, 'PGROUP');
-    if (group === undefined || JSON.stringify(group).length - 2 > MAX_GROUP_LENGTH) {
-      const remark = `a half message requires a producer group (PGROUP) of at most ${MAX_GROUP_LENGTH} characters for transaction checks`;
+    if (group === undefined || isTooLong(group) || isTooLong(topic)) {
+      const remark = `a half message requires a producer group (PGROUP) and a topic of at most ${MAX_NAME_BYTES} B each for transaction checks`;
       return { code: ResponseCode.MESSAGE_ILLEGAL, remark };
     }
     if (!this.service.isFull) return undefined;

@@ -1,6 +1,7 @@
 import type { Clock } from '@batonmq/host';
-import { NO_VERSION, javaHash, nextVersion } from '@batonmq/message/internals';
+import { LMQ_PREFIX, NO_VERSION, javaHash, nextVersion } from '@batonmq/message/internals';
 import type { JsonFile } from '../../core/metadata/json-file';
+import { countedTopic } from './counted-topic';
 
 /**
  * Timer messages by topic, for metrics, config/timermetrics and GET_TIMER_METRICS. Informational only.
@@ -22,7 +23,8 @@ export class TimerMetrics {
     private readonly topicNames: () => Iterable<string>,
   ) {}
 
-  linked(topic: string, isDeleteMarker: boolean): void {
+  linked(realTopic: string, isDeleteMarker: boolean): void {
+    const topic = countedTopic(realTopic);
     if (!this.enqueued.has(topic)) this.names.set(javaHash(topic), topic);
     add(this.enqueued, topic, isDeleteMarker ? 0 : 1);
     if (isDeleteMarker) add(this.dequeued, topic, 1);
@@ -69,7 +71,8 @@ export class TimerMetrics {
     if (names.has(hash)) return names.get(hash);
     const unknown = new Set([hash, ...pending.keys()].filter((one) => !names.has(one)));
     for (const one of unknown) names.set(one, undefined);
-    for (const topic of this.topicNames()) if (unknown.has(javaHash(topic))) names.set(javaHash(topic), topic);
+    for (const topic of [LMQ_PREFIX, ...this.topicNames()])
+      if (unknown.has(javaHash(topic))) names.set(javaHash(topic), topic);
     return names.get(hash);
   }
 }

@@ -24,7 +24,7 @@ export interface TimerNode {
   readonly slotMs: number;
   readonly phy: number;
   readonly size: number;
-  /** `javaHash` of its real topic. */
+  /** `javaHash` of its `countedTopic`. */
   readonly topicHash: number;
 }
 

@@ -1,5 +1,6 @@
 import type { Host } from '@batonmq/host';
 import { javaHash } from '@batonmq/message/internals';
+import { countedTopic } from '../counted-topic';
 import { ALL_SLOTS, doneBelow, isBegun, type TimerProgress } from '../timer-progress';
 import { assignSlot, isAtWindowEnd, slotTime, type SlotAssignment, type WheelShape } from './slot-assignment';
 import { SlotReader, type SlotPart } from './slot-reader';
@@ -122,7 +123,7 @@ export class TimerStore {
     if (this.wheel.slot(slotMs)?.lastPhy === record.phy) return true;
     const { phy, size, topic } = record;
     const bits = NODE_BIT.always | (roll ? NODE_BIT.roll : 0) | (record.remove ? NODE_BIT.remove : 0);
-    const node = { slotMs, bits, phy, size, topicHash: javaHash(topic) };
+    const node = { slotMs, bits, phy, size, topicHash: javaHash(countedTopic(topic)) };
     if (isDone(progress, node)) return false;
     // A node stores its slot as a 32-bit distance from this time, and an overdue message can be older than that.
     const writeMs = Math.min(slotMs, slotTime(record.storeTimestamp, this.shape.precisionMs));

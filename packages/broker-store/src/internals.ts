@@ -22,3 +22,4 @@ export { KeyQueryBudget, hasKey, keyPrefixHash, type KeyKind, type KeyQueryResul
 export { wasLastUsedByJava, wasLastUsedByUs } from './store/directory-lock';
 export { MAX_FILTER_WORK, MAX_SKIPPED_BYTES, filterBudget, skipCost } from './read/filter-budget';
 export { Trash } from './store/trash';
+export { dispatchTicks } from './dispatch/dispatch-cost';

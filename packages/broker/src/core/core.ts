@@ -170,7 +170,12 @@ export class BrokerCore implements Lifecycle {
       isLiteTopic: (topic) => this.topics.get(topic)?.attributes['message.type'] === 'LITE',
     });
     this.rates = new Rates(host, this.traffic);
-    this.queues = new Queues(host.timers, this.store, (topic) => this.topics.deletedAt(topic));
+    this.queues = new Queues(
+      host.timers,
+      this.store,
+      (topic) => this.topics.deletedAt(topic),
+      (request) => this.tenants.userOf(request),
+    );
     this.tenants = new Tenants(config.maxClientStateBytes, clock);
     this.tenants.timers.isNewBatchQueue = (topic, queueId) =>
       hasBatchQueues(this.topics.get(topic)) && this.store.maxOffsetInQueue(topic, queueId) === 0;

@@ -22,6 +22,7 @@ export class DispatchWaits {
   constructor(
     private readonly timers: Pick<Host['timers'], 'after'>,
     private readonly store: Store,
+    private readonly userOf = accessKeyOf,
   ) {}
 
   /**
@@ -33,7 +34,7 @@ export class DispatchWaits {
     const { store, timers } = this;
     if (offset < store.dispatchedOffset() || offset >= store.log.maxOffset()) return undefined;
     const bytes = OVERHEAD_BYTES + contentBytesOf(request);
-    const user = accessKeyOf(request);
+    const user = this.userOf(request);
     if (!this.bytes.allows(user, MAX_BYTES, bytes))
       throw busy('too many requests wait for their messages to be dispatched');
     this.bytes.add(user, bytes);

@@ -36,8 +36,9 @@ export class Queues {
     timers: Host['timers'],
     private readonly store: MessageStore,
     private readonly deletedAt: (topic: string) => number | undefined,
+    userOf: (request: RemotingCommand) => string | undefined,
   ) {
-    this.dispatchWaits = new DispatchWaits(timers, store);
+    this.dispatchWaits = new DispatchWaits(timers, store, userOf);
   }
 
   /** The commit log offset of the oldest record that can be read, locally or from the archive. */

@@ -17,7 +17,10 @@ import {
 } from './table-entries';
 import type { TopicConfig } from './topics/topic-config';
 
-type Deps = Pick<BrokerCore, 'host' | 'config' | 'store' | 'queues' | 'tenants' | 'topics' | 'groups' | 'offsets'>;
+type Deps = Pick<
+  BrokerCore,
+  'host' | 'config' | 'store' | 'queues' | 'tenants' | 'topics' | 'groups' | 'offsets' | 'locks'
+>;
 
 /** Pairs of a group and a topic that it may not read. */
 const MAX_FORBIDDEN = 200_000;
@@ -47,7 +50,7 @@ export class TableLimits {
     this.changes = new TableChanges(
       deps.host,
       tenants,
-      () => topics.size + groups.size + offsets.size + offsets.resets.size,
+      () => topics.size + groups.size + offsets.size + offsets.resets.size + deps.locks.weight,
     );
     const share = (
       limit: `max${'Topic' | 'Group' | 'Offset' | 'Lmq'}Entries`,

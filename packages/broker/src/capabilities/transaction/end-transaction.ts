@@ -21,6 +21,7 @@ import type { TransactionCounts } from './transaction-metrics';
 import type { TransactionLeader } from './transaction-leader';
 import type { TransactionService } from './transaction-service';
 import { isForDeletedTopic, withoutDeletedLmqs } from '../../core/destination';
+import { inTurnAfter } from '../../core/in-turn-after';
 
 type End = HeaderOf<typeof Requests.EndTransaction.header>;
 
@@ -53,9 +54,9 @@ export class EndTransaction {
       throw new RequestRejected(ResponseCode.SLAVE_NOT_AVAILABLE, 'end of a transaction: this broker is a slave');
     const arrivedMs = this.deps.host.clock.wallMs();
     // Only the half queue can confirm that the offset is that of a half message.
-    await this.deps.queues.untilDispatched(end.commitLogOffset, request);
+    await inTurnAfter(peer, this.deps.queues.untilDispatched(end.commitLogOffset, request));
     if (transactions.leader === undefined)
-      await this.deps.tenants.holding({ request, peer }, () => transactions.whenReady());
+      await this.deps.tenants.holding({ request, peer }, () => inTurnAfter(peer, transactions.whenReady()));
     const { leader } = transactions;
     if (!this.deps.role.isMaster)
       throw new RequestRejected(

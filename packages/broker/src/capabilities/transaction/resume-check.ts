@@ -14,6 +14,7 @@ import { RequestRejected, ResponseCode, type Incoming, type Response } from '@ba
 import { contentOf } from '../../core/content-of';
 import type { BrokerCore } from '../../core/core';
 import { isForDeletedTopic } from '../../core/destination';
+import { inTurnAfter } from '../../core/in-turn-after';
 import { isTransactional } from './half-message';
 
 /** What a Java broker has recorded about the earlier checks. */
@@ -34,7 +35,7 @@ export async function resumeCheck(
   );
   if (!/^([\da-f]{32}|[\da-f]{56})$/i.test(msgId)) throw notFound;
   const { physicalOffset } = parseOffsetMessageId(msgId);
-  await core.queues.untilDispatched(physicalOffset, request);
+  await inTurnAfter(peer, core.queues.untilDispatched(physicalOffset, request));
   const record = core.store.indexedRecordAt(physicalOffset);
   const message = record && reopened(decodeMessage(record));
   // Only the named topic was authorized.

@@ -1,3 +1,4 @@
+import { dispatchTicks } from '@batonmq/broker-store/internals';
 import { textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { OutgoingRequest } from '@batonmq/remoting';
@@ -161,6 +162,8 @@ export class TransactionCheck {
     this.tickBytes += record.length;
     const message = decodeMessage(record);
     if (producer === undefined) {
+      // At half the pace at which their keys are indexed, because all consumers wait behind the copies.
+      this.tickBytes += 2 * BYTES_PER_TICK * dispatchTicks(record.length, message.properties.length, false);
       this.discard(half, message);
       return 1;
     }

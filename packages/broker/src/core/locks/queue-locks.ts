@@ -43,6 +43,11 @@ export class QueueLocks {
 
   constructor(private readonly clock: Clock) {}
 
+  /** The locks of all groups, weighted by the length of their names. */
+  get weight(): number {
+    return this.count.total;
+  }
+
   /**
    * @param payer is charged for new locks, never for renewals
    * @returns those of `queues` that the client holds now

@@ -129,17 +129,18 @@ const STORING = { fileWrites: 2, checksummedBytes: 1, copiedBytes: 1, allocatedB
 /** Costs that are not listed are 0. A lower cost fails too: either record it, or the meter has missed calls. */
 it.each<[keyof typeof PATHS, number, Partial<Costs>]>([
   ['send', 16, { ...STORING, socketWrites: 1, jsonCalls: 4 }],
-  ['pull', 16, { socketWrites: 2, jsonCalls: 5 }],
-  ['pop', 16, { fileWrites: 2, socketWrites: 2, jsonCalls: 8 }],
+  // A small slice of the tail cache is copied, so that an unread response does not keep its segment.
+  ['pull', 16, { socketWrites: 1, jsonCalls: 5, copiedBytes: 1 }],
+  ['pop', 16, { fileWrites: 2, socketWrites: 1, jsonCalls: 8, copiedBytes: 1 }],
   // The relay parses and writes the header of the request, but not that of the response, and does not copy the body.
   ['relayed send', 16, { ...STORING, socketWrites: 4, jsonCalls: 6 }],
-  ['relayed pull', 16, { socketWrites: 5, jsonCalls: 8 }],
+  ['relayed pull', 16, { socketWrites: 4, jsonCalls: 8, copiedBytes: 1 }],
   // This body spans two reads. Only its final receiver joins them.
   ['relayed send', 96, { ...STORING, copiedBytes: 2, allocatedBytes: 0, socketWrites: 5, jsonCalls: 6 }],
   // The client and the relay each copy a small body into the buffer of its header.
   ['relayed send', 1, { fileWrites: 2, checksummedBytes: 2.2, copiedBytes: 3, socketWrites: 3, jsonCalls: 6 }],
   ['gRPC send', 16, { ...STORING, socketWrites: 3, jsonCalls: 4 }],
-  ['gRPC receive and ack', 16, { fileWrites: 4, copiedBytes: 3, socketWrites: 5, jsonCalls: 14 }],
+  ['gRPC receive and ack', 16, { fileWrites: 4, copiedBytes: 4, socketWrites: 4, jsonCalls: 14 }],
 ])('a %s of %d KiB has the recorded costs', async (path, kib, recorded) => {
   const clients = new Clients(kib * KIB);
   await clients.start();

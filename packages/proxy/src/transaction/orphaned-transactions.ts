@@ -11,7 +11,7 @@ import type { ClientBodies } from '../consume/client-bodies';
 import { receivedMessage } from '../consume/received-message';
 import { writeTransactionId } from './transaction-id';
 
-/** For checks that wait for their turn. A broker sends at most 16 MiB per round for one producer. */
+/** For checks that wait for their turn. A broker sends at most 16 MiB per round for one sender. */
 const MAX_WAITING_BYTES = 256 << 20;
 const CHECK_BYTES = 1024;
 

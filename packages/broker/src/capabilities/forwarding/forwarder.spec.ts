@@ -108,6 +108,15 @@ describe('Forwarder', () => {
     expect(responses).toMatchObject([{ code: 0 }, { code: 14 }]);
   });
 
+  it("holds only a user's share of requests, and still those of others", async () => {
+    const body = Buffer.alloc(40 << 20);
+    const client = { remote: '', closed: false };
+    const hold = (AccessKey: string) =>
+      group.forwarder.hold({ ...request(SEND), extFields: { AccessKey }, body }, client, async () => {});
+    expect(await Promise.all(['u', 'u', 'v'].map(hold))).toEqual([true, false, true]);
+    expect(await hold('u')).toBe(true);
+  });
+
   it('closes an idle connection before the first request to a new master', async () => {
     for (const master of [b, b, { ...b, epoch: 3 }]) {
       group.now = master;

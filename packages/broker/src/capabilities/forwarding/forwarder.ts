@@ -31,6 +31,7 @@ import {
   signatureOf,
   withFields,
 } from '@batonmq/remoting/internals';
+import { inTurnAfter, type TakesTurns } from '../../core/in-turn-after';
 import { canDeduplicate } from '../../core/send-id';
 
 interface Master {
@@ -47,13 +48,7 @@ export interface MasterWatch {
 }
 
 /** The connection on which a request arrived. */
-export type Origin = Pick<Peer, 'remote' | 'closed' | 'user'> & {
-  readonly inTurn?: ((task: () => void) => void) | undefined;
-};
-
-/** Resolves in a turn of the client's user. An election ends the waits of all requests at once. */
-export const turnOf = (client: Origin): Promise<void> | undefined =>
-  client.inTurn && new Promise((resolve) => client.inTurn?.(resolve));
+export type Origin = Pick<Peer, 'remote' | 'closed' | 'user'> & TakesTurns;
 
 const NO_ORIGIN: Origin = { remote: '', closed: false };
 
@@ -97,6 +92,7 @@ const unavailable = (reason: string): Response => ({
   code: ResponseCode.SERVICE_NOT_AVAILABLE,
   remark: `service not available now: ${reason}`,
 });
+const OVERLOADED = unavailable('too many requests are waiting for a master');
 
 /**
  * Forwards requests to the current master, and holds them during an election. A request with an unknown outcome is
@@ -129,17 +125,31 @@ export class Forwarder {
    * @returns the master's response or an error response; undefined if this node has become master, in which case
    * the poll time of `request` has been reduced by the time it was held, and a retried send is marked as such
    */
-  async forward(request: RemotingCommand, client = NO_ORIGIN): Promise<Response | undefined> {
+  forward(request: RemotingCommand, client = NO_ORIGIN): Promise<Response | undefined> {
+    return this.withinShare(request, OVERLOADED, () => this.forwardWithRetry(request, client));
+  }
+
+  /**
+   * Holds a request that is not forwarded, within the same limits, and resumes it in its user's turn.
+   * @returns false, without calling `wait`, if the user's share is full
+   */
+  hold(request: RemotingCommand, client: Origin, wait: () => Promise<void> | undefined): Promise<boolean> {
+    return this.withinShare(request, false, async () => {
+      await inTurnAfter(client, wait());
+      return true;
+    });
+  }
+
+  private async withinShare<T>(request: RemotingCommand, otherwise: T, work: () => Promise<T>): Promise<T> {
     // A poll can keep a whole network buffer alive for long. Other requests are brief, and many share one.
     const isPoll = pollTimeOf(this.typeOf(request.code), relayedRequest(request).header) > 0;
     const bytes = isPoll ? retainedBytes(request) : contentBytesOf(request);
     const user = this.userOf(request);
-    if (!this.open.allows(user, MAX_OPEN) || !this.bytes.allows(user, MAX_BYTES, bytes))
-      return unavailable('too many requests are waiting for a master');
+    if (!this.open.allows(user, MAX_OPEN) || !this.bytes.allows(user, MAX_BYTES, bytes)) return otherwise;
     this.open.add(user, 1);
     this.bytes.add(user, bytes);
     try {
-      return await this.forwardWithRetry(request, client);
+      return await work();
     } finally {
       this.open.add(user, -1);
       this.bytes.add(user, -bytes);
@@ -157,7 +167,7 @@ export class Forwarder {
     const sendId = fields[SEND_ID]?.toString() ?? this.sendIds.nextFor(code);
     // A proxy that set the id may have retried at the master itself in the meantime.
     let again = fields[SEND_ID] !== undefined;
-    for (let reason = 'there is no master'; ; await turnOf(client)) {
+    for (let reason = 'there is no master'; ;) {
       if (client.closed && (pollMs > 0 || type?.leasesMessages)) return unavailable('the client has disconnected');
       const elapsedMs = clock.monotonicMs() - begunMs;
       const remaining = remainingPollTime(type, fields, elapsedMs);
@@ -170,7 +180,7 @@ export class Forwarder {
       const leftMs = deadline - clock.monotonicMs();
       if (leftMs <= 0 || (isVerbatim && outlivesCaller(type, fields, elapsedMs))) return unavailable(reason);
       if (master === undefined) {
-        await this.waitForChange(Math.min(POLL_MS, leftMs));
+        await inTurnAfter(client, this.waitForChange(Math.min(POLL_MS, leftMs)));
         continue;
       }
       const request = isVerbatim ? original : withFields(original, { ...remaining, [SEND_ID]: sendId });
@@ -178,7 +188,7 @@ export class Forwarder {
       if (typeof outcome !== 'string') return outcome;
       reason = outcome;
       again ||= outcome.startsWith(UNKNOWN);
-      await this.waitForChange(Math.min(RETRY_MS, leftMs));
+      await inTurnAfter(client, this.waitForChange(Math.min(RETRY_MS, leftMs)));
     }
   }
 
@@ -304,7 +314,8 @@ export class Forwarder {
     });
   }
 
-  private waitForChange(limitMs: number): Promise<void> {
+  /** Resolves when the master may have changed, or after `limitMs`. */
+  waitForChange(limitMs: number): Promise<void> {
     return new Promise((resolve) => {
       const done = (): void => {
         cancelTimer();

@@ -11,7 +11,7 @@ import {
 import { ACCESS_KEY, PROTOCOL_LANGUAGE, accessKeyOf, commandOf, withFields } from '@batonmq/remoting/internals';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
-import { Forwarder, turnOf, type Origin } from './forwarder';
+import { Forwarder, type Origin } from './forwarder';
 import { hopRule } from './hop-rule';
 import { Drain } from './drain';
 import { RoleWatch } from './role-watch';
@@ -102,7 +102,9 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
         return forwarder.forward(request, client);
       case 'serve':
         if (rejoining !== undefined && isWrite(code))
-          return rejoining.then(() => turnOf(client)).then(() => decide(request, client));
+          return forwarder
+            .hold(request, client, () => rejoining)
+            .then((wasHeld) => (wasHeld ? decide(request, client) : undefined));
         if (!isMaster && variantOf(pullRequests, code)) forwardCommit(request, client);
         return undefined;
     }
@@ -111,9 +113,8 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
   /** The sender learned of the election first. Waiting for the role change saves it a retry. */
   async function hold(request: RemotingCommand, client: Origin, limitMs: number): Promise<Response | undefined> {
     const leftMs = limitMs - host.clock.monotonicMs();
-    if (leftMs <= 0 || !(await watch.next(host.timers, leftMs))) return notMaster;
-    await turnOf(client);
-    return decide(request, client, limitMs);
+    const wasHeld = leftMs > 0 && (await forwarder.hold(request, client, () => forwarder.waitForChange(leftMs)));
+    return wasHeld ? decide(request, client, limitMs) : notMaster;
   }
 
   /** Whether too few replicas would make it fail. A request that a retry can duplicate appends to the log. */

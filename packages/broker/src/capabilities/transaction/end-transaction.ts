@@ -66,7 +66,7 @@ export class EndTransaction {
     if (leader === undefined)
       throw new RequestRejected(
         ResponseCode.SYSTEM_BUSY,
-        '[TRANSACTIONS]broker busy: too many requests are waiting for transaction recovery',
+        '[TRANSACTIONS]broker busy: the transactions are being recovered',
       );
     const message = this.messageOf(end);
     const half = this.checked(message, end, request, peer);

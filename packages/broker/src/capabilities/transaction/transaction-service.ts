@@ -7,8 +7,6 @@ import type { StateHandle } from '../../state/derived-state';
 import { OpenTransactions, type ResolvedBelow } from './open-transactions';
 import { TransactionLeader } from './transaction-leader';
 
-/** Maximum number of END_TRANSACTION requests waiting for recovery. Later checks resolve the rejected ones. */
-const MAX_WAITING = 10_000;
 /** Maximum number of open transactions. */
 const MAX_OPEN = 100_000;
 
@@ -51,10 +49,9 @@ export class TransactionService {
     return this.charged.allows(user, MAX_OPEN - inherited);
   }
 
-  /** Resolves after recovery, on losing the master role, or at once if too many callers wait. Check `leader` next. */
+  /** Resolves after recovery or on losing the master role; check `leader` next. The caller charges its user for the wait. */
   whenReady(): Promise<void> {
-    if (!this.deps.role.isMaster || this.leader !== undefined || this.waiting.length >= MAX_WAITING)
-      return Promise.resolve();
+    if (!this.deps.role.isMaster || this.leader !== undefined) return Promise.resolve();
     return new Promise((resolve) => this.waiting.push(resolve));
   }
 

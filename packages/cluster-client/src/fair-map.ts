@@ -1,6 +1,8 @@
+import { ChurnMap, ChurnSet } from '@batonmq/host/internals';
+
 /** A bounded map that users share. When it is full, the user who has the most entries loses the one that was set longest ago. */
 export class FairMap<T> {
-  private readonly entries = new Map<string, { readonly value: T; readonly user: string | undefined }>();
+  private readonly entries = new ChurnMap<string, { readonly value: T; readonly user: string | undefined }>();
   private readonly keysByUser = new Map<string | undefined, Set<string>>();
 
   constructor(private readonly maxEntries: number) {}
@@ -13,7 +15,7 @@ export class FairMap<T> {
     this.delete(key);
     if (this.entries.size >= this.maxEntries) this.evict();
     this.entries.set(key, { value, user });
-    this.keysByUser.set(user, (this.keysByUser.get(user) ?? new Set<string>()).add(key));
+    this.keysByUser.set(user, (this.keysByUser.get(user) ?? new ChurnSet<string>()).add(key));
   }
 
   delete(key: string): void {

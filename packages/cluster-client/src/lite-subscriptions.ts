@@ -1,3 +1,4 @@
+import { ChurnSet } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import type { LiteOffsetOption, LiteSubscriptionChange } from '@batonmq/protocol/internals';
 import type { OutgoingRequest } from '@batonmq/remoting';
@@ -19,7 +20,7 @@ type Change = Pick<LiteSubscriptionChange, 'action' | 'liteTopicSet' | 'offsetOp
  */
 export class LiteSubscriptions {
   /** The confirmed subscriptions. Delete a name when a broker reports a takeover. */
-  readonly names = new Set<string>();
+  readonly names: Set<string> = new ChurnSet();
   isClosed = false;
   /** The last request to each broker. They run one after another, so that a full list does not overtake a change. */
   private readonly tails = new Map<string, Promise<unknown>>();

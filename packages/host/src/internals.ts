@@ -1,5 +1,6 @@
 /** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
 export { isHostName, listenHost, splitAddresses, type HostAndPort } from './address';
+export { ChurnMap, ChurnSet } from './churn-map';
 export { copyString } from './copy-string';
 export { DecayingBackoff } from './decaying-backoff';
 export type {

@@ -1,4 +1,5 @@
 import type { BrokerCore } from '@batonmq/broker/internals';
+import { ChurnMap } from '@batonmq/host/internals';
 import { MAX_LITE_TOPIC_LENGTH, SYSTEM_PREFIX, liteQueueName, parseLiteQueueName } from '@batonmq/message/internals';
 import { appendRecord, busy, readRecord, type SystemRecord } from '../system-record';
 import { invalid, type BoundGroup } from '../topics/catalog';
@@ -34,7 +35,7 @@ export class GroupRecords {
   /** A response that depends on a value must wait until the log is replicated up to here. */
   logEnd = 0;
   /** In order of insertion. Includes every value whose record is not dispatched yet. */
-  private readonly cache = new Map<string, SystemRecord<unknown>>();
+  private readonly cache = new ChurnMap<string, SystemRecord<unknown>>();
   private evictAt = MAX_CACHED;
 
   constructor(

@@ -1,4 +1,5 @@
 import type { Cancel, Clock, Timers } from '@batonmq/host';
+import { ChurnMap, ChurnSet } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import type { Peer } from '@batonmq/remoting';
 import type { Payer, Reservation, SharedCount } from '@batonmq/remoting/internals';
@@ -66,13 +67,16 @@ const NOBODY: ReadonlySet<LiteClient> = new Set();
  * subscriptions to the next master, which finds everything else in the cursors.
  */
 export class GroupSession {
-  readonly clients = new Map<string, LiteClient>();
+  readonly clients = new ChurnMap<string, LiteClient>();
   /** The user of the newest client, whose turns the group's timers take. */
   user: string | undefined;
-  private readonly subscribers = new Map<string, Set<LiteClient>>();
+  private readonly subscribers = new ChurnMap<string, Set<LiteClient>>();
   /** Lite topics with a batch in flight. Each becomes a candidate again when its timer fires. */
-  private readonly blocked = new Map<string, { readonly cancel: Cancel; readonly attemptId: string | undefined }>();
-  private readonly byAttempt = new Map<string, Set<string>>();
+  private readonly blocked = new ChurnMap<
+    string,
+    { readonly cancel: Cancel; readonly attemptId: string | undefined }
+  >();
+  private readonly byAttempt = new ChurnMap<string, Set<string>>();
   private readonly sharedInbox: Inbox | undefined;
   private cancelResume: Cancel | undefined;
 
@@ -99,7 +103,7 @@ export class GroupSession {
     const inbox = this.sharedInbox ?? new Inbox(this.host.timers);
     const client = {
       id,
-      liteTopics: new Set<string>(),
+      liteTopics: new ChurnSet<string>(),
       inbox,
       peer,
       seenMs,
@@ -143,7 +147,7 @@ export class GroupSession {
   subscribe(client: LiteClient, liteTopic: string): void {
     if (!client.liteTopics.has(liteTopic)) this.totals.subscriptions.add(client.payer.user, 1);
     client.liteTopics.add(liteTopic);
-    this.subscribers.set(liteTopic, (this.subscribers.get(liteTopic) ?? new Set<LiteClient>()).add(client));
+    this.subscribers.set(liteTopic, (this.subscribers.get(liteTopic) ?? new ChurnSet<LiteClient>()).add(client));
     client.inbox.add(liteTopic);
   }
 
@@ -186,7 +190,7 @@ export class GroupSession {
     this.unblock(liteTopic);
     this.blocked.set(liteTopic, { cancel: this.host.timers.after(forMs, () => this.recheck(liteTopic)), attemptId });
     if (attemptId !== undefined)
-      this.byAttempt.set(attemptId, (this.byAttempt.get(attemptId) ?? new Set<string>()).add(liteTopic));
+      this.byAttempt.set(attemptId, (this.byAttempt.get(attemptId) ?? new ChurnSet<string>()).add(liteTopic));
   }
 
   /** The blocked lite topics whose batches went to the pop with this id. */

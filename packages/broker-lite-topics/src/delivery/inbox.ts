@@ -1,4 +1,5 @@
 import type { Cancel, Timers } from '@batonmq/host';
+import { ChurnSet } from '@batonmq/host/internals';
 
 /** A notification takes nothing, so one message can answer any number of them, and each reads it. */
 const RETRIES_PER_WAKE = 8;
@@ -16,7 +17,7 @@ export interface Waiter {
  * so a superfluous one is harmless. It is removed only by looking.
  */
 export class Inbox {
-  readonly candidates = new Set<string>();
+  readonly candidates = new ChurnSet<string>();
   /** By attempt id, or by an object of the request. */
   readonly waiters = new Map<unknown, Waiter>();
   private cancelWake: Cancel | undefined;

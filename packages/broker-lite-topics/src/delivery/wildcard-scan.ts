@@ -1,4 +1,4 @@
-import { copyString } from '@batonmq/host/internals';
+import { ChurnMap, copyString } from '@batonmq/host/internals';
 import type { BrokerCore } from '@batonmq/broker/internals';
 import { PROPERTY, decodeMessages } from '@batonmq/message';
 import type { MemoryBudget, Payer, Reservation } from '@batonmq/remoting/internals';
@@ -48,7 +48,7 @@ export class WildcardScan {
   private saved: string;
   private savedMs = -Infinity;
   private nextQueue = 0;
-  private readonly open = new Map<string, Open>();
+  private readonly open = new ChurnMap<string, Open>();
 
   /** @throws HostError */
   constructor(

@@ -1,6 +1,6 @@
 import type { BrokerCore } from '@batonmq/broker/internals';
 import { textOf, type Scope } from '@batonmq/host';
-import { TaskScheduler, type Steps } from '@batonmq/host/internals';
+import { ChurnSet, TaskScheduler, type Steps } from '@batonmq/host/internals';
 import { LITE_PREFIX, SYSTEM_PREFIX } from '@batonmq/message/internals';
 import { appendRecord, readRecord } from '../system-record';
 
@@ -22,7 +22,7 @@ const RETRY_MS = 5000;
  */
 export class DeletionLog {
   /** On the master: the LMQs in records that are not applied yet. */
-  private readonly pending = new Set<string>();
+  private readonly pending = new ChurnSet<string>();
   /** The log end when this broker became master. Below it there may be records that are not applied yet. */
   private inheritedEnd = 0;
   private isRunning = false;

@@ -1,5 +1,6 @@
 import type { BrokerCore, SharedTable } from '@batonmq/broker/internals';
 import type { MessageInput } from '@batonmq/broker-store';
+import { ChurnSet } from '@batonmq/host/internals';
 import { DLQ_PREFIX, PROPERTY, RETRY_PREFIX, SYS_FLAG, propertyOf } from '@batonmq/message';
 import { LITE_PREFIX, liteQueueName, liteTopicProblem, parseLiteQueueName } from '@batonmq/message/internals';
 import { sendRequests } from '@batonmq/protocol';
@@ -24,7 +25,7 @@ const holdsCopies = (topic: string): boolean => topic.startsWith(RETRY_PREFIX) |
 /** Assigns messages to their lite topics, which they create (news-5.5.md 3.2). */
 export class LiteSends {
   /** New lite topics whose first message is not visible yet. They count for the quota. */
-  private readonly creating = new Set<string>();
+  private readonly creating = new ChurnSet<string>();
   /** By parent. */
   private readonly quota: SharedTable;
   private counted = { total: 0, untilMs: -Infinity };

@@ -1,3 +1,4 @@
+import { ChurnMap } from '@batonmq/host/internals';
 import type { Ack } from '../records/ack';
 import { pointKey, reviveTime, type CheckPoint } from '../records/check-point';
 import { keyOf, type InFlightBatch } from './in-flight-batches';
@@ -33,7 +34,7 @@ const MAX_PER_FLUSH = 10_000;
 export class CheckpointBuffer {
   private readonly points = new Map<string, Buffered>();
   /** The keys of `points`, by `keyOf`. One reset can affect 65,536 queues. */
-  private readonly byQueue = new Map<string, Set<string>>();
+  private readonly byQueue = new ChurnMap<string, Set<string>>();
 
   constructor(private readonly limits: () => BufferLimits) {}
 

@@ -1,3 +1,4 @@
+import { ChurnMap } from '@batonmq/host/internals';
 import type { Affected } from '../history';
 
 /** The broker's consumer offset table. */
@@ -29,7 +30,7 @@ interface Queue {
  * redelivery. A new master therefore resumes no later than the first message without a checkpoint. Pure.
  */
 export class InFlightBatches {
-  private readonly queues = new Map<string, Queue>();
+  private readonly queues = new ChurnMap<string, Queue>();
 
   constructor(
     private readonly offsets: GroupOffsets,

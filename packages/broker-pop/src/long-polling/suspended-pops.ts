@@ -1,5 +1,6 @@
 import { TimeSlices } from '@batonmq/broker/internals';
 import type { Cancel, Clock, Timers } from '@batonmq/host';
+import { ChurnMap } from '@batonmq/host/internals';
 import { popRetryTopic } from '@batonmq/protocol/internals';
 import { SharedCount, type Reservation } from '@batonmq/remoting/internals';
 
@@ -50,9 +51,9 @@ const FEW_GROUPS = 32;
  * @source PopLongPollingService
  */
 export class SuspendedPops {
-  private readonly waitLists = new Map<string, WaitList>();
+  private readonly waitLists = new ChurnMap<string, WaitList>();
   /** Wait lists by the topic that wakes them: their own topic and its retry topics. */
-  private readonly byArrival = new Map<string, Set<WaitList>>();
+  private readonly byArrival = new ChurnMap<string, Set<WaitList>>();
   private readonly count = new SharedCount();
   private readonly slices: TimeSlices;
   private isEnding = false;

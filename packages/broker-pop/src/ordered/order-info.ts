@@ -1,5 +1,6 @@
 import type { Now } from '@batonmq/broker';
 import { LockJournal, type BrokerCore } from '@batonmq/broker/internals';
+import { ChurnMap } from '@batonmq/host/internals';
 import { SYSTEM_PREFIX } from '@batonmq/message/internals';
 import { generationOf, type GroupQueue, type History } from '../history';
 import { keyOf, type GroupOffsets } from '../in-flight/in-flight-batches';
@@ -38,7 +39,7 @@ export class OrderInfo implements BatchLog {
   bytes = 0;
   private readonly journal: LockJournal<Row>;
   /** The log end offsets of this master's recent records, by key. Their rows may be newer than the journal's. */
-  private readonly appended = new Map<string, number>();
+  private readonly appended = new ChurnMap<string, number>();
   /** The keys that maintenance has yet to check in this pass. */
   private unchecked: string[] = [];
 

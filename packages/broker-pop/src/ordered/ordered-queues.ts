@@ -1,3 +1,4 @@
+import { ChurnMap } from '@batonmq/host/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { Affected, GroupQueue } from '../history';
 import { keyOf, type GroupOffsets } from '../in-flight/in-flight-batches';
@@ -22,7 +23,7 @@ const RESTORE_POLL_MS = 20;
 export class OrderedQueues {
   /** Responses must wait until the log is replicated up to this offset. */
   logEnd = 0;
-  private readonly queues = new Map<string, LockedQueue>();
+  private readonly queues = new ChurnMap<string, LockedQueue>();
   private isRestored = false;
 
   constructor(

@@ -1,3 +1,4 @@
+import { ChurnMap } from '@batonmq/host/internals';
 import type { Ack } from '../records/ack';
 import { pointKey, reviveTime, type CheckPoint } from '../records/check-point';
 import { OpenByGroup } from './open-by-group';
@@ -34,7 +35,7 @@ const bytesOf = ({ topic, group, brokerName, offsets }: CheckPoint): number =>
  * @source PopReviveService
  */
 export class ReviveTracker {
-  private readonly open = new Map<string, OpenCheckpoint>();
+  private readonly open = new ChurnMap<string, OpenCheckpoint>();
   /** Delivery time of the last record read. It can go back after a failover, when acks are delivered again. */
   private delivered = 0;
   private lastReviveTime = 0;

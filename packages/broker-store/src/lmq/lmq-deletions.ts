@@ -1,9 +1,11 @@
+import { ChurnMap } from '@batonmq/host/internals';
+
 /** Deletions to remember after dispatch has passed them. */
 const KEPT = 10_000;
 
 /** The log end at the last deletion of each LMQ, so that its earlier records are not dispatched afterwards. */
 export class LmqDeletions {
-  private readonly logEnds = new Map<string, number>();
+  private readonly logEnds = new ChurnMap<string, number>();
   private highest = 0;
   private evictAt = 2 * KEPT;
 

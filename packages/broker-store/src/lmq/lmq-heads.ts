@@ -1,3 +1,4 @@
+import { ChurnMap } from '@batonmq/host/internals';
 import { LITE_PREFIX, LMQ_PREFIX } from '@batonmq/message/internals';
 import { HEAD_RECORD_BYTES, type Head } from './journal-records';
 
@@ -16,7 +17,7 @@ export class LmqHeads {
   bytes = 0;
   private readonly names: (string | undefined)[] = [];
   /** Ids by namespace and name. */
-  private readonly namespaces = new Map<string, Map<string, number>>();
+  private readonly namespaces = new ChurnMap<string, Map<string, number>>();
   private cells = new Float64Array(16 * CELLS);
   /** Contains every unused id below `idLimit`, and after a replay also some that are in use. */
   private readonly spareIds: number[] = [];
@@ -52,7 +53,7 @@ export class LmqHeads {
     }
     const namespace = namespaceOf(name);
     const ids = this.namespaces.get(namespace);
-    if (ids === undefined) this.namespaces.set(namespace, new Map([[name, id]]));
+    if (ids === undefined) this.namespaces.set(namespace, new ChurnMap([[name, id]]));
     else ids.set(name, id);
     this.size++;
     this.bytes += HEAD_RECORD_BYTES + name.length;

@@ -1,4 +1,4 @@
-import { copyString } from '@batonmq/host/internals';
+import { ChurnMap, copyString } from '@batonmq/host/internals';
 import { type AppendResult, MAX_GAP_UNITS } from '../queue/consume-queue';
 import { emptyHead, endingWith, type Head, NONE } from './journal-records';
 import type { LmqCatalog, LmqInfo } from './lmq-catalog';
@@ -21,7 +21,7 @@ export class LmqIndex implements LmqCatalog {
   firstSkipped = Infinity;
   private readonly deletions = new LmqDeletions();
   /** The next offset of each LMQ with an undispatched record, and the end of that record. */
-  private readonly assigned = new Map<string, { readonly nextOffset: number; readonly recordEnd: number }>();
+  private readonly assigned = new ChurnMap<string, { readonly nextOffset: number; readonly recordEnd: number }>();
 
   constructor(
     readonly table: LmqTable,

@@ -1,4 +1,5 @@
 import type { Files, Logger } from '@batonmq/host';
+import { ChurnMap } from '@batonmq/host/internals';
 import { javaHash, javaHashOfBytes } from '@batonmq/message/internals';
 import { StoreError } from '../errors';
 import type { LmqIndex } from '../lmq/lmq-index';
@@ -47,7 +48,7 @@ export class Topic {
 
 /** All queues of the store. @source ConsumeQueueStore */
 export class QueueTable {
-  readonly topics = new Map<string, Topic>();
+  readonly topics = new ChurnMap<string, Topic>();
   readonly unitView = new UnitView();
   /** A cache. Clients can choose names with equal hashes, so it has no chains. */
   private readonly byHash = new Array<Topic | undefined>(CACHED_TOPICS);

@@ -1,4 +1,5 @@
 import type { Checksums } from '@batonmq/host';
+import { ChurnMap } from '@batonmq/host/internals';
 import { PROPERTY, propertyOf, RecordHeader } from '@batonmq/message';
 import { FOUND } from '@batonmq/message/internals';
 import type { CommitLog } from '../log/commit-log';
@@ -14,7 +15,7 @@ const MAX_KEY_LENGTH = 1024;
  */
 export class UnindexedKeys {
   /** Physical offsets by topic and UNIQ_KEY, oldest first. */
-  private readonly offsets = new Map<string, number[]>();
+  private readonly offsets = new ChurnMap<string, number[]>();
   private readonly header = new RecordHeader();
   private readonly cursor: LogCursor;
   private scannedTo = 0;

@@ -1,4 +1,5 @@
 import { codeOf } from '@batonmq/host';
+import { ChurnMap } from '@batonmq/host/internals';
 import { SharedCount } from '@batonmq/remoting/internals';
 import { TieredError } from '../errors';
 
@@ -32,7 +33,7 @@ interface Lane {
  */
 export class ReadCache {
   /** In order of use. */
-  private readonly entries = new Map<string, Entry>();
+  private readonly entries = new ChurnMap<string, Entry>();
   private readonly bytesByAccount = new Map<string | undefined, number>();
   private readonly loads = new Map<string, Promise<unknown>>();
   private storedBytes = 0;

@@ -1,5 +1,5 @@
 import type { Clock } from '@batonmq/host';
-import { copyString } from '@batonmq/host/internals';
+import { ChurnMap, copyString } from '@batonmq/host/internals';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { SharedCount } from '@batonmq/remoting/internals';
 
@@ -35,7 +35,7 @@ const CHECKED_WHEN_FULL = 10_000;
 export class SharedTable {
   rejections = 0;
   private readonly count = new SharedCount();
-  private readonly charges = new Map<string, Charge>();
+  private readonly charges = new ChurnMap<string, Charge>();
   private unchecked = this.charges.entries();
   private checkedMs = -Infinity;
   /** Entries that nobody is charged for, as after a restart. Remembered, because charges for absent rows would hide them. */

@@ -1,4 +1,5 @@
 import { isLmqTopic } from '@batonmq/broker-store/internals';
+import { ChurnSet } from '@batonmq/host/internals';
 import { ResponseCode, type RemotingCommand, type RequestRejected } from '@batonmq/remoting';
 import type { BrokerCore } from './core';
 import type { SubscriptionGroup } from './groups/subscription-groups';
@@ -126,7 +127,7 @@ export class TableLimits {
    */
   chargeLmq(user: string | undefined, prefix: string, name: string): number {
     const { store, tenants } = this.deps;
-    const names = this.undispatched.get(prefix) ?? new Set<string>();
+    const names = this.undispatched.get(prefix) ?? new ChurnSet<string>();
     const count = store.lmqs.count(prefix) + names.size;
     if (names.has(name)) return count;
     if (tenants.access === undefined) return count + 1;

@@ -1,4 +1,5 @@
 import type { Cancel, Clock, Timers } from '@batonmq/host';
+import { ChurnMap } from '@batonmq/host/internals';
 
 const SLICE_MS = 20;
 /** Work that takes less than a slice in this time is never deferred. */
@@ -30,7 +31,7 @@ export class TimeSlices {
   /** @param key a task replaces the owner's waiting one with the same key */
   run(owner: unknown, task: () => void, key: unknown = task): void {
     if (!this.isSpent) return this.charge(task);
-    this.waiting.set(owner, (this.waiting.get(owner) ?? new Map<unknown, () => void>()).set(key, task));
+    this.waiting.set(owner, (this.waiting.get(owner) ?? new ChurnMap<unknown, () => void>()).set(key, task));
     this.schedule();
   }
 

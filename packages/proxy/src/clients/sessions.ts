@@ -1,4 +1,5 @@
 import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { ChurnMap } from '@batonmq/host/internals';
 import type { Credentials } from '@batonmq/remoting';
 import {
   SharedCount,
@@ -58,12 +59,12 @@ const memberKeyOf = (group: string, clientId: string): string => `${group} ${cli
 /** The registered clients. Heartbeats keep a session alive, even while its telemetry stream reconnects. */
 export class Sessions {
   /** By client key. */
-  private readonly known = new Map<string, Session>();
+  private readonly known = new ChurnMap<string, Session>();
   private readonly count = new SharedCount();
   /** Producers by topic. */
-  private readonly producers = new Map<string, Map<string, Session>>();
+  private readonly producers = new ChurnMap<string, Map<string, Session>>();
   /** By `memberKeyOf`, because brokers and operators name no user. */
-  private readonly consumers = new Map<string, Session>();
+  private readonly consumers = new ChurnMap<string, Session>();
   private readonly groups = new Map<string, Set<Session>>();
   private readonly leaveListeners: LeaveListener[] = [];
   private isSweeping = false;
@@ -201,7 +202,7 @@ export class Sessions {
 
   private produces(session: Session, topic: string): void {
     const ofTopic = this.producers.get(topic);
-    if (ofTopic === undefined) this.producers.set(topic, new Map([[session.key, session]]));
+    if (ofTopic === undefined) this.producers.set(topic, new ChurnMap([[session.key, session]]));
     else ofTopic.set(session.key, session);
   }
 

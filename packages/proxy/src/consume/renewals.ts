@@ -1,4 +1,5 @@
 import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
+import { ChurnMap } from '@batonmq/host/internals';
 import { ORDERED } from '@batonmq/protocol/internals';
 import { SharedCount } from '@batonmq/remoting/internals';
 import { turnOf } from '../call';
@@ -57,7 +58,7 @@ interface Backlog {
  */
 export class Renewals {
   /** By `clientKeyOf`, then by the client's handle. */
-  private readonly held = new Map<string, Map<string, Renewal>>();
+  private readonly held = new ChurnMap<string, Map<string, Renewal>>();
   /** By broker name and user. */
   private readonly backlogs = new Map<string, Backlog>();
   /** Includes the messages that wait for their release. */

@@ -1,5 +1,6 @@
 import { LiteSubscriptions, type InvokeBroker } from '@batonmq/cluster-client/internals';
 import type { Cancel, Host } from '@batonmq/host';
+import { ChurnMap } from '@batonmq/host/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import { SharedCount, entryBytes, type MemoryBudget, type Reservation } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
@@ -51,7 +52,7 @@ const keyOf = (clientId: string, group: string): string => `${group} ${clientId}
  * master. Losing the copy loses nothing else.
  */
 export class LiteConsumers {
-  private readonly known = new Map<string, LiteConsumer>();
+  private readonly known = new ChurnMap<string, LiteConsumer>();
   private readonly count = new SharedCount();
   private cancel: Cancel = () => {};
 
@@ -95,7 +96,7 @@ export class LiteConsumers {
       user,
       subscriptions,
       isComplete: false,
-      changedMs: new Map<string, number>(),
+      changedMs: new ChurnMap<string, number>(),
       ...current,
     };
     this.forget(keyOf(clientId, group));

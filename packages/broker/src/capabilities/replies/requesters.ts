@@ -1,4 +1,5 @@
 import type { Principal } from '@batonmq/auth';
+import { ChurnMap, ChurnSet } from '@batonmq/host/internals';
 import type { Peer } from '@batonmq/remoting';
 import type { ClientRegistry } from '../../core/clients/client-registry';
 import { clientIdOf, isOpenTo } from './reply-address';
@@ -10,7 +11,7 @@ const MAX_ADDRESS_LENGTH = 512;
 /** Finds the local connection of a client that waits for a reply. */
 export class Requesters {
   /** By reply address. */
-  private readonly senders = new Map<string, { readonly peer: Peer; readonly principal: Principal }>();
+  private readonly senders = new ChurnMap<string, { readonly peer: Peer; readonly principal: Principal }>();
   /** The addresses in `senders`, oldest first. */
   private readonly byUser = new Map<string | undefined, Set<string>>();
 
@@ -23,7 +24,7 @@ export class Requesters {
     this.forget(address);
     const principal = identify();
     senders.set(address, { peer, principal });
-    byUser.set(principal.username, (byUser.get(principal.username) ?? new Set<string>()).add(address));
+    byUser.set(principal.username, (byUser.get(principal.username) ?? new ChurnSet<string>()).add(address));
     if (senders.size <= MAX_REMEMBERED) return;
     const [oldest = ''] = [...byUser.values()].reduce((most, one) => (one.size > most.size ? one : most));
     this.forget(oldest);

@@ -1,5 +1,6 @@
 import type { Principal } from '@batonmq/auth';
 import type { Clock } from '@batonmq/host';
+import { ChurnMap, ChurnSet } from '@batonmq/host/internals';
 import { Requests, type SubscriptionData } from '@batonmq/protocol';
 import type { ConsumerData, HeartbeatData } from '@batonmq/protocol/internals';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
@@ -56,8 +57,8 @@ interface ConsumerGroup extends ConsumerGroupState {
  * @source ConsumerManager, ProducerManager
  */
 export class ClientRegistry {
-  private readonly consumers = new Map<string, ConsumerGroup>();
-  private readonly producers = new Map<string, Map<number, ClientConnection>>();
+  private readonly consumers = new ChurnMap<string, ConsumerGroup>();
+  private readonly producers = new ChurnMap<string, Map<number, ClientConnection>>();
   private readonly producersById = new ProducersById();
   /** Groups by connection, so that closing a connection does not scan all groups. */
   private readonly joined = new Map<number, { readonly producers: Set<string>; readonly consumers: Set<string> }>();
@@ -186,7 +187,8 @@ export class ClientRegistry {
 
   private joinedBy(peerId: number): { readonly producers: Set<string>; readonly consumers: Set<string> } {
     let joined = this.joined.get(peerId);
-    if (joined === undefined) this.joined.set(peerId, (joined = { producers: new Set(), consumers: new Set() }));
+    if (joined === undefined)
+      this.joined.set(peerId, (joined = { producers: new ChurnSet(), consumers: new ChurnSet() }));
     return joined;
   }
 
@@ -226,7 +228,7 @@ function newGroup(
 ): ConsumerGroup {
   const settings = { group, consumeType, messageModel, consumeFromWhere };
   const reservation = payer.reserve(bytesOf(settings));
-  return { ...settings, reservation, connections: new Map(), subscriptions: new Map(), byTopic: new Map() };
+  return { ...settings, reservation, connections: new Map(), subscriptions: new ChurnMap(), byTopic: new ChurnMap() };
 }
 
 function releaseGroup({ reservation, byTopic }: ConsumerGroup): void {

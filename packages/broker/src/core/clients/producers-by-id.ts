@@ -1,4 +1,5 @@
 import type { Principal } from '@batonmq/auth';
+import { ChurnMap } from '@batonmq/host/internals';
 import type { Peer } from '@batonmq/remoting';
 
 interface Producer {
@@ -13,7 +14,7 @@ type Memberships = Map<string, Producer>;
 
 /** The members of all producer groups by client id, and then by user, because any user can claim an id any number of times. */
 export class ProducersById {
-  private readonly byId = new Map<string, Map<string | undefined, Memberships>>();
+  private readonly byId = new ChurnMap<string, Map<string | undefined, Memberships>>();
 
   /** @param before the entry of this connection and group that it replaces */
   set(group: string, member: Producer, before: Producer | undefined): void {
@@ -21,7 +22,7 @@ export class ProducersById {
     if (before !== undefined && (before.clientId !== clientId || before.principal.username !== principal.username))
       this.delete(group, before);
     const users = this.byId.get(clientId) ?? new Map<string | undefined, Memberships>();
-    const own = users.get(principal.username) ?? new Map<string, Producer>();
+    const own = users.get(principal.username) ?? new ChurnMap<string, Producer>();
     own.set(`${peer.id} ${group}`, member);
     this.byId.set(clientId, users.set(principal.username, own));
   }

@@ -1,3 +1,4 @@
+import { ChurnMap } from '@batonmq/host/internals';
 import type { StateHandle } from '../../state/derived-state';
 import type { Leader, Now } from '../../state/state-machine';
 import { systemRecord } from '../../state/system-record';
@@ -25,7 +26,7 @@ export interface LockJournalOptions<Row> {
  * table of a Java broker.
  */
 export class LockJournal<Row> {
-  private table = new Map<string, Row>();
+  private table = new ChurnMap<string, Row>();
   private readonly state: StateHandle<Rows<Row>, Leader<Rows<Row>>>;
   private readonly topic: string;
 
@@ -45,10 +46,10 @@ export class LockJournal<Row> {
         if (row === null) this.table.delete(key);
         else this.table.set(key, row);
       },
-      advance: (imported) => void (this.table = new Map(imported)),
+      advance: (imported) => void (this.table = new ChurnMap(imported)),
       replayFrom: () => Infinity,
       snapshot: () => [...this.table],
-      restore: (snapshot, imported) => void (this.table = new Map(snapshot ?? imported)),
+      restore: (snapshot, imported) => void (this.table = new ChurnMap(snapshot ?? imported)),
       lead: (_log, progress) => {
         let dueMs = 0;
         const step = (now: Now): number => {

@@ -1,4 +1,5 @@
 import type { Clock } from '@batonmq/host';
+import { ChurnMap } from '@batonmq/host/internals';
 import type { MessageQueue } from '@batonmq/protocol';
 import { SharedCount, retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
 
@@ -28,7 +29,7 @@ interface Lock extends LockHolder {
   reservation?: Reservation | undefined;
 }
 
-/** By queue. Not ordered by renewal: deleting and setting keys of a large Map many times takes quadratic time. */
+/** By queue. */
 type GroupLocks = Map<string, Lock>;
 
 /**
@@ -36,7 +37,7 @@ type GroupLocks = Map<string, Lock>;
  * @source RebalanceLockManager
  */
 export class QueueLocks {
-  private readonly groups = new Map<string, GroupLocks>();
+  private readonly groups = new ChurnMap<string, GroupLocks>();
   private count = new SharedCount();
   /** Called when a lock gets a holder or loses it; not for renewals. */
   onChange: (group: string, queue: MessageQueue, holder: LockHolder | undefined) => void = () => {};
@@ -135,7 +136,7 @@ export class QueueLocks {
   }
 
   private locksOf(group: string): GroupLocks {
-    const locks = this.groups.get(group) ?? new Map<string, Lock>();
+    const locks = this.groups.get(group) ?? new ChurnMap<string, Lock>();
     this.groups.set(group, locks);
     return locks;
   }

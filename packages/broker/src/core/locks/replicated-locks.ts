@@ -1,3 +1,4 @@
+import { ChurnSet } from '@batonmq/host/internals';
 import { SYSTEM_PREFIX } from '@batonmq/message/internals';
 import type { MessageQueue } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
@@ -24,7 +25,7 @@ interface Row extends MessageQueue, LockHolder {
 export class ReplicatedLocks {
   private readonly journal: LockJournal<Row>;
   /** Keys whose last record names a holder. */
-  private readonly logged = new Set<string>();
+  private readonly logged = new ChurnSet<string>();
   private isRestored = false;
   private logEnd = 0;
 

@@ -1,3 +1,5 @@
+import { ChurnMap, ChurnSet } from '@batonmq/host/internals';
+
 /** Consecutively changed keys. A batch is sealed when it is read; later changes go into the next one. */
 interface Batch {
   readonly number: number;
@@ -27,14 +29,14 @@ const MAX_TOMBSTONES = 10_000;
  * The cost of a change or a query is practically independent of the table size.
  */
 export class ChangeLog {
-  private readonly batchOf = new Map<string, Batch>();
+  private readonly batchOf = new ChurnMap<string, Batch>();
   /** Sorted by number. Some may be empty. */
   private batches: Batch[] = [];
   private compactAt = 64;
   private number = 0;
   private open: Batch | undefined;
   /** Deleted keys, kept so that deletions replicate. The oldest are evicted. */
-  private readonly tombstones = new Set<string>();
+  private readonly tombstones = new ChurnSet<string>();
   /** A reader before this position may have missed an evicted tombstone. */
   private horizon = 0;
 

@@ -1,4 +1,5 @@
 import { textOf, type Host } from '@batonmq/host';
+import { ChurnMap } from '@batonmq/host/internals';
 
 export type Json = Record<string, unknown>;
 export type Rows = Iterable<readonly [key: string, value: unknown]>;
@@ -42,9 +43,9 @@ const DIGEST_RANGE = 2 ** (8 * DIGEST_BYTES);
 
 /** A key-value table that every replica derives from the same records. Create it with `core.metadata.table`. */
 export class MetadataTable<V> {
-  private readonly rows = new Map<string, V>();
+  private readonly rows = new ChurnMap<string, V>();
   /** On the master: the latest change of each row that is in the log but not yet confirmed. */
-  private readonly pending = new Map<string, { readonly value: V | undefined; readonly logEnd: number }>();
+  private readonly pending = new ChurnMap<string, { readonly value: V | undefined; readonly logEnd: number }>();
   private readonly unsaved = new Set<string>();
   private readonly listeners: ((change: RowChange<V>) => void)[] = [];
   private sum = 0;

@@ -1,5 +1,6 @@
 import { isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
+import { ChurnMap, ChurnSet } from '@batonmq/host/internals';
 import type { JsonContent } from '@batonmq/remoting/internals';
 import { type DataVersion, LITE_PREFIX, nextVersion, NO_VERSION, toVersion } from '@batonmq/message/internals';
 import type { Pages } from '../metadata/change-log';
@@ -53,9 +54,9 @@ export class ConsumerOffsets {
   bytes = 0;
   private readonly table = new OffsetTable();
   /** Key count per group, so that a topic's groups are found without scanning all keys. */
-  private readonly groups = new Map<string, number>();
+  private readonly groups = new ChurnMap<string, number>();
   /** The groups of each lite topic that has offsets. Lite topics expire by the thousand, too many for that search. */
-  private readonly liteGroups = new Map<string, Set<string>>();
+  private readonly liteGroups = new ChurnMap<string, Set<string>>();
   private readonly check: OffsetCheck;
   private version: DataVersion = NO_VERSION;
   /** The changes that are being journaled, and the position in `share.order` that they reach. */
@@ -153,7 +154,7 @@ export class ConsumerOffsets {
     else this.groups.delete(group);
     if (!key.startsWith(LITE_PREFIX)) return;
     const topic = key.slice(0, -group.length - 1);
-    const groups = this.liteGroups.get(topic) ?? new Set<string>();
+    const groups = this.liteGroups.get(topic) ?? new ChurnSet<string>();
     if (more > 0) groups.add(group);
     else groups.delete(group);
     if (groups.size > 0) this.liteGroups.set(topic, groups);

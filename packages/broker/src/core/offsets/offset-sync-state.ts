@@ -1,4 +1,5 @@
 import type { Random } from '@batonmq/host';
+import { ChurnSet } from '@batonmq/host/internals';
 import { ChangeLog, type Pages } from '../metadata/change-log';
 
 /** The changes to a table since a token. */
@@ -38,7 +39,7 @@ export class OffsetSyncState {
   /** On a slave: the master's token for the synced state. */
   private copied: string | undefined;
   /** Keys that a slave changed locally, unknown to its master. */
-  private readonly own = new Set<string>();
+  private readonly own = new ChurnSet<string>();
   /** The remaining pages of the copies in progress, by the token for the next page. */
   private readonly rounds = new Map<string, Pages>();
   private pageNumber = 0;

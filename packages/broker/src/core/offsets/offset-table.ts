@@ -1,3 +1,5 @@
+import { ChurnMap } from '@batonmq/host/internals';
+
 /** Cells per block (512 KiB). */
 const BLOCK = 1 << 16;
 /** Row layout: queue count, capacity, then (queue id, offset) pairs sorted by queue id. */
@@ -8,7 +10,7 @@ const cellsFor = (room: number): number => HEAD + 2 * room;
 /** Offsets by key and queue, packed into typed arrays. One Map for each of 100,000 keys would cause long GC pauses. */
 export class OffsetTable {
   /** The index of the first cell of each key's row. */
-  private readonly rows = new Map<string, number>();
+  private readonly rows = new ChurnMap<string, number>();
   private readonly blocks: Float64Array[] = [];
   /** The first unallocated cell. */
   private end = 0;

@@ -1,5 +1,6 @@
 import type { MessageFilter } from '@batonmq/broker-store';
 import type { Cancel, Clock, Timers } from '@batonmq/host';
+import { ChurnMap } from '@batonmq/host/internals';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import { SharedCount, type Reservation } from '@batonmq/remoting/internals';
 import { TimeSlices } from '../../core/time-slices';
@@ -25,7 +26,7 @@ const FEW_PULLS = 32;
 
 /** Pulls that found nothing and wait for a message (long polling). @source PullRequestHoldService */
 export class SuspendedPulls {
-  private readonly queues = new Map<string, SuspendedPull[]>();
+  private readonly queues = new ChurnMap<string, SuspendedPull[]>();
   private readonly count = new SharedCount();
   /** Since the last sweep. */
   private comparisons = 0;

@@ -4,7 +4,7 @@ export { PROTOCOL_LANGUAGE, PROTOCOL_VERSION, isOneway, understandsGoAway } from
 export { MAX_FRAME_BYTES } from './frame';
 export { sentAs, timeBound } from './header';
 export { MAX_SYNC_JSON_BYTES, preparsedBytes } from './json';
-export { memberNames } from './json-reader';
+export { memberNames, makeSparse } from './json-reader';
 export { bodyOfFragments, jsonFragments, chunksPerTick, type JsonContent } from './json-stream';
 export { newRequestBudget, BufferBudget } from './buffer-budget';
 export type { LocalServer } from './local-peer';
@@ -32,4 +32,4 @@ export {
   signatureOf,
 } from './signature';
 export { inTurn } from './router';
-export { MAX_KEY_LENGTH, hasLongKey } from './long-keys';
+export { MAX_KEY_LENGTH, hasLongKey, isLargeIndex, isTooDeep } from './long-keys';

@@ -1,9 +1,7 @@
 import { copyString } from '@batonmq/host/internals';
 import { pathOf, resolveReferences, type Reference } from './json-references';
-import { MAX_KEY_LENGTH } from './long-keys';
+import { MAX_DEPTH, MAX_KEY_LENGTH } from './long-keys';
 
-/** Deeper than any RocketMQ body. Protects recursive consumers from stack overflow. */
-const MAX_DEPTH = 128;
 /** Characters per string and values per document; both exceed what the largest cluster needs. */
 const MAX_TEXT = 1024 * 1024;
 const MAX_VALUES = 5_000_000;
@@ -60,7 +58,7 @@ interface OpenContainer {
 }
 
 /** V8 allocates a slot for every smaller index, 12 KB for `{1023:0}`, unless the object has ever had a very large one. */
-function makeSparse(object: Record<string, unknown>): void {
+export function makeSparse(object: Record<string, unknown>): void {
   const index = 2 ** 30;
   if (index in object) return;
   object[index] = undefined;

@@ -219,3 +219,20 @@ describe('JSON bodies as Java reads them (21.20)', () => {
     expect(writeJson(value).toString('utf8')).toBe(expected);
   });
 });
+
+it('limits the depth of small, strict JSON too', () => {
+  const nested = (depth: number): Buffer => Buffer.from(`${'['.repeat(depth)}"["${']'.repeat(depth)}`);
+  expect(() => readJson(nested(128))).not.toThrow();
+  expect(() => readJson(nested(129))).toThrow('is not JSON');
+});
+
+it('does not copy a long string at each level of nesting', () => {
+  let value: unknown = 'x'.repeat(100_000);
+  for (let depth = 0; depth < 50; depth++) value = [0, { a: 0, value }];
+  const joins = jest.spyOn(Array.prototype, 'join');
+  const written = writeJson(value);
+  const copied = joins.mock.results.reduce((sum, { value: text }) => sum + text.length, 0);
+  joins.mockRestore();
+  expect(copied).toBeLessThanOrEqual(written.length);
+  expect(written.toString()).toBe(JSON.stringify(value));
+});

@@ -1,7 +1,7 @@
 import { RemotingError } from './errors';
 import { JsonReader } from './json-reader';
 import { findReferences, resolveReferences } from './json-references';
-import { hasLongKey } from './long-keys';
+import { hasLongKey, isTooDeep } from './long-keys';
 
 /** Results of parsing bodies before their handlers run (see LargeBodyParser). */
 const preparsed = new WeakMap<
@@ -51,8 +51,8 @@ export function readJson(bytes: Buffer): unknown {
 }
 
 function parse(text: string): unknown {
-  // The reader rejects such a key. Larger requests have been through it.
-  if (text.length <= MAX_SYNC_JSON_BYTES && hasLongKey(text)) return new JsonReader(text).read();
+  // The reader rejects both. Larger requests have been through it.
+  if (text.length <= MAX_SYNC_JSON_BYTES && (hasLongKey(text) || isTooDeep(text))) return new JsonReader(text).read();
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -115,13 +115,21 @@ function jsonText(value: unknown): string {
   }
 }
 
+const MAX_COPIED_LENGTH = 1024;
+
+/** `join` would copy a long part again at each level of nesting. Concatenation does not copy. */
+const withCommas = (parts: readonly string[]): string =>
+  parts.some((part) => part.length > MAX_COPIED_LENGTH)
+    ? parts.reduce((text, part) => `${text},${part}`)
+    : parts.join(',');
+
 function objectText(value: object): string {
   if (Array.isArray(value)) {
     // Fast path for long lists of names.
     if (value.every((item) => typeof item === 'string')) return JSON.stringify(value);
-    return `[${value.map(jsonText).join(',')}]`;
+    return `[${withCommas(value.map(jsonText))}]`;
   }
-  if (value instanceof Set) return `[${[...value].map(jsonText).join(',')}]`;
+  if (value instanceof Set) return `[${withCommas([...value].map(jsonText))}]`;
   const entries: Iterable<[unknown, unknown]> = value instanceof Map ? value : Object.entries(value);
   const members: string[] = [];
   for (const [key, item] of entries) {
@@ -129,5 +137,5 @@ function objectText(value: object): string {
     const keyText = typeof key === 'object' && key !== null ? objectText(key) : JSON.stringify(String(key));
     members.push(`${keyText}:${jsonText(item)}`);
   }
-  return `{${members.join(',')}}`;
+  return `{${withCommas(members)}}`;
 }

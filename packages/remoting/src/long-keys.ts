@@ -36,6 +36,20 @@ export function hasManyValues(text: string): boolean {
   return false;
 }
 
+/** Deeper than any RocketMQ body. Protects recursive consumers from stack overflow. */
+export const MAX_DEPTH = 128;
+
+/** Whether JSON text is nested more than {@link MAX_DEPTH} levels deep. */
+export function isTooDeep(text: string): boolean {
+  for (let at = 0, depth = 0; at < text.length; at++) {
+    const char = text[at];
+    if (char === '"') at = endOfString(text, at);
+    else if (char === ']' || char === '}') depth--;
+    else if ((char === '[' || char === '{') && ++depth > MAX_DEPTH) return true;
+  }
+  return false;
+}
+
 function endOfString(text: string, quoteAt: number): number {
   let at = quoteAt + 1;
   while (at < text.length && text[at] !== '"') at += text[at] === '\\' ? 2 : 1;

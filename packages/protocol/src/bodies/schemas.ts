@@ -1,4 +1,5 @@
 /** Building blocks for body schemas. Like fastjson, they treat null as absent and accept numbers written as strings. */
+import { isLargeIndex, isTooDeep, makeSparse } from '@batonmq/remoting/internals';
 import * as v from 'valibot';
 
 type Schema<In, Out = In> = v.GenericSchema<In, Out>;
@@ -11,9 +12,15 @@ export const unknown = v.optional(v.unknown());
 export const number = v.union([v.number(), v.pipe(v.string(), v.decimal(), v.transform(Number))]) as Schema<number>;
 export const integer: Schema<number> = v.pipe(number, v.safeInteger());
 
+/** No Java field has such a name, and a copy of `{"1023":0,"2575":0}` takes 31 KB. */
+const withoutNumericNames = v.custom<unknown>(
+  (json) => typeof json !== 'object' || json === null || !Object.keys(json).some(isLargeIndex),
+  'expected field names, found a number',
+);
+
 /** Undeclared members are kept, so that those of newer releases survive relaying. */
 export const object = <E extends v.ObjectEntries>(entries: E) =>
-  v.looseObject(entries) as unknown as Schema<
+  v.pipe(withoutNumericNames, v.looseObject(entries) as v.GenericSchema) as unknown as Schema<
     v.InferInput<v.ObjectSchema<E, undefined>>,
     v.InferOutput<v.ObjectSchema<E, undefined>>
   >;
@@ -48,20 +55,36 @@ const entriesOf = (key: v.GenericSchema, value: v.GenericSchema) =>
     v.map(key, value),
   );
 
+/** Like `Object.fromEntries`, which allocates a slot for every number below a numeric key. */
+function tableOf(map: Map<unknown, unknown>): unknown {
+  const rows = {};
+  for (const [key, value] of map as ReadonlyMap<string, unknown>) {
+    if (isLargeIndex(key)) makeSparse(rows);
+    Object.defineProperty(rows, key, { value, enumerable: true, writable: true, configurable: true });
+  }
+  return rows;
+}
+
 /** An object with arbitrary keys; empty if absent. `v.record` would drop a topic named `constructor`. */
 export const table = <In, Out>(value: Schema<In, Out>) =>
   or(
-    v.pipe(
-      entriesOf(string, value),
-      v.transform((map): unknown => Object.fromEntries(map)),
-    ) as unknown as Schema<Record<string, In>, Record<string, Out>>,
+    v.pipe(entriesOf(string, value), v.transform(tableOf)) as unknown as Schema<
+      Record<string, In>,
+      Record<string, Out>
+    >,
     {},
   );
+
+const jsonKey = v.pipe(
+  string,
+  v.check((text) => !isTooDeep(text), 'nested too deeply'),
+  v.parseJson(),
+);
 
 /** A map whose keys are JSON objects, as fastjson writes it; empty if absent. */
 export const objectMap = <Key, In, Out>(key: Schema<Key>, value: Schema<In, Out>) =>
   or(
-    entriesOf(v.pipe(string, v.parseJson(), key as v.GenericSchema), value) as unknown as Schema<
+    entriesOf(v.pipe(jsonKey, key as v.GenericSchema), value) as unknown as Schema<
       ReadonlyMap<Key, In>,
       ReadonlyMap<Key, Out>
     >,

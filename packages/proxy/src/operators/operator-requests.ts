@@ -1,6 +1,7 @@
 import type { Host } from '@batonmq/host';
 import { decodeMessages, type ReceivedMessage } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
+import { subscriptionTableOf } from '@batonmq/protocol/internals';
 import { RequestCode, ResponseCode, writeJson, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { ProxyAccess } from '../access/proxy-access';
 import type { Session, Sessions } from '../clients/sessions';
@@ -75,7 +76,7 @@ export class OperatorRequests {
       ...connectionSet.map(({ clientId, versionDesc = '' }) => clientId + versionDesc),
       ...Array.from(byTopic.values(), ({ subString }) => subString),
     ]);
-    const subscriptionTable = Object.fromEntries(byTopic);
+    const subscriptionTable = subscriptionTableOf(byTopic);
     const how = { consumeType: typeOf(members[0] as Session), messageModel: 'CLUSTERING' };
     const body = { connectionSet, subscriptionTable, ...how, consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET' };
     return Promise.resolve(success(body));

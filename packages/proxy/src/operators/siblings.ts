@@ -1,4 +1,5 @@
 import type { Host } from '@batonmq/host';
+import { subscriptionTableOf } from '@batonmq/protocol/internals';
 import { RequestCode, RequestRejected, ResponseCode, readJson, writeJson } from '@batonmq/remoting';
 import type { RemotingCommand, Response } from '@batonmq/remoting';
 import { commandOf, relayedRequest, retainedBytes } from '@batonmq/remoting/internals';
@@ -79,7 +80,7 @@ export class SiblingRequests {
     if (lists.length === 0) return undefined;
     // After a reconnect, a client's session remains in its previous worker until it expires.
     const connections = new Map(lists.flatMap(({ connectionSet }) => connectionSet.map((one) => [one.clientId, one])));
-    const subscriptionTable = Object.fromEntries(lists.flatMap((one) => Object.entries(one.subscriptionTable)));
+    const subscriptionTable = subscriptionTableOf(lists.flatMap((one) => Object.entries(one.subscriptionTable)));
     const body = writeJson({ ...lists[0], connectionSet: [...connections.values()], subscriptionTable });
     return { code: ResponseCode.SUCCESS, body };
   }

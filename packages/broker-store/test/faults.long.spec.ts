@@ -107,6 +107,8 @@ describe('a file system that fails', () => {
     async (flushDiskType) => {
       const world = await running({ flushDiskType });
       const { f, disk } = world;
+      // A sync still in flight could fail before the next put is written, which discards that put.
+      await until('synced', () => f.store.status().flushedOffset === f.store.log.maxOffset());
       const flushed = f.store.status().flushedOffset;
       disk.failSyncs(inLog);
       const { endOffset } = f.store.put(message('T', 0, 'unsure'));

@@ -60,7 +60,20 @@ describe('the LMQ index', () => {
       expect(read(store, LONG, offset, 1)).toEqual([`${offset}`]);
       expect(reads.count).toBeLessThan(offset === 39_999 ? 5 : 150);
     }
+    reads.count = 0;
+    expect(store.queueOffsetAt(LONG, 0, store.logOffsetOf('T', 0, 12_345))).toBe(12_345);
+    expect(reads.count).toBeLessThan(100);
     expect(read(store, LONG)).toEqual(numbers(0, 40_000));
+    await store.stop();
+  });
+
+  it('translates commit log offsets like a queue in files, also expired ones', async () => {
+    const { store } = (await partlyExpired(tempRoot())).one;
+    for (let phy = 0; phy < store.log.maxOffset() + 200; phy += 97)
+      expect([LONG, QUIET].map((lmq) => store.queueOffsetAt(lmq, 0, phy))).toEqual([
+        store.queueOffsetAt('T', 0, phy) - 2,
+        2,
+      ]);
     await store.stop();
   });
 

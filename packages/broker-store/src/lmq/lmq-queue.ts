@@ -47,6 +47,16 @@ export class LmqQueue implements ReadableQueue {
     return table.chains.earliest(id, head, (unit) => unit.offset >= head.minOffset)?.offset ?? head.maxOffset;
   }
 
+  /** The offset that follows its messages below the commit log offset `phy`. */
+  offsetAt(phy: number): number {
+    const { minOffset, table, id, head } = this;
+    if (phy > head.lastPhy) return head.maxOffset;
+    if (phy <= head.minPhy) return minOffset;
+    const first = table.chains.earliest(id, head, (unit) => unit.phy >= phy);
+    const before = first && table.chains.at(id, first.previous);
+    return Math.max(minOffset, (before?.offset ?? -1) + 1);
+  }
+
   view(offset: number, maxUnits: number, view: UnitView): number {
     const { id, head } = this;
     const { chains } = this.table;

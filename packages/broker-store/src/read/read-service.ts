@@ -138,6 +138,7 @@ export class ReadService {
     if (inFiles !== undefined && logOffset >= Math.max(dispatcher.position, inFiles.maxPhysic))
       return inFiles.maxOffset;
     const queue = table.bounds(topic, queueId);
+    if (queue instanceof LmqQueue) return queue.offsetAt(logOffset);
     let [low, high] = [queue?.minOffset ?? 0, queue?.maxOffset ?? 0];
     while (low < high) {
       const middle = Math.floor((low + high) / 2);

@@ -1,10 +1,6 @@
-import type { MessageInput } from '@batonmq/broker-store';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { Leadership, type LeadershipDeps } from './leadership';
 import type { LogApplier } from './log-applier';
-import { readQueue } from './log-reader';
-
-jest.mock('./log-reader');
 
 const MIB = 1 << 20;
 
@@ -31,22 +27,4 @@ it('pauses a leader whose outputs wait for a dispatcher that is behind', () => {
   expect(endAfterSteps()).toBe(4);
   log.isBehind = false;
   expect(endAfterSteps()).toBe(9);
-});
-
-it('reads a record in doubt once, however many LMQs it is in', () => {
-  const store = {
-    log: { maxOffset: () => 1000 },
-    queueOffsetAt: (_topic: string, _queueId: number, logOffset: number) => logOffset / 100,
-    logOffsetOf: (_topic: string, _queueId: number, offset: number) => offset * 100,
-  };
-  jest.mocked(readQueue).mockImplementation((_store, _topic, _queueId, offset) => ({
-    records: [{ physicalOffset: offset * 100, preparedTransactionOffset: offset } as never],
-    next: offset + 1,
-  }));
-  const leadership = new Leadership({ store } as unknown as LeadershipDeps, { name: 'test' }, {} as never, {} as never);
-  const isInherited = (topic: string, mark: number): boolean =>
-    leadership.isInherited({ topic, queueId: 0, preparedTransactionOffset: mark } as MessageInput);
-  for (const lmq of ['%LMQ%a', '%LMQ%b', '%LMQ%c'])
-    expect([isInherited(lmq, 7), isInherited(lmq, 70)]).toEqual([true, false]);
-  expect(readQueue).toHaveBeenCalledTimes(10);
 });

@@ -3,6 +3,7 @@ import { isLmqTopic } from '@batonmq/broker-store/internals';
 import type { Host, Scope } from '@batonmq/host';
 import type { AckWaiter } from '../core/ack-waiter';
 import { originOf } from '../core/record-marks';
+import { LmqOutputs } from './lmq-outputs';
 import type { LogApplier } from './log-applier';
 import { readQueue } from './log-reader';
 import type { Leader, LeaderLog, Now, PutOutcome, StateMachine } from './state-machine';
@@ -33,9 +34,8 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
   private logged: Progress | undefined;
   private inDoubtFrom = 0;
   /** The origin marks of the outputs in doubt, by queue. */
-  private readonly marks = new Map<string, ReadonlySet<number | undefined>>();
-  /** By commit log offset. One record can be in thousands of LMQs, and must not be read for each. */
-  private readonly lmqMarks = new Map<number, number | undefined>();
+  private readonly marks = new Map<string, ReadonlySet<number>>();
+  private readonly lmqOutputs: LmqOutputs;
   private outputs = 0;
   private bytes = 0;
   /** What the steps have appended since the dispatcher last caught up with them. */
@@ -48,6 +48,7 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
     readonly scope: Scope,
   ) {
     this.inheritedEnd = deps.store.log.maxOffset();
+    this.lmqOutputs = new LmqOutputs(deps.store, this.inheritedEnd);
   }
 
   get end(): number {
@@ -113,6 +114,7 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
     const { topic, queueId } = output;
     const mark = originOf(output);
     if (mark === undefined || mark >= this.inheritedEnd || this.inDoubtFrom >= this.inheritedEnd) return false;
+    if (isLmqTopic(topic)) return this.lmqOutputs.has(topic, queueId, mark, this.inDoubtFrom);
     const key = `${queueId} ${topic}`;
     let marks = this.marks.get(key);
     if (marks === undefined) {
@@ -129,27 +131,16 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
     return this.backlog.bytes >= BYTES_PER_STEP;
   }
 
-  private readMarks(topic: string, queueId: number): ReadonlySet<number | undefined> {
+  private readMarks(topic: string, queueId: number): ReadonlySet<number> {
     const { store } = this.deps;
     const end = store.queueOffsetAt(topic, queueId, this.inheritedEnd);
-    const marks = new Set<number | undefined>();
-    let offset = store.queueOffsetAt(topic, queueId, this.inDoubtFrom);
-    if (isLmqTopic(topic)) for (; offset < end; offset++) marks.add(this.lmqMarkAt(topic, queueId, offset));
-    while (offset < end) {
+    const marks = new Set<number>();
+    for (let offset = store.queueOffsetAt(topic, queueId, this.inDoubtFrom); offset < end;) {
       const { records, next } = readQueue(store, topic, queueId, offset, end - offset);
-      for (const record of records) marks.add(originOf(record));
+      for (const mark of records.map(originOf)) if (mark !== undefined) marks.add(mark);
       offset = Math.max(offset + 1, next);
     }
     return marks;
-  }
-
-  private lmqMarkAt(lmq: string, queueId: number, offset: number): number | undefined {
-    const { store } = this.deps;
-    const logOffset = store.logOffsetOf(lmq, queueId, offset);
-    if (!this.lmqMarks.has(logOffset))
-      for (const record of readQueue(store, lmq, queueId, offset, 1).records)
-        this.lmqMarks.set(record.physicalOffset, originOf(record));
-    return this.lmqMarks.get(logOffset);
   }
 
   /** Progress releases retention holds, so it may use the space that a full disk keeps from messages. */

@@ -1,0 +1,66 @@
+import type { MessageStore } from '@batonmq/broker-store';
+import { isLmqTopic } from '@batonmq/broker-store/internals';
+import { codeOf } from '@batonmq/host';
+import { copyString } from '@batonmq/host/internals';
+import { decodeMessage } from '@batonmq/message';
+import { originOf } from '../core/record-marks';
+
+const MAX_SEARCHED = 10_000;
+
+type Store = Pick<MessageStore, 'queueOffsetAt' | 'logOffsetOf' | 'blankAt' | 'recordAtTrustedOffset'>;
+
+/**
+ * Finds the outputs to LMQs at the end of an inherited log. It reads the log itself, and each record once: a record can be
+ * in thousands of LMQs.
+ */
+export class LmqOutputs {
+  private readonly found = new Set<string>();
+  private readonly visited = new Set<number>();
+  private readonly searched = new Set<string>();
+
+  constructor(
+    private readonly store: Store,
+    private readonly logEnd: number,
+  ) {}
+
+  /**
+   * Can miss an output behind a damaged record, which is then repeated.
+   * @param from a commit log offset, not necessarily the start of a record; the same in every call
+   * @throws HostError
+   */
+  has(lmq: string, queueId: number, mark: number, from: number): boolean {
+    const { searched } = this;
+    const queue = `${queueId} ${lmq}`;
+    if (!searched.has(queue)) {
+      this.search(lmq, queueId, from);
+      if (searched.size >= MAX_SEARCHED) searched.clear();
+      searched.add(copyString(queue));
+    }
+    return this.found.has(`${mark} ${lmq}`);
+  }
+
+  private search(lmq: string, queueId: number, from: number): void {
+    const { store, visited } = this;
+    let offset = store.logOffsetOf(lmq, queueId, store.queueOffsetAt(lmq, queueId, from));
+    const path: number[] = [];
+    for (; offset < this.logEnd && !visited.has(offset); offset += this.read(offset)) path.push(offset);
+    // Only now, so that a failed read is repeated.
+    for (const one of path) visited.add(one);
+  }
+
+  /** @returns the distance to the next record; Infinity if it is unknown */
+  private read(offset: number): number {
+    const blank = this.store.blankAt(offset);
+    if (blank !== undefined) return blank.readInt32BE(0);
+    try {
+      const bytes = this.store.recordAtTrustedOffset(offset);
+      if (bytes === undefined) return Infinity;
+      const record = decodeMessage(bytes);
+      if (isLmqTopic(record.topic)) this.found.add(`${originOf(record)} ${record.topic}`);
+      return record.totalSize;
+    } catch (error) {
+      if (codeOf(error) === 'RECORD_DAMAGED') return Infinity;
+      throw error;
+    }
+  }
+}

@@ -1,3 +1,5 @@
+import { javaHash } from '@batonmq/message/internals';
+import { topicKey } from './counted-topic';
 import { TimerMetrics } from './timer-metrics';
 
 it('counts all LMQs under one name', () => {
@@ -5,4 +7,12 @@ it('counts all LMQs under one name', () => {
   for (const topic of ['Orders', '%LMQ%a', '%LMQ%b']) metrics.linked(topic, false);
   expect(Object.fromEntries(metrics.enqueued)).toEqual({ Orders: 1, '%LMQ%': 2 });
   expect([...metrics.waiting()]).toHaveLength(2);
+});
+
+it('finds names in one pass over the topics, and lists no deleted topic', () => {
+  const pending = new Map(['kept', 'deleted', 'also deleted'].map((topic) => [topicKey(javaHash(topic)), 2]));
+  const topicNames = jest.fn(() => ['kept', 'idle']);
+  const metrics = new TimerMetrics({} as never, {} as never, pending, topicNames);
+  expect([...metrics.waiting()]).toEqual([['kept', 2]]);
+  expect(topicNames).toHaveBeenCalledTimes(1);
 });

@@ -80,7 +80,7 @@ it('notices every flipped bit that would change a delivery', async () => {
 it('counts pending messages per topic and deletes the files of expired ones', async () => {
   const disk = new MemoryDisk();
   const timers = await filled(disk, 30);
-  expect(timers.counts.get(javaHash('T1'))).toBe(10);
+  expect(timers.counts.get(`#${javaHash('T1')}`)).toBe(10);
   await timers.sync(Infinity);
   expect(disk.boot().stat(`/s/timerlog/${'0'.repeat(20)}`)).toBeDefined();
   timers.dropDone([wholeSlot(START + 4000, Infinity)]);

@@ -1,6 +1,7 @@
 import type { Host } from '@batonmq/host';
+import { ChurnMap } from '@batonmq/host/internals';
 import { javaHash } from '@batonmq/message/internals';
-import { countedTopic } from '../counted-topic';
+import { countedTopic, topicKey, type TopicKey } from '../counted-topic';
 import { ALL_SLOTS, doneBelow, isBegun, type TimerProgress } from '../timer-progress';
 import { assignSlot, isAtWindowEnd, slotTime, type SlotAssignment, type WheelShape } from './slot-assignment';
 import { SlotReader, type SlotPart } from './slot-reader';
@@ -39,6 +40,8 @@ export interface TimerSnapshot {
 
 /** Producers choose the size of a slot, so no list is read at once. */
 const NODES_PER_TICK = 2000;
+/** The timers of deleted topics stay, so the topic table does not limit these. Beyond it, the statistics are too low. */
+const MAX_COUNTED_TOPICS = 200_000;
 
 const isDone = (progress: TimerProgress | undefined, node: TimerNode): boolean =>
   node.phy < doneBelow(progress, node.slotMs, isMarker(node));
@@ -51,8 +54,8 @@ const isDone = (progress: TimerProgress | undefined, node: TimerNode): boolean =
 export class TimerStore {
   readonly wheel: TimerWheel;
   readonly log: TimerLog;
-  /** Messages minus delete markers, by the `javaHash` of their topic. */
-  readonly counts = new Map<number, number>();
+  /** Messages minus delete markers, by topic. */
+  readonly counts = new ChurnMap<TopicKey, number>();
   /** The nodes of dropped slots that `counts` still includes. */
   private dropped: SlotPart[] = [];
   private syncedEnd = 0;
@@ -74,7 +77,7 @@ export class TimerStore {
     return {
       end: this.log.end,
       slots: this.wheel.pack().toString('base64'),
-      counts: [...this.counts],
+      counts: Array.from(this.counts, ([key, count]) => [Number(key.slice(1)), count]),
       dropped: [...this.dropped],
     };
   }
@@ -96,7 +99,7 @@ export class TimerStore {
     this.syncedEnd = end;
     this.dropped = [...dropped];
     this.wheel.unpack(Buffer.from(slots, 'base64'));
-    for (const [topicHash, count] of counts) this.counts.set(topicHash, count);
+    for (const [topicHash, count] of counts) this.counts.set(topicKey(topicHash), count);
   }
 
   /** The slot for a record; identical on all replicas. */
@@ -154,23 +157,24 @@ export class TimerStore {
 
   /**
    * Subtracts some nodes of dropped slots from the counts.
-   * @returns how much each topic hash lost of its count
+   * @returns how much each topic lost of its count
    * @throws StoreError STORE_CORRUPT
    */
-  subtractDropped(): Map<number, number> {
-    const lost = new Map<number, number>();
+  subtractDropped(): Map<TopicKey, number> {
+    const lost = new Map<TopicKey, number>();
     const unfinished: SlotPart[] = [];
     let [parts, nodes] = [0, 0];
     const visit = (node: TimerNode): void => {
       nodes++;
-      lost.set(node.topicHash, (lost.get(node.topicHash) ?? 0) + changeOf(node));
+      const key = topicKey(node.topicHash);
+      lost.set(key, (lost.get(key) ?? 0) + changeOf(node));
     };
     while (parts < this.dropped.length && nodes < NODES_PER_TICK) {
       const reader = this.readSlot(this.dropped[parts++] as SlotPart);
       if (!reader.read(visit, NODES_PER_TICK - nodes)) unfinished.push(reader.rest);
     }
     this.dropped.splice(0, parts, ...unfinished);
-    for (const [topicHash, count] of lost) this.count(topicHash, -count);
+    for (const [key, count] of lost) this.count(key, -count);
     return lost;
   }
 
@@ -207,13 +211,13 @@ export class TimerStore {
 
   private add(node: TimerNode, position: number): void {
     this.wheel.link(node, position);
-    this.count(node.topicHash, changeOf(node));
+    this.count(topicKey(node.topicHash), changeOf(node));
   }
 
-  private count(topicHash: number, change: number): void {
-    const count = (this.counts.get(topicHash) ?? 0) + change;
-    if (count === 0) this.counts.delete(topicHash);
-    else this.counts.set(topicHash, count);
+  private count(key: TopicKey, change: number): void {
+    const count = (this.counts.get(key) ?? 0) + change;
+    if (count === 0) this.counts.delete(key);
+    else if (this.counts.size < MAX_COUNTED_TOPICS || this.counts.has(key)) this.counts.set(key, count);
   }
 
   private clear(): void {

@@ -1,3 +1,5 @@
+import { copyString } from './copy-string';
+
 /** Deleted keys are remembered until there is one for every so many entries. A hash bucket then gets about 100 at most. */
 const ENTRIES_PER_DELETED_KEY = 32;
 
@@ -31,7 +33,8 @@ class Slots<K> {
     if (slots === undefined && size < ENTRIES_PER_DELETED_KEY) return undefined;
     slots ??= new Slots();
     const { aliases } = slots;
-    aliases.set(key, null);
+    // Callers copy only the keys that they add.
+    aliases.set(typeof key === 'string' ? (copyString(key) as K) : key, null);
     if (++slots.deletedCount * ENTRIES_PER_DELETED_KEY <= size) return slots;
     if (slots.deletedCount === aliases.size) return undefined;
     for (const [known, alias] of aliases) if (alias === null) aliases.delete(known);

@@ -1,6 +1,7 @@
-/** Limits on the total expansion of references, in characters, and on the depth of a referenced value. */
+import { MAX_DEPTH } from './long-keys';
+
+/** The limit on the total expansion of references, in characters. */
 const MAX_EXPANDED = 1024 * 1024;
-const MAX_DEPTH = 128;
 /** Minimum cost of a value and of a reference, so that their number is bounded too. */
 const VALUE_COST = 8;
 const REFERENCE_COST = 64;

@@ -2,7 +2,7 @@ import type { Host } from '@batonmq/host';
 import type { Requests } from '@batonmq/protocol';
 import type { Incoming, RemotingClient } from '@batonmq/remoting';
 import { decodeMessages } from '@batonmq/message';
-import { SharedCount } from '@batonmq/remoting/internals';
+import { retainedBytes, SharedCount } from '@batonmq/remoting/internals';
 import type { ProxyAccess } from '../access/proxy-access';
 import { turnOf } from '../call';
 import type { Sessions } from '../clients/sessions';
@@ -38,7 +38,7 @@ export class OrphanedTransactions {
     if (access === undefined) return this.forward(check, undefined);
     // The checks of all users arrive on one connection, in nobody's turn.
     const user = sessions.publisherOf(check.header.topic ?? '') ?? '';
-    const bytes = CHECK_BYTES + check.body.length;
+    const bytes = CHECK_BYTES + retainedBytes(check.header) + check.body.length;
     if (!this.waitingBytes.allows(user, MAX_WAITING_BYTES, bytes)) return;
     this.waitingBytes.add(user, bytes);
     await turnOf(host, user);

@@ -264,10 +264,10 @@ it('registers a static topic mapping only when it has changed or the name server
 
 it('stores no group settings that would make the file of all groups unreadable', async () => {
   const { at, invoke } = await startTenants({});
-  const nested = `${'['.repeat(200)}"\\u0024ref"${']'.repeat(200)}`;
+  const nested = (depth: number) => `"groupRetryPolicy":${'['.repeat(depth)}"\\u0024ref"${']'.repeat(depth)}`;
   const reference = '{"\\u0024ref":"$.subscriptionGroupTable.honest"}';
   const codes: number[] = [];
-  for (const [index, member] of [`"groupRetryPolicy":${nested}`, `"other":${reference}`].entries()) {
+  for (const [index, member] of [nested(200), nested(126), `"other":${reference}`].entries()) {
     const body = Buffer.from(`{"groupName":"hostile${index}",${member}}`);
     codes.push(await invoke('hostile', { code: RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, body }));
   }
@@ -278,7 +278,8 @@ it('stores no group settings that would make the file of all groups unreadable',
     await at.cluster.until('a master', 30_000, () => at.cluster.master !== undefined);
   }
   expect(at.cluster.master?.service?.core.groups.get('honest')).toBeDefined();
-  expect(codes).toEqual([INVALID_PARAMETER, INVALID_PARAMETER]);
+  // Access control cannot read the group's name from the first body.
+  expect(codes).toEqual([ResponseCode.NO_PERMISSION, INVALID_PARAMETER, INVALID_PARAMETER]);
 });
 
 it("creates a consumer's retry topic after a failover, although another tenant has filled the broker's share", async () => {

@@ -133,6 +133,19 @@ describe('AccessInterceptor', () => {
     }
   });
 
+  it('limits the groups that it checks for the retry topics of one request', () => {
+    const entries = [{ resource: 'Group:many*', actions: ['Sub'], decision: 'Allow' }];
+    directory.createUser('many', { password: 'secret-5' });
+    directory.addPolicies('many', readPolicies({ policies: [{ entries }] }));
+    const heartbeat = (underscores: number): string | undefined => {
+      const subscriptionDataSet = Array(1000).fill({ topic: `%RETRY%many${'_'.repeat(underscores)}` });
+      const body = Buffer.from(JSON.stringify({ consumerDataSet: [{ groupName: 'many', subscriptionDataSet }] }));
+      return remark(request(RequestCode.HEART_BEAT, { consumerGroup: 'x' }, body, ['many', 'secret-5']));
+    };
+    expect(heartbeat(10)).toBeUndefined();
+    expect(heartbeat(200)).toContain('split the request');
+  });
+
   it('denies unknown and malformed requests', () => {
     expect(remark(request(4711, {}, undefined, rocket))).toContain('requires a Super user');
     expect(remark(request(4711, {}, undefined, admin))).toBeUndefined();

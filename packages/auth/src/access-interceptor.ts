@@ -4,7 +4,7 @@ import { Action, ForwardingHeader } from '@batonmq/protocol/internals';
 import { RequestCode, ResponseCode, readJson, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { RequestSigner, accessKeyOf, commandOf, entryBytes } from '@batonmq/remoting/internals';
 import { actionNames } from './action';
-import { addressOf } from './addresses';
+import { addressOf, type AddressSegments } from './addresses';
 import { BEST_SOURCE } from './acl-index';
 import { Audit } from './audit';
 import type { Account, Accounts } from './directory';
@@ -299,7 +299,8 @@ export class AccessInterceptor implements Publishers {
       if (!requiresAuthorization) return undefined;
       const permissions = (this.options.catalog ?? standardRequests).get(request.code)?.permissions;
       if (permissions === undefined || permissions === 'super') return 'this request requires a Super user';
-      const source = (): ReturnType<typeof addressOf> => addressOf(peer.remote);
+      let address: AddressSegments | undefined;
+      const source = (): typeof address => (address ??= addressOf(peer.remote));
       const { clusterName, enableLmq, mayHavePopped } = this.options;
       const context = { request, acl: account.acl, source, clusterName, mayHavePopped };
       const denied = permissions === 'authenticated' ? undefined : findDeniedPermission(context, permissions);

@@ -1,5 +1,5 @@
 import { Action, resourceNames, type RequiredPermission } from '@batonmq/protocol/internals';
-import { RequestCode, type RemotingCommand } from '@batonmq/remoting';
+import { RemotingError, RequestCode, type RemotingCommand } from '@batonmq/remoting';
 import { RETRY_PREFIX } from '@batonmq/message';
 import type { AddressSegments } from './addresses';
 import type { ResourceType } from './resource';
@@ -45,6 +45,9 @@ export function findDeniedPermission(
 /** The store's limit. It bounds the work for a made-up name. */
 const MAX_TOPIC_LENGTH = 255;
 
+/** Every underscore in the name of a retry topic can take a check of its own. */
+const MAX_RETRY_OWNERS = 100_000;
+
 const PUBLISH: RequiredPermission = { on: 'Topic', oneOf: Action.Pub };
 
 /** Returns the denial for the first topic that the user may not publish to. */
@@ -70,12 +73,25 @@ function checkPermission(context: AuthorizationContext, permission: RequiredPerm
     );
   }
   const names = resourceNames(context.request, source, split);
+  if (names.length > 1) checkRetryOwnerCount(names);
   for (const name of names) {
     const denied = checkNamedResource(context, permission, name);
     if (denied !== undefined) return denied;
   }
   if (names.length > 0 || permission.ifNamed) return undefined;
   return { on: permission.on, name: undefined, oneOf: permission.oneOf, because: 'the request names none' };
+}
+
+function checkRetryOwnerCount(names: readonly string[]): void {
+  let count = 0;
+  for (const name of names) {
+    if (name.startsWith(RETRY_PREFIX)) count += popGroupsIn(name.slice(RETRY_PREFIX.length)).length;
+    if (count > MAX_RETRY_OWNERS)
+      throw new RemotingError(
+        'BODY_MALFORMED',
+        `its retry topics have more than ${MAX_RETRY_OWNERS} underscores; split the request`,
+      );
+  }
 }
 
 function checkNamedResource(

@@ -32,4 +32,5 @@ export {
   signatureOf,
 } from './signature';
 export { inTurn } from './router';
-export { MAX_KEY_LENGTH, hasLongKey, isLargeIndex, isTooDeep } from './long-keys';
+export { LargeBodyParser } from './large-body-parser';
+export { MAX_KEY_LENGTH, isLargeIndex, isTooDeep } from './long-keys';

@@ -9,6 +9,8 @@ const MAX_VALUES = 5_000_000;
 const VALUES_PER_MEMBER = 20;
 /** Maximum length of a string with fastjson-only escapes, which are about 100 times slower to decode. */
 const MAX_NONSTANDARD_STRING = 32 * 1024;
+/** Shorter strings take less time to decode here than JSON.parse takes to fail. */
+const SHORT_STRING = 256;
 /**
  * Total length of all object keys as JSON text. Nested object keys are rejected: each level doubles the backslashes.
  */
@@ -18,7 +20,7 @@ const ESCAPES: Record<string, string> = { n: '\n', t: '\t', r: '\r', b: '\b', f:
 
 const ESCAPE = /\\(?:u([\da-f]{4})|x([\da-f]{2})|(.))/gis;
 const WORD = /[^\s,:[\]{}"'/]{1,4096}/y;
-const NUMBER = /^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?$/;
+const NUMBER = /^[+-]?(\d+(\.\d*)?|\.\d+)([eE][+-]?\d+)?$/;
 
 /** V8 copies substrings up to this length; longer ones retain the whole source string. */
 const COPIED_CHARACTERS = 12;
@@ -78,6 +80,7 @@ export class JsonReader {
   /** How many values have been read. */
   values = 0;
   private keyText = 0;
+  private hasNonstandardString = false;
   /** Cached position of the next backslash. */
   private nextEscape = -1;
   private readonly result: unknown[] = [];
@@ -304,12 +307,13 @@ export class JsonReader {
     }
     const isPlain = this.nextEscape > end;
     if (isPlain && end - at <= COPIED_CHARACTERS) return text.slice(at + 1, end);
-    if (quote === QUOTE) {
+    if (quote === QUOTE && !(this.hasNonstandardString && end - at < SHORT_STRING)) {
       try {
         // JSON.parse also copies; a substring would retain the whole document.
         return JSON.parse(text.slice(at, end + 1)) as string;
       } catch {
         // The string has escapes or characters that only fastjson accepts.
+        this.hasNonstandardString = true;
       }
     }
     if (end - at > MAX_NONSTANDARD_STRING) throw this.error('string with nonstandard escapes too long');

@@ -236,3 +236,11 @@ it('does not copy a long string at each level of nesting', () => {
   expect(copied).toBeLessThanOrEqual(written.length);
   expect(written.toString()).toBe(JSON.stringify(value));
 });
+
+it('does not let JSON.parse fail for each of many nonstandard strings', () => {
+  const parse = jest.spyOn(JSON, 'parse');
+  const value = readJson(Buffer.from(`[${'"\\v",'.repeat(100)}"\\u0041\\n\\"\\\\"]`));
+  const calls = parse.mock.calls.length;
+  parse.mockRestore();
+  expect([value, calls]).toEqual([[...'\v'.repeat(100), 'A\n"\\'], 2]);
+});

@@ -146,16 +146,17 @@ describe('a tenant cannot fill the memory', () => {
       code: RequestCode.HEART_BEAT,
       body: writeJson({ clientID: 'c', consumerDataSet: [{ groupName: 'hostile' }] }),
     });
-    const sizes = [2 << 20, 600_000, 600_000];
+    const paddings = [...[2 << 20, 600_000, 600_000].map((size) => 'x'.repeat(size)), Array(50_000).fill(0)];
     hostile.client.handle(RequestCode.GET_CONSUMER_STATUS_FROM_CLIENT, () => ({
       code: SUCCESS,
-      body: writeJson({ padding: 'x'.repeat(sizes.shift() ?? 0) }),
+      body: writeJson({ padding: paddings.shift() }),
     }));
     const ask = {
       code: RequestCode.INVOKE_BROKER_TO_GET_CONSUMER_STATUS,
       header: { topic: 'hostile', group: 'hostile' },
     };
     for (const code of [SYSTEM_BUSY, SUCCESS, SUCCESS]) expect((await hostile.invoke(ask)).code).toBe(code);
+    expect((await hostile.invoke(ask)).remark).toContain('10000');
   });
 
   it('of a proxy with text that a response repeats for every queue', async () => {

@@ -4,10 +4,11 @@ import {
   RequestRejected,
   ResponseCode,
   type OutgoingRequest,
+  type RemotingCommand,
   type RequestRouter,
   type Response,
 } from '@batonmq/remoting';
-import { entryBytes, hasLongKey, onlyDeclared, relayedResponse } from '@batonmq/remoting/internals';
+import { LargeBodyParser, entryBytes, onlyDeclared, relayedResponse } from '@batonmq/remoting/internals';
 import { parseOffsetMessageId } from '@batonmq/message';
 import type { ClientConnection } from '../../core/clients/client-registry';
 import { readThrough } from '../../core/archive';
@@ -20,14 +21,15 @@ const STATUS_TIMEOUT_MS = 5000;
 const PARSED_BYTES = 32;
 const CALL_BYTES = 1024;
 
-type Deps = Pick<BrokerCore, 'clients' | 'queues' | 'config' | 'tenants'>;
+type Deps = Pick<BrokerCore, 'host' | 'clients' | 'queues' | 'config' | 'tenants'>;
 
 /**
  * Forwards admin requests to consumers over their existing connections (broker.md 10). Each is encoded anew from
  * its declaration, so that the caller's credentials stay here.
  * @source Broker2Client
  */
-export function clientCalls(router: RequestRouter, { clients, queues, config, tenants }: Deps): void {
+export function clientCalls(router: RequestRouter, { host, clients, queues, config, tenants }: Deps): void {
+  const parser = new LargeBodyParser(host);
   const membersOf = (group: string): ClientConnection[] => [
     ...(clients.consumerGroup(group)?.connections.values() ?? []),
   ];
@@ -49,6 +51,19 @@ export function clientCalls(router: RequestRouter, { clients, queues, config, te
         throw new RequestRejected(isLate ? ResponseCode.CONSUME_MSG_TIMEOUT : ResponseCode.SYSTEM_ERROR, textOf(error));
       }
     });
+  };
+
+  /** A client chooses this body, so it is read like that of a request, and its undeclared members are not repeated. */
+  const offsetsIn = async (status: RemotingCommand, user: string | undefined) => {
+    await parser.read(status, () => true, undefined, user);
+    if (user !== undefined) await host.network.timeShares?.turn(user);
+    const { messageQueueTable } = Requests.GetConsumerStatusFromClient.response.body.of(status);
+    return new Map(
+      Array.from(messageQueueTable, ([{ brokerName, queueId, topic }, offset]) => [
+        { brokerName, queueId, topic },
+        offset,
+      ]),
+    );
   };
 
   router.handle(Requests.GetConsumerRunningInfo, (incoming) =>
@@ -78,9 +93,7 @@ export function clientCalls(router: RequestRouter, { clients, queues, config, te
     const tables = members.map(async ({ clientId, peer }) => {
       const response = await peer.invoke(request, STATUS_TIMEOUT_MS);
       held.push(holder.reserve(PARSED_BYTES * (response.body?.length ?? 0)));
-      if (hasLongKey(String(response.body)))
-        throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `the status of ${clientId} has a name that is too long`);
-      return [clientId, Requests.GetConsumerStatusFromClient.response.body.of(response).messageQueueTable] as const;
+      return [clientId, await offsetsIn(response, incoming.peer.user)] as const;
     });
     void Promise.allSettled(tables).then(() => held.forEach((one) => one.release()));
     return incoming.reply(

@@ -3,6 +3,7 @@ import nx from '@nx/eslint-plugin';
 import js from '@eslint/js';
 import tseslint from 'typescript-eslint';
 import prettier from 'eslint-config-prettier';
+import regexp from 'eslint-plugin-regexp';
 import * as jsonc from 'jsonc-eslint-parser';
 
 const nodeBuiltins = [
@@ -221,6 +222,13 @@ export default [
     files: ['packages/*/src/**/*.ts'],
     ignores: ['**/*.spec.ts'],
     rules: { 'no-restricted-syntax': ['error', rawHeaderFields] },
+  },
+  {
+    // With text from a client, such a pattern can stop a server for minutes.
+    files: ['packages/*/src/**/*.ts'],
+    ignores: ['**/*.spec.ts'],
+    plugins: { regexp },
+    rules: { 'regexp/no-super-linear-backtracking': 'error', 'regexp/no-super-linear-move': 'error' },
   },
   {
     files: ['packages/*/src/**/*.ts', 'e2e/simulation/src/**/*.ts'],

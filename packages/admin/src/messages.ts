@@ -344,7 +344,7 @@ const ipv6Of = (bytes: Buffer): string =>
 /** Compares `host:port` addresses. An IPv6 host has several spellings, which URL parsing reduces to one. */
 function isSameAddress(one: string, other: string): boolean {
   const canonical = (address: string): string => {
-    const url = `tcp://${address.replace(/^([^[].*:.*|::.*):(\d+)$/, '[$1]:$2')}`;
+    const url = `tcp://${address.replace(/^([^[][^:]*:.*):(\d+)$/, '[$1]:$2')}`;
     return URL.canParse(url) ? new URL(url).host : address;
   };
   return canonical(one) === canonical(other);

@@ -146,7 +146,7 @@ const MIN_EXT_FILE_BYTES = EXT_UNIT_BYTES + EXT_END_BYTES;
 export function logDirectories(storePathCommitLog: string): readonly [string, ...string[]] {
   const [first, ...others] = storePathCommitLog
     .split(',')
-    .map((path) => path.trim().replace(/(?<=.)\/+$/, ''))
+    .map((path) => path.trim().replace(/(?<=^\/|[^/])\/+$/, ''))
     .filter((path) => path !== '');
   if (first === undefined) throw new StoreError('BAD_OPTION', 'storePathCommitLog names no directory');
   return [first, ...others];

@@ -103,7 +103,7 @@ export function ratio(fallback: Fallback<number>, options: NumberOptions): KeySp
     kind: 'double',
     fallback,
     read(value) {
-      if (!/^[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?[fFdD]?$/.test(value)) return { ok: false, expected };
+      if (!/^[+-]?(\d+(\.\d*)?|\.\d+)([eE][+-]?\d+)?[fFdD]?$/.test(value)) return { ok: false, expected };
       const number = Number(value.replace(/[fFdD]$/, ''));
       return number >= min && number <= max ? { ok: true, value: number } : { ok: false, expected };
     },

@@ -28,7 +28,7 @@ export function storePaths(
     'storePathRootDir' | 'storePathCommitLog' | 'storePathEpochFile' | 'storePathBrokerIdentity'
   >,
 ): StorePaths {
-  const root = config.storePathRootDir === '/' ? '' : config.storePathRootDir.replace(/\/+$/, '');
+  const root = config.storePathRootDir === '/' ? '' : config.storePathRootDir.replace(/(?<!\/)\/+$/, '');
   const named = (config.storePathCommitLog ?? '')
     .split(',')
     .map((path) => path.trim())

@@ -94,7 +94,7 @@ function keysOf(own: readonly OwnFlag[], values: Record<string, unknown>): Map<s
   for (const { flag, key } of own) {
     const name = flag
       .replace(/^--(no-)?/, '')
-      .replace(/ .*$/, '')
+      .replace(/ .*/, '')
       .replace(/-(\w)/g, (_all, letter: string) => letter.toUpperCase());
     // Commander stores `--no-x` as x, which defaults to true.
     if (values[name] !== undefined && !(flag.startsWith('--no-') && values[name] === true))

@@ -18,7 +18,7 @@ const FORMS = [
   // With jRaft keys, BatonMQ's id is the Raft address.
   new RegExp(`^(?<id>${ADDRESS}):(?<address>${ADDRESS})$`),
   // The same with unbracketed IPv6, which can be split only because the host repeats.
-  /^(?<id>(?<host>.*:.*:.*):\d+):(?<address>\k<host>:\d+)$/,
+  /^(?<id>(?<host>[^:]*:[^:]*:.{0,64}):\d+):(?<address>\k<host>:\d+)$/,
   /^(?<id>[^:]+):(?<address>.+:\d+)$/,
 ];
 

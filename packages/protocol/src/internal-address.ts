@@ -7,7 +7,9 @@ import { GetBrokerConfig } from './requests';
 /** A broker's internal address, `brokerIP2:listenPort`, from its advertised and HA addresses. */
 export function internalAddressOf(address: string, haAddress: string): string | undefined {
   const port = parseAddress(address)?.port;
-  return port === undefined || parseAddress(haAddress) === undefined ? undefined : haAddress.replace(/\d+$/, `${port}`);
+  return port === undefined || parseAddress(haAddress) === undefined
+    ? undefined
+    : haAddress.replace(/:\d+$/, `:${port}`);
 }
 
 /**

@@ -116,7 +116,7 @@ async function inspectBroker(admin: AdminApis, clock: Clock, location: BrokerLoc
 /** Estimates a broker's clock skew in ms from its boot time and its uptime, which has a resolution of 1 s. */
 export function clockOf(status: Values, requestedMs: number, respondedMs: number): number | undefined {
   const [, days, hours, minutes, seconds] =
-    /(\d+) days, (\d+) hours, (\d+) minutes, (\d+) seconds/.exec(status.get('runtime') ?? '') ?? [];
+    /\b(\d+) days, (\d+) hours, (\d+) minutes, (\d+) seconds/.exec(status.get('runtime') ?? '') ?? [];
   const bootMs = Number(status.get('bootTimestamp'));
   if (seconds === undefined || !Number.isFinite(bootMs) || bootMs <= 0) return undefined;
   const runMs = (((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000;

@@ -194,7 +194,7 @@ export class RaftConsensus implements Consensus {
   private onDamage(cause: unknown): void {
     const path = this.storePath();
     // Without the hint, which is for a Raft node that cannot replace its store.
-    const finding = (this.damage.finding = (cause as RaftError).message.replace(/\W+this node must not.*/s, ''));
+    const finding = (this.damage.finding = (cause as RaftError).message.replace(/\b\W+this node must not.*/s, ''));
     if (this.group.peers.length === 1) {
       const hint = `move ${path} away and start again: the controller adopts the running brokers, or takes a backup with mqadmin restoreControllerState`;
       throw new ControllerError('STORE_DAMAGED', `${finding}; there is no other controller`, { hint, cause });

@@ -31,3 +31,8 @@ describe('addresses', () => {
   );
   it('print as Java does', () => expect(formatIp(parseIp('::1') as Buffer, 0, 16)).toBe('0:0:0:0:0:0:0:1'));
 });
+
+it('parses an address with a zone id, but no long text', () => {
+  expect(parseIp('fe80::1%eth0')).toHaveLength(16);
+  expect(parseIp(`fe80::1${'%'.repeat(1000)}`)).toBeUndefined();
+});

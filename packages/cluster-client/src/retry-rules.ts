@@ -8,6 +8,7 @@ export const isNotMaster = (type: RequestDeclaration | undefined, code: number):
 
 /** Whether a request may be sent again after an attempt without a response. */
 export function mayResend(type: RequestDeclaration | undefined, error: unknown): boolean {
+  if (codeOf(error) === 'HEADER_TOO_LARGE' || codeOf(error) === 'FRAME_TOO_LARGE') return false;
   const wasNotSent = codeOf(error) === 'CONNECT_FAILED' || codeOf(error) === 'TOO_MANY_REQUESTS';
   return wasNotSent || (type !== undefined && type.retry !== 'never');
 }

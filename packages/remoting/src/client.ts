@@ -6,6 +6,7 @@ import { RemotingError } from './errors';
 import { encodeFrame } from './frame';
 import { LocalPeer, type LocalServer } from './local-peer';
 import { RemotingPeer, type Peer, type PeerOptions } from './peer';
+import { RequestPacer } from './request-pacer';
 import { RequestRouter, type RequestHandler } from './router';
 import type { Sign } from './signature';
 
@@ -50,6 +51,7 @@ export class RemotingClient {
   private readonly byUser = new Map<string, RemotingClient>();
   private readonly lostListeners: ((address: string) => void)[] = [];
   private readonly connectedListeners: ((address: string) => void)[] = [];
+  private readonly pacer: RequestPacer;
   private sign: RemotingClientOptions['sign'];
   private stopped = false;
 
@@ -58,6 +60,7 @@ export class RemotingClient {
     private readonly options: RemotingClientOptions = {},
   ) {
     this.sign = options.sign;
+    this.pacer = new RequestPacer(host, options.user);
   }
 
   /** Replaces the `sign` option for all later requests. */
@@ -119,6 +122,17 @@ export class RemotingClient {
   }
 
   private invokeOn(address: string, peer: Peer, request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand> {
+    const turn = this.pacer.turnFor(request);
+    if (turn === undefined) return this.invokeNow(address, peer, request, timeoutMs);
+    return turn.then(this.invokeNow.bind(this, address, peer, request, timeoutMs));
+  }
+
+  private invokeNow(
+    address: string,
+    peer: Peer,
+    request: OutgoingRequest,
+    timeoutMs: number,
+  ): Promise<RemotingCommand> {
     const response = peer.invoke(this.signed(request, address), timeoutMs);
     if (this.hostNames.has(peer))
       response.catch((error: unknown) => {
@@ -153,7 +167,10 @@ export class RemotingClient {
 
   /** Sends a one-way request. Resolves once it is written to the connection; delivery is not confirmed. */
   async oneway(address: string, request: OutgoingRequest): Promise<void> {
-    (await this.connect(address, request.code)).oneway(this.signed(request, address));
+    const peer = await this.connect(address, request.code);
+    const turn = this.pacer.turnFor(request);
+    if (turn !== undefined) await turn;
+    peer.oneway(this.signed(request, address));
   }
 
   /** Encodes a signed one-way request as a frame that another component can send repeatedly, to any controller. */

@@ -135,3 +135,19 @@ it("opens few of a user's TLS connections per tick, without delaying its other w
   await calls;
   expect(ticks.size).toBe(5);
 });
+
+it("encodes the long headers that waited for a user's connection in separate turns, and keeps the order", async () => {
+  const { client, address, now } = await setUp();
+  const signed: { id: unknown; tick: number }[] = [];
+  client.signWith((request) => {
+    now.ms += 10;
+    signed.push({ id: request.header?.['id'], tick: now.tick });
+    return request;
+  });
+  const send = (id: number, length: number) =>
+    client.forUser('tenant').invoke(address, { code: 1, header: { id, text: 'x'.repeat(length) } }, LIMIT_MS);
+  await Promise.all(TEN.map((id) => send(id, id % 2 === 0 ? 10_000 : 1)));
+  await expect(send(10, 1 << 20)).rejects.toMatchObject({ code: 'HEADER_TOO_LARGE' });
+  expect(signed.map(({ id }) => id)).toEqual(TEN);
+  expect(new Set(signed.map(({ tick }) => tick)).size).toBe(10);
+});

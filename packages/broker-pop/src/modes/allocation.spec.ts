@@ -19,6 +19,7 @@ describe('queues of a topic', () => {
       ],
     ],
     ['AVG', 2, ['x', 'y', 'z'], [[0], [1], []]],
+    ['AVG_BY_CIRCLE', 2, ['x', 'y', 'z'], [[0], [1], []]],
     [
       'AVG_BY_CIRCLE',
       8,
@@ -30,7 +31,7 @@ describe('queues of a topic', () => {
       ],
     ],
   ])('%s: %i for %j', (name, count, clients, shares) => {
-    expect(clients.map((client) => ids(strategy(name)(queues(count), clients, client)))).toEqual(shares);
+    expect(clients.map((_, index) => ids(strategy(name)(queues(count), clients.length, index)))).toEqual(shares);
   });
 
   it('are sorted as in Java', () => {
@@ -53,6 +54,14 @@ describe('for consumers that pop', () => {
   it('each consumer also gets the queues of the next consumers', () => {
     expect(share(8, 1)).toEqual([4, 5, 6, 7]);
     expect(share(8, 2, 'z')).toEqual([6, 7, 0, 1, 2, 3]);
+  });
+
+  it.each([...STRATEGIES])('%s takes linear time however many consumers share a queue', (_name, one) => {
+    let reads = 0;
+    const counted = <T>(list: T[]): T[] => new Proxy(list, { get: (...args) => (reads++, Reflect.get(...args)) });
+    const many = ids(queues(200)).map(String);
+    expect(allocateForPop(one, counted(queues(200)), counted(many), '7', 198)).toHaveLength(199);
+    expect(reads).toBeLessThan(4000);
   });
 
   it('every consumer gets a queue if there are fewer queues than consumers', () => {

@@ -1,16 +1,15 @@
 import type { MessageQueue } from '@batonmq/protocol';
 
-/** Allocates a topic's queues to one consumer of a group. Both lists must be sorted identically on all brokers. */
-export type Strategy = (queues: readonly MessageQueue[], clients: readonly string[], client: string) => MessageQueue[];
+/** Allocates a topic's queues to the consumer at `index` of `count`. Queues and consumers must be sorted identically on all brokers. */
+export type Strategy = (queues: readonly MessageQueue[], count: number, index: number) => MessageQueue[];
 
 /**
  * Allocates contiguous ranges; the first consumers get the remainder.
  * @source AllocateMessageQueueAveragely
  */
-const averagely: Strategy = (queues, clients, client) => {
-  const index = clients.indexOf(client);
-  const rest = queues.length % clients.length;
-  const share = Math.floor(queues.length / clients.length);
+const averagely: Strategy = (queues, count, index) => {
+  const rest = queues.length % count;
+  const share = Math.floor(queues.length / count);
   const start = index * share + Math.min(index, rest);
   return queues.slice(start, start + share + (index < rest ? 1 : 0));
 };
@@ -19,10 +18,11 @@ const averagely: Strategy = (queues, clients, client) => {
  * Allocates round-robin.
  * @source AllocateMessageQueueAveragelyByCircle
  */
-const byCircle: Strategy = (queues, clients, client) => {
-  const index = clients.indexOf(client);
-  return queues.filter((_, at) => at % clients.length === index);
-};
+const byCircle: Strategy = (queues, count, index) =>
+  Array.from(
+    { length: Math.ceil((queues.length - index) / count) },
+    (_, round) => queues[index + round * count] as MessageQueue,
+  );
 
 export const STRATEGIES: ReadonlyMap<string, Strategy> = new Map([
   ['AVG', averagely],
@@ -49,8 +49,8 @@ export function allocateForPop(
   const index = clients.indexOf(client);
   if (index < 0) return [];
   if (clients.length > queues.length) return [queues[index % queues.length] as MessageQueue];
-  const owners = Array.from({ length: shared + 1 }, (_, next) => clients[(index + next) % clients.length] as string);
-  return owners.flatMap((owner) => strategy(queues, clients, owner));
+  const owners = Array.from({ length: shared + 1 }, (_, next) => (index + next) % clients.length);
+  return owners.flatMap((owner) => strategy(queues, clients.length, owner));
 }
 
 /**

@@ -83,6 +83,7 @@ export class ModeRequests {
     const strategy = STRATEGIES.get(strategyName);
     if (clients.length === 0 || strategy === undefined || queues.length === 0) return undefined;
     if (mode.mode === 'POP') return allocateForPop(strategy, queues, clients, clientId, mode.popShareQueueNum);
-    return clients.includes(clientId) ? strategy(queues, clients, clientId) : [];
+    const index = clients.indexOf(clientId);
+    return index < 0 ? [] : strategy(queues, clients.length, index);
   }
 }

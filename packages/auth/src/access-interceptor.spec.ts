@@ -133,7 +133,7 @@ describe('AccessInterceptor', () => {
     }
   });
 
-  it('limits the groups that it checks for the retry topics of one request', () => {
+  it('limits the length of names, and the groups that it checks for the retry topics of one request', () => {
     const entries = [{ resource: 'Group:many*', actions: ['Sub'], decision: 'Allow' }];
     directory.createUser('many', { password: 'secret-5' });
     directory.addPolicies('many', readPolicies({ policies: [{ entries }] }));
@@ -144,6 +144,11 @@ describe('AccessInterceptor', () => {
     };
     expect(heartbeat(10)).toBeUndefined();
     expect(heartbeat(200)).toContain('split the request');
+    const stats = request(RequestCode.GET_CONSUME_STATS, { consumerGroup: 'many'.repeat(1000) }, undefined, [
+      'many',
+      'secret-5',
+    ]);
+    expect(remark(stats)).toContain('the name is too long');
   });
 
   it('denies unknown and malformed requests', () => {

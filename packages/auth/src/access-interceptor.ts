@@ -67,9 +67,9 @@ export interface Principal {
   readonly isTrusted?: boolean;
   /**
    * Whether the sender's credentials are still valid, and it would now be admitted with this request.
-   * @param request called only if the account has changed. Default: no policy is needed
+   * @param request called only if the account has changed; without a result, that is a denial. Default: no policy is needed
    */
-  isStillAllowed(request?: () => RemotingCommand): boolean;
+  isStillAllowed(request?: () => RemotingCommand | undefined): boolean;
 }
 
 const SENDS = [RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2];
@@ -181,7 +181,9 @@ export class AccessInterceptor implements Publishers {
         const account = this.accounts.account(signer.user.username);
         if (account === signer && !isTrusted) return true;
         if (account?.user.password !== signer.user.password || account.user.userStatus === 'disable') return false;
-        return request === undefined || this.allows(account, request(), { remote });
+        if (request === undefined) return true;
+        const command = request();
+        return command !== undefined && this.allows(account, command, { remote });
       },
     };
   }

@@ -11,7 +11,7 @@ export interface DeniedPermission {
   /** Undefined if all resources of the type are required, or the request has no name. */
   readonly name: string | undefined;
   readonly oneOf: number;
-  readonly because: 'denied by a policy' | 'no policy allows it' | 'the request names none';
+  readonly because: 'denied by a policy' | 'no policy allows it' | 'the request names none' | 'the name is too long';
 }
 
 /** A request and the ACL of its sender. */
@@ -44,6 +44,9 @@ export function findDeniedPermission(
 
 /** The store's limit. It bounds the work for a made-up name. */
 const MAX_TOPIC_LENGTH = 255;
+
+/** A prefix grants names of any length, and handlers can hash a name once per queue. No resource has such a long one. */
+const MAX_NAME_LENGTH = 2048;
 
 /** Every underscore in the name of a retry topic can take a check of its own. */
 const MAX_RETRY_OWNERS = 100_000;
@@ -99,6 +102,13 @@ function checkNamedResource(
   permission: RequiredPermission,
   name: string,
 ): DeniedPermission | undefined {
+  if (name.length > MAX_NAME_LENGTH)
+    return {
+      on: permission.on,
+      name: name.slice(0, MAX_TOPIC_LENGTH),
+      oneOf: permission.oneOf,
+      because: 'the name is too long',
+    };
   if (name === permission.except) return undefined;
   if (permission.on !== 'Topic' || !name.startsWith(RETRY_PREFIX))
     return checkResource(context, permission, permission.on, name);

@@ -35,7 +35,9 @@ describe('a relayed request under access control', () => {
     const heartbeat = writeJson({ clientID: 'c', consumerDataSet: [{ groupName: 'readers' }] });
     await work.as('admin').invoke(RequestCode.HEART_BEAT, {}, heartbeat);
     const header = { group: 'readers', topic: 'orders' };
-    expect((await work.invoke(RequestCode.INVOKE_BROKER_TO_GET_CONSUMER_STATUS, header)).remark).toContain('too long');
+    expect((await work.invoke(RequestCode.INVOKE_BROKER_TO_GET_CONSUMER_STATUS, header)).remark).toContain(
+      'a key of more than',
+    );
   });
 
   it.each([undefined, 'client of a proxy'])(

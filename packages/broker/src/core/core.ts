@@ -52,6 +52,7 @@ import { Queues } from './queues';
 import { replicaGroupOf } from './replica-group';
 import { TableLimits } from './table-limits';
 import { Tenants } from './tenants';
+import { TimeSlices } from './time-slices';
 import { BrokerRole } from './role';
 import { RuntimeInfo } from './runtime-info';
 import { BrokerProperties } from './broker-properties';
@@ -295,9 +296,10 @@ export class BrokerCore implements Lifecycle {
     await this.store.start();
     if (this.store.wasJavas || this.metadata.isForeign) await this.state.importFiles();
     this.cancelStoreHost = await trackStoreHost(this.host, this.store, this.config.brokerIP1);
+    const rechecks = new TimeSlices(this.host);
     this.cancelExpiry = this.host.timers.every(EXPIRE_CLIENTS_MS, () => {
       this.clients.expire();
-      this.clients.removeRevoked();
+      this.clients.removeRevoked(rechecks);
     });
     this.isLoaded = true;
     this.checkpointer.start();

@@ -2,6 +2,7 @@ import { Requests } from '@batonmq/protocol';
 import type { HeartbeatData } from '@batonmq/protocol/internals';
 import type { Peer } from '@batonmq/remoting';
 import { MemoryBudget } from '@batonmq/remoting/internals';
+import { TimeSlices } from '../time-slices';
 import { ClientRegistry } from './client-registry';
 
 const readHeartbeat = (body: Buffer): HeartbeatData => Requests.Heartbeat.body.of({ body });
@@ -29,6 +30,23 @@ describe('ClientRegistry', () => {
   beforeEach(() => {
     now = 0;
     changes = [];
+  });
+
+  it('checks changed accounts in slices, and removes the members that it does not reach in time', () => {
+    const registry = make();
+    const ticks: (() => void)[] = [];
+    const slices = new TimeSlices({ clock, timers: { after: (_ms, task) => (ticks.push(task), () => {}) } });
+    const isStillAllowed = (request?: () => unknown): boolean => request?.() !== undefined && (now += 100) > 0;
+    const data = readHeartbeat(Buffer.from('{"consumerDataSet":[{"groupName":"readers"}]}'));
+    ['busy', 'busy', 'busy', 'other'].forEach((username, id) =>
+      registry.heartbeat(data, { ...sentBy(peer(id)), principal: { username, isStillAllowed } }, () => true),
+    );
+    beat(registry, peer(4), {});
+    registry.removeRevoked(slices);
+    expect(now).toBe(100);
+    for (let count = 0; count < 2; count++) ticks.shift()?.();
+    registry.removeRevoked(slices);
+    expect([...(registry.consumerGroup('readers')?.connections.keys() ?? [])]).toEqual([0, 1, 3, 4]);
   });
 
   it('expires the producer group of a proxy without closing the connection that its users share', () => {

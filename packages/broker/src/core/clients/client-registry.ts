@@ -5,6 +5,7 @@ import { Requests, type SubscriptionData } from '@batonmq/protocol';
 import type { ConsumerData, HeartbeatData } from '@batonmq/protocol/internals';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import { commandOf, retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
+import type { TimeSlices } from '../time-slices';
 import { ProducersById } from './producers-by-id';
 
 export interface ClientConnection {
@@ -62,6 +63,7 @@ export class ClientRegistry {
   private readonly producersById = new ProducersById();
   /** Groups by connection, so that closing a connection does not scan all groups. */
   private readonly joined = new Map<number, { readonly producers: Set<string>; readonly consumers: Set<string> }>();
+  private areChecksOverdue = false;
 
   constructor(
     private readonly clock: Clock,
@@ -137,14 +139,29 @@ export class ClientRegistry {
     }
   }
 
-  /** Removes the members whose heartbeat would now be denied. Their connections stay open: they may be shared. */
-  removeRevoked(): void {
+  /**
+   * Removes the members whose heartbeat would now be denied. Their connections stay open: they may be shared.
+   * @param slices only for these checks. If a user's account has changed, its members that still wait at the next call are
+   * removed until their next heartbeat, so that costly subscriptions cannot put off a revocation
+   */
+  removeRevoked(slices: Pick<TimeSlices, 'run' | 'flush'>): void {
+    this.areChecksOverdue = true;
+    slices.flush();
+    this.areChecksOverdue = false;
     for (const [group, members] of this.producers)
       for (const { peer, principal } of members.values())
         if (!principal.isStillAllowed()) this.removeProducer(group, peer.id);
-    for (const { group, connections } of this.consumers.values())
-      for (const { peer, principal, topics } of connections.values())
-        if (!principal.isStillAllowed(() => heartbeatOf(group, topics))) this.removeConsumer(group, peer.id);
+    for (const state of this.consumers.values())
+      for (const member of state.connections.values())
+        if (!member.principal.isStillAllowed(() => undefined))
+          slices.run(member.principal.username, () => this.recheck(state, member));
+  }
+
+  private recheck({ group, connections }: ConsumerGroup, member: ClientConnection): void {
+    const { peer, principal, topics } = member;
+    if (connections.get(peer.id) !== member) return;
+    if (this.areChecksOverdue || !principal.isStillAllowed(() => heartbeatOf(group, topics)))
+      this.removeConsumer(group, peer.id);
   }
 
   private member(

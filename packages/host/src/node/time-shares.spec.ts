@@ -67,9 +67,27 @@ it('alternates between the tasks of a user that have more work', async () => {
   expect(await workByTick()).toEqual(['aa', 'bb', 'aa', 'bb']);
 });
 
-it('pauses a user for 50 ms after a long task, and does not charge a suspension of the process in full', async () => {
+it('does not charge a suspension of the process in full', async () => {
   const { shares, work, workByTick } = setUp();
   shares.run('user', () => work('a', 60_000));
   shares.run('user', () => work('b', 1));
-  expect((await workByTick()).indexOf('b')).toBe(49 + 50);
+  expect((await workByTick()).indexOf('b')).toBe(50);
+});
+
+it.each([
+  ['user', 4],
+  ['other', 30],
+  [Symbol('background'), 4],
+])('pauses a user after a task of 40 ms only if another user is active: %s', async (earlier, tick) => {
+  const { shares, work, workByTick } = setUp();
+  shares.run(earlier, () => work('x', 0));
+  shares.run('user', () => work('a', 40));
+  shares.run('user', () => work('b', 1));
+  expect((await workByTick()).indexOf('b')).toBe(tick);
+});
+
+it('pauses a user who is alone after a task of over 200 ms', async () => {
+  const { shares, work, workByTick } = setUp();
+  for (const name of 'ab') shares.run('user', () => work(name, 210));
+  expect((await workByTick()).indexOf('b')).toBe(50);
 });

@@ -10,8 +10,11 @@ const MAX_CHARGE_MS = 500;
  */
 const LONG_TASK_MS = 200;
 const PAUSE_MS = 50;
+/** For this long after a task of another user, every task that exceeds a share is followed by a pause. */
+const CONTENTION_MS = 100;
 
 interface Account {
+  readonly owner: TimeOwner;
   /** Monotonic time before which it gets no further share. */
   resumesMs: number;
   /** Includes what earlier ticks have exceeded their share by. */
@@ -30,6 +33,8 @@ export class NodeTimeShares implements TimeShares {
   private running: Account | undefined;
   private beganMs = 0;
   private hasMoreWork = false;
+  /** The last task of a user, and when the last one of any other user ended. */
+  private readonly last = { user: '', endMs: -Infinity, otherEndMs: -Infinity };
 
   constructor(
     private readonly clock: Pick<Clock, 'monotonicMs'>,
@@ -39,7 +44,7 @@ export class NodeTimeShares implements TimeShares {
   run(owner: TimeOwner, task: () => boolean | void): void {
     if (this.accounts.size === 0) this.scheduler.nextIteration(this.refill);
     let account = this.accounts.get(owner);
-    if (account === undefined) this.accounts.set(owner, (account = { resumesMs: 0, usedMs: 0, tasks: [] }));
+    if (account === undefined) this.accounts.set(owner, (account = { owner, resumesMs: 0, usedMs: 0, tasks: [] }));
     if (account.tasks.push(task) === 1) this.offer(account);
   }
 
@@ -73,7 +78,7 @@ export class NodeTimeShares implements TimeShares {
     const { tasks } = account;
     const nowMs = this.clock.monotonicMs();
     account.usedMs += Math.min(nowMs - this.beganMs, MAX_CHARGE_MS);
-    if (nowMs - this.beganMs > LONG_TASK_MS) account.resumesMs = nowMs + PAUSE_MS;
+    account.resumesMs = nowMs + this.pauseAfterTask(account.owner, nowMs);
     const isExhausted = account.usedMs >= SHARE_MS;
     if (!this.hasMoreWork) tasks.shift();
     else if (isExhausted) tasks.push(...tasks.splice(0, 1));
@@ -81,12 +86,25 @@ export class NodeTimeShares implements TimeShares {
     if (this.ready.length > 0) this.beginTask(nowMs);
   };
 
+  private pauseAfterTask(owner: TimeOwner, nowMs: number): number {
+    const { last, beganMs } = this;
+    const otherEndMs = owner === last.user ? last.otherEndMs : last.endMs;
+    const isContended = beganMs - otherEndMs < CONTENTION_MS;
+    if (typeof owner === 'string') {
+      last.user = owner;
+      last.endMs = nowMs;
+      last.otherEndMs = otherEndMs;
+    }
+    const tookMs = nowMs - beganMs;
+    return isContended || tookMs > LONG_TASK_MS ? Math.min(PAUSE_MS, Math.max(0, tookMs - SHARE_MS)) : 0;
+  }
+
   /** No account is ready here: the tasks of one run without returning to the event loop. */
   private readonly refill = (): void => {
     const nowMs = this.clock.monotonicMs();
     for (const [owner, account] of this.accounts) {
-      if (nowMs < account.resumesMs) continue;
-      account.usedMs = Math.max(0, account.usedMs - SHARE_MS);
+      // The turns that pass during a pause count as skipped.
+      account.usedMs = Math.max(nowMs < account.resumesMs ? SHARE_MS : 0, account.usedMs - SHARE_MS);
       if (account.tasks.length > 0) this.offer(account);
       else if (account.usedMs === 0) this.accounts.delete(owner);
     }

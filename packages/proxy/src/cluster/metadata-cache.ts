@@ -66,7 +66,7 @@ export class MetadataCache {
     const response = await this.invokeAny(names, Requests.GetTopicConfig.request({ topic }), user);
     const { attributes } = Requests.GetTopicConfig.response.body.of(checked(response, `the settings of ${topic}`));
     const type = attributes?.['message.type'] ?? 'NORMAL';
-    return TYPES[type] ?? ALL_TYPES;
+    return (Object.hasOwn(TYPES, type) && TYPES[type]) || ALL_TYPES;
   }
 
   /** On the user's own connection, because a client can invent any number of groups. */

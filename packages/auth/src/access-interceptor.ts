@@ -258,7 +258,8 @@ export class AccessInterceptor implements Publishers {
   /** A node forwards each user's requests on a separate connection, which then takes that user's turns and shares. */
   private setUser(peer: Sender, user: string, request?: RemotingCommand): void {
     peer.user ??= (request && accessKeyOf(request) === user && this.originOf(request)) || user;
-    this.options.onUser?.(peer.remote, user);
+    // Behind NAT, a node opens each of a user's connections with this request.
+    this.options.onUser?.(peer.remote, request?.code === RequestCode.GET_BROKER_CONFIG ? peer.user : user);
   }
 
   private authorize(

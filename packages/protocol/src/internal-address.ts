@@ -2,6 +2,7 @@ import { parseAddress, type Timers } from '@batonmq/host';
 import { decodeReply, type Sign } from '@batonmq/remoting';
 import { AddressFallback, type FallbackSource } from '@batonmq/remoting/internals';
 import { standardRequests } from './catalog';
+import { ForwardingHeader } from './forwarding';
 import { GetBrokerConfig } from './requests';
 
 /** A broker's internal address, `brokerIP2:listenPort`, from its advertised and HA addresses. */
@@ -28,8 +29,10 @@ export function internalAddressFallback(
       const servedBy = standardRequests.get(code)?.servedBy;
       return servedBy !== 'namesrv' && servedBy !== 'controller';
     },
-    async verify(address, invoke) {
-      const { body } = decodeReply(GetBrokerConfig, await invoke(sign(GetBrokerConfig.request({}), address)));
+    async verify(address, invoke, user) {
+      // A broker assigns a connection to the user of its first request.
+      const request = { ...GetBrokerConfig.request({}), header: ForwardingHeader.encodeSome({ sentBy: user }) };
+      const { body } = decodeReply(GetBrokerConfig, await invoke(sign(request, address)));
       const value = (key: string) => new RegExp(`^${key}=(.*)$`, 'm').exec(body)?.[1]?.replaceAll('\\', '');
       return `${value('brokerIP1')}:${value('listenPort')}` === address;
     },

@@ -8,8 +8,11 @@ export interface FallbackSource {
   appliesTo(code: number): boolean;
   /** @returns `host:port`, or undefined if there is none */
   lookup(address: string): Promise<string | undefined> | string | undefined;
-  /** Whether the server behind `invoke` advertises `address`. A private address may lead to an unrelated server. */
-  verify(address: string, invoke: Invoke): Promise<boolean>;
+  /**
+   * Whether the server behind `invoke` advertises `address`. A private address may lead to an unrelated server.
+   * @param user for whom a node opens the connection
+   */
+  verify(address: string, invoke: Invoke, user?: string): Promise<boolean>;
 }
 
 type Invoke = (request: OutgoingRequest) => Promise<RemotingCommand>;
@@ -46,6 +49,7 @@ export class AddressFallback {
     code: number,
     dial: (address: string) => Promise<P>,
     invokeOn: (peer: P) => Invoke,
+    user?: string,
   ): Promise<P> {
     if (this.paths.get(address) === 'direct' || !this.source.appliesTo(code)) return dial(address);
     return new Promise((resolve, reject) => {
@@ -61,7 +65,7 @@ export class AddressFallback {
         const other = await this.source.lookup(address);
         if (other === undefined || other === address || isSettled) return;
         const peer = await dial(other);
-        if (await this.source.verify(address, invokeOn(peer)).catch(() => false)) offer(peer, 'fallback');
+        if (await this.source.verify(address, invokeOn(peer), user).catch(() => false)) offer(peer, 'fallback');
         else peer.close();
       };
       const startSecond = (): Promise<void> => (second ??= dialSecond().catch(() => {}));

@@ -249,7 +249,7 @@ export class RemotingClient {
     let chosen: OpenPeer | undefined = undefined;
     const dial = (to: string) => this.dial(to, timeoutMs, (peer) => peer === chosen && this.lost(address, peer));
     const invokeOn = (peer: Peer) => (request: OutgoingRequest) => this.invokeOn(address, peer, request, timeoutMs);
-    chosen = await (fallback?.connect(address, code, dial, invokeOn) ?? dial(address));
+    chosen = await (fallback?.connect(address, code, dial, invokeOn, user) ?? dial(address));
     // Any number of connections can open in one tick, each with requests to encode.
     if (shares !== undefined && user !== undefined) await shares.turn(user);
     if (this.stopped || chosen.closed) {

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Host, nodeHost, type OpenFile, silentLog } from '@batonmq/host';
+import { PropertyOffsets } from '@batonmq/message/internals';
 import { exportLmqs } from '../src/index';
 import { EXPIRING, LONG, numbers, QUIET, read, to } from './lmq-fixture';
 import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
@@ -44,6 +45,17 @@ describe('the LMQ index', () => {
     expect([readdirSync(join(root, 'consumequeue')), readdirSync(join(root, 'lmqindex')).length]).toEqual([['T'], 2]);
     one = await Fixture.open(root, options);
     expect([one.store.lmqs.count('%LMQ%$T$'), read(one.store, '%LMQ%$T$4321')]).toEqual([5000, ['4321']]);
+    await one.store.stop();
+  });
+
+  it('hashes the tag of a message once for all its LMQs', async () => {
+    const one = await Fixture.open(tempRoot(), { enableLmq: true, enableMultiDispatch: true });
+    const hashes = jest.spyOn(PropertyOffsets.prototype, 'tagsCode');
+    const names = numbers(0, 20).map((id) => `%LMQ%${id}`);
+    await one.put({ ...message('T', 0, 'body'), properties: `INNER_MULTI_DISPATCH\x01${names.join()}` });
+    const count = hashes.mock.calls.length;
+    hashes.mockRestore();
+    expect([one.store.lmqs.count(), count]).toEqual([20, 2]);
     await one.store.stop();
   });
 

@@ -115,6 +115,18 @@ describe('suspended pops', () => {
     expect(woken).toEqual(['a']);
   });
 
+  it.each([
+    ['t', 1],
+    ['%LMQ%t', 0],
+  ])('of few groups on %s: %i is compared with further messages under overload', (topic, left) => {
+    let nowMs = 0;
+    const limits = { popPollingSize: 9, maxPopPollingSize: 9, popLongPollingForceNotifyInterval: 0 };
+    const busy = new SuspendedPops({ timers, clock: { monotonicMs: () => nowMs } }, () => limits);
+    busy.suspend(pop('a', -1, { topic, matchesTags: () => ((nowMs += 25), false) }), 1000);
+    for (const offset of [1, 2]) busy.arrived(topic, 0, offset, 8);
+    expect(busy.sizeOf(topic, 'g', -1)).toBe(left);
+  });
+
   it('time out', () => {
     suspended.suspend(pop('a'), 1000);
     timers.pass(999);

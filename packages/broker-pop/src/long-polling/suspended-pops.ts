@@ -1,6 +1,7 @@
 import { TimeSlices } from '@batonmq/broker/internals';
 import type { Cancel, Clock, Timers } from '@batonmq/host';
 import { ChurnMap } from '@batonmq/host/internals';
+import { LMQ_PREFIX } from '@batonmq/message/internals';
 import { popRetryTopic } from '@batonmq/protocol/internals';
 import { SharedCount, type Reservation } from '@batonmq/remoting/internals';
 
@@ -42,7 +43,7 @@ interface WaitList {
 }
 
 const ANY = -1;
-/** Comparing this many groups with every message of a tick is cheap enough. */
+/** Comparing this many groups with every message of a tick is cheap enough, except in LMQs: one message can reach thousands. */
 const FEW_GROUPS = 32;
 
 /**
@@ -104,7 +105,7 @@ export class SuspendedPops {
     const interval = this.limits().popLongPollingForceNotifyInterval;
     const isForced = interval > 0 && offset % interval === 0;
     // A woken request leaves its list until its turn, so further messages are not compared with it.
-    const isOverloaded = waitLists.size > FEW_GROUPS && this.slices.isSpent;
+    const isOverloaded = (waitLists.size > FEW_GROUPS || topic.startsWith(LMQ_PREFIX)) && this.slices.isSpent;
     this.slices.charge(() => {
       for (const waitList of [...waitLists]) {
         const wakesAny = isOverloaded || waitList.topic !== topic;

@@ -200,8 +200,9 @@ export class Dispatcher {
 
   private addLmqUnits(topic: Topic, bytes: Buffer, header: RecordHeader): void {
     const { lmq } = this.queues;
+    let tagsCode: number | undefined;
     this.eachLmqUnit(topic, bytes, header, this.properties, (name, offset) => {
-      const tagsCode = this.properties.tagsCode(bytes);
+      tagsCode ??= this.properties.tagsCode(bytes);
       const result = lmq.append(name, offset, header, tagsCode);
       if (this.isAppended(result, name, 0, offset, header)) this.arrivals.call(name, 0, offset + 1, tagsCode);
     });

@@ -44,3 +44,8 @@ it('reports retries that have cost more than can be scheduled, for their user an
     shares.retryOverrun('light', 1000),
   ]).toEqual([200, undefined, undefined]);
 });
+
+it('counts a message once more per four LMQs', () => {
+  const properties = `INNER_MULTI_DISPATCH\u0001${Array(12).fill('%LMQ%a').join()}`;
+  expect(timerWeightOf({ body: Buffer.alloc(0), properties })).toBe(4);
+});

@@ -1,6 +1,6 @@
 import type { MessageInput } from '@batonmq/broker-store';
 import type { Clock } from '@batonmq/host';
-import { numberOf, propertyOf } from '@batonmq/message';
+import { numberOf, PROPERTY, propertyOf } from '@batonmq/message';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 
 /** The default of `timerCongestNumEachSlot`. */
@@ -14,6 +14,7 @@ const EXTRA_COMPLETIONS = 64;
 const BODY_BYTES_PER_MESSAGE = 4096;
 const PROPERTY_BYTES_PER_MESSAGE = 256;
 const KEYS_PER_MESSAGE = 16;
+const LMQS_PER_MESSAGE = 4;
 /** Its first message creates a directory and a file before any later message is dispatched. */
 const NEW_BATCH_QUEUE_WEIGHT = 16;
 
@@ -38,9 +39,14 @@ interface Usage {
 export function timerWeightOf({ body, properties }: Content): number {
   const size = body.length / BODY_BYTES_PER_MESSAGE + Buffer.byteLength(properties) / PROPERTY_BYTES_PER_MESSAGE;
   // Of a repeated property, a copy can keep any one.
-  const lists = properties.split('\u0002').filter((pair) => pair.startsWith('KEYS\u0001'));
-  const keys = lists.join(' ').split(' ').length;
-  return Math.max(1, Math.floor(size)) + Math.floor(keys / KEYS_PER_MESSAGE);
+  const pairs = properties.split('\u0002');
+  const count = (name: string, separator: string): number =>
+    pairs
+      .filter((pair) => pair.startsWith(`${name}\u0001`))
+      .join(separator)
+      .split(separator).length;
+  const [keys, lmqs] = [count('KEYS', ' '), count(PROPERTY.lmqNames, ',')];
+  return Math.max(1, Math.floor(size)) + Math.floor(keys / KEYS_PER_MESSAGE) + Math.floor(lmqs / LMQS_PER_MESSAGE);
 }
 
 /**

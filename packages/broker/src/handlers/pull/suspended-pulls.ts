@@ -1,6 +1,7 @@
 import type { MessageFilter } from '@batonmq/broker-store';
 import type { Cancel, Clock, Timers } from '@batonmq/host';
 import { ChurnMap } from '@batonmq/host/internals';
+import { LMQ_PREFIX } from '@batonmq/message/internals';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import { SharedCount, type Reservation } from '@batonmq/remoting/internals';
 import { TimeSlices } from '../../core/time-slices';
@@ -77,8 +78,9 @@ export class SuspendedPulls {
     const key = keyOf(topic, queueId);
     const waiting = this.queues.get(key);
     if (waiting === undefined) return;
-    if (waiting.length > FEW_PULLS && (this.comparisons += waiting.length) > MAX_COMPARISONS)
-      this.release(key, () => true);
+    // One message can reach thousands of LMQs.
+    const isCounted = waiting.length > FEW_PULLS || topic.startsWith(LMQ_PREFIX);
+    if (isCounted && (this.comparisons += waiting.length) > MAX_COMPARISONS) this.release(key, () => true);
     else this.release(key, (pull) => maxOffset > pull.offset && pull.filter?.matchesTags?.(tagsCode) !== false);
   }
 

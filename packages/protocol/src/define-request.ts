@@ -14,6 +14,7 @@ import {
   type RemotingCommand,
   type RequestType,
 } from '@batonmq/remoting';
+import { MAX_FRAME_BYTES } from '@batonmq/remoting/internals';
 import { pollTimeOf } from './long-poll';
 import { noBody } from './bodies/codecs';
 import type { PermissionSource, RequiredPermission, RequiredPermissions } from './permissions';
@@ -150,7 +151,13 @@ export function defineRequest<
     request: (values, body) =>
       frame(code, definition.header || values.bname ? requestHeader.encode(values) : undefined, requestBody, body),
     reply: (values, body) =>
-      frame(ResponseCode.SUCCESS, definition.response?.header && response.header.encode(values), response.body, body),
+      frame(
+        ResponseCode.SUCCESS,
+        definition.response?.header && response.header.encode(values),
+        response.body,
+        body,
+        MAX_FRAME_BYTES,
+      ),
   };
 }
 
@@ -170,8 +177,9 @@ function frame<In>(
   fields: ExtFields | undefined,
   codec: BodyCodec<unknown, In>,
   value: In | undefined,
+  maxBytes?: number,
 ): OutgoingRequest {
-  const body = value === undefined ? undefined : codec.encode(value);
+  const body = value === undefined ? undefined : codec.encode(value, maxBytes);
   if (fields === undefined) return body === undefined ? { code } : { code, body };
   return body === undefined ? { code, header: fields } : { code, header: fields, body };
 }

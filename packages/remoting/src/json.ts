@@ -94,14 +94,28 @@ export function* preparseJson(bytes: Buffer, maxMembers: number): Generator<unde
 /**
  * Serializes a body for RocketMQ clients. Omits undefined and null members and writes bigint as digits. A Map with
  * object keys (MessageQueue tables) keeps them as objects, the only form that Java accepts.
+ * @param maxLength of all its strings and keys, in characters after escaping
+ * @throws RemotingError FRAME_TOO_LARGE as soon as `maxLength` is exceeded
  */
-export function writeJson(value: unknown): Buffer {
-  return Buffer.from(jsonText(value), 'utf8');
+export function writeJson(value: unknown, maxLength = Infinity): Buffer {
+  return Buffer.from(jsonText(value, { used: 0, max: maxLength }), 'utf8');
 }
 
-function jsonText(value: unknown): string {
+interface TextBudget {
+  used: number;
+  readonly max: number;
+}
+
+function quoted(value: string, budget: TextBudget): string {
+  const text = JSON.stringify(value);
+  if ((budget.used += text.length) <= budget.max) return text;
+  throw new RemotingError('FRAME_TOO_LARGE', `the body to send exceeds the limit of ${budget.max} B`);
+}
+
+function jsonText(value: unknown, budget: TextBudget): string {
   switch (typeof value) {
     case 'string':
+      return quoted(value, budget);
     case 'boolean':
       return JSON.stringify(value);
     case 'number':
@@ -109,7 +123,7 @@ function jsonText(value: unknown): string {
     case 'bigint':
       return value.toString();
     case 'object':
-      return value === null ? 'null' : objectText(value);
+      return value === null ? 'null' : objectText(value, budget);
     default:
       return 'null';
   }
@@ -123,19 +137,19 @@ const withCommas = (parts: readonly string[]): string =>
     ? parts.reduce((text, part) => `${text},${part}`)
     : parts.join(',');
 
-function objectText(value: object): string {
+function objectText(value: object, budget: TextBudget): string {
   if (Array.isArray(value)) {
     // Fast path for long lists of names.
-    if (value.every((item) => typeof item === 'string')) return JSON.stringify(value);
-    return `[${withCommas(value.map(jsonText))}]`;
+    if (budget.max === Infinity && value.every((item) => typeof item === 'string')) return JSON.stringify(value);
+    return `[${withCommas(value.map((item) => jsonText(item, budget)))}]`;
   }
-  if (value instanceof Set) return `[${withCommas([...value].map(jsonText))}]`;
+  if (value instanceof Set) return objectText([...value], budget);
   const entries: Iterable<[unknown, unknown]> = value instanceof Map ? value : Object.entries(value);
   const members: string[] = [];
   for (const [key, item] of entries) {
     if (item === undefined || item === null) continue;
-    const keyText = typeof key === 'object' && key !== null ? objectText(key) : JSON.stringify(String(key));
-    members.push(`${keyText}:${jsonText(item)}`);
+    const keyText = typeof key === 'object' && key !== null ? objectText(key, budget) : quoted(String(key), budget);
+    members.push(`${keyText}:${jsonText(item, budget)}`);
   }
   return `{${withCommas(members)}}`;
 }

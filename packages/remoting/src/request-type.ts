@@ -12,7 +12,8 @@ export interface BodyCodec<Out, In = Out> {
   readonly maxMembers?: number;
   /** Decodes the body of a command. @throws RemotingError BODY_MALFORMED */
   of(command: { readonly body?: Buffer | undefined }): Out;
-  encode(value: In): Buffer | undefined;
+  /** @param maxBytes it may throw RemotingError FRAME_TOO_LARGE as soon as the body is known to be larger */
+  encode(value: In, maxBytes?: number): Buffer | undefined;
 }
 
 /** The wire format of a request and its response. `defineRequest` of `@batonmq/protocol` creates one. */

@@ -1,5 +1,5 @@
 import { Requests } from '@batonmq/protocol';
-import { ForwardingHeader, type ConsumerData, subscriptionTableOf } from '@batonmq/protocol/internals';
+import { ForwardingHeader, type ConsumerData } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import { isSignedByNode } from '@batonmq/remoting/internals';
 import { RETRY_PREFIX } from '@batonmq/message';
@@ -53,7 +53,7 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
     const state = clients.consumerGroup(consumerGroup);
     if (state === undefined)
       throw new RequestRejected(ResponseCode.CONSUMER_NOT_ONLINE, `the consumer group[${consumerGroup}] not online`);
-    const subscriptionTable = subscriptionTableOf(state.subscriptions);
+    const subscriptionTable = Object.fromEntries(state.subscriptions);
     const { consumeType, messageModel, consumeFromWhere } = state;
     const connectionSet = connectionList(state.connections.values());
     return reply({}, { connectionSet, subscriptionTable, consumeType, messageModel, consumeFromWhere });

@@ -1,5 +1,9 @@
 import * as v from 'valibot';
-import { integer, object, objectMap, table } from './schemas';
+import { integer, name, object, objectMap, table } from './schemas';
+
+it('accepts only well-formed names', () => {
+  expect(['订单😀', 'a\ud800'].map((text) => v.is(name, text))).toEqual([true, false]);
+});
 
 it('keeps undeclared members, but rejects numeric names', () => {
   expect(v.parse(object({}), { newer: 1 })).toEqual({ newer: 1 });

@@ -5,8 +5,15 @@ import * as v from 'valibot';
 type Schema<In, Out = In> = v.GenericSchema<In, Out>;
 
 export const string: Schema<string> = v.string();
-/** An identifier that a server may use in a key. V8 hashes strings of 16,384 characters or more only by their length. */
-export const name: Schema<string> = v.pipe(v.string(), v.maxLength(2048));
+/**
+ * An identifier that a server may use in a key. V8 hashes strings of 16,384 characters or more only by their length, and
+ * takes 30 times as long to write unpaired surrogates as JSON.
+ */
+export const name: Schema<string> = v.pipe(
+  v.string(),
+  v.maxLength(2048),
+  v.check((text) => !/\p{Surrogate}/u.test(text), 'expected Unicode text, found an unpaired surrogate'),
+);
 export const boolean: Schema<boolean> = v.boolean();
 export const unknown = v.optional(v.unknown());
 export const number = v.union([v.number(), v.pipe(v.string(), v.decimal(), v.transform(Number))]) as Schema<number>;

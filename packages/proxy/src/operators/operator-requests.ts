@@ -1,8 +1,8 @@
 import type { Host } from '@batonmq/host';
 import { decodeMessages, type ReceivedMessage } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
-import { subscriptionTableOf } from '@batonmq/protocol/internals';
 import { RequestCode, ResponseCode, writeJson, type RemotingCommand, type Response } from '@batonmq/remoting';
+import { MAX_FRAME_BYTES } from '@batonmq/remoting/internals';
 import type { ProxyAccess } from '../access/proxy-access';
 import type { Session, Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
@@ -76,7 +76,7 @@ export class OperatorRequests {
       ...connectionSet.map(({ clientId, versionDesc = '' }) => clientId + versionDesc),
       ...Array.from(byTopic.values(), ({ subString }) => subString),
     ]);
-    const subscriptionTable = subscriptionTableOf(byTopic);
+    const subscriptionTable = Object.fromEntries(byTopic);
     const how = { consumeType: typeOf(members[0] as Session), messageModel: 'CLUSTERING' };
     const body = { connectionSet, subscriptionTable, ...how, consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET' };
     return Promise.resolve(success(body));
@@ -146,11 +146,11 @@ function checkListSize(group: string, texts: readonly string[]): void {
   });
 }
 
-const success = (body: object): Response => ({ code: ResponseCode.SUCCESS, body: writeJson(body) });
+const success = (body: object): Response => ({ code: ResponseCode.SUCCESS, body: writeJson(body, MAX_FRAME_BYTES) });
 
 /** For what one client has reported. */
 function report(content: object): Response {
-  const body = writeJson(content);
+  const body = writeJson(content, MAX_FRAME_BYTES);
   if (body.length <= MAX_LIST_BYTES) return { code: ResponseCode.SUCCESS, body };
   throw new StatusError(
     'BAD_REQUEST',

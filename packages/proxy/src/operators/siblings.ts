@@ -1,8 +1,7 @@
 import type { Host } from '@batonmq/host';
-import { subscriptionTableOf } from '@batonmq/protocol/internals';
 import { RequestCode, RequestRejected, ResponseCode, readJson, writeJson } from '@batonmq/remoting';
 import type { RemotingCommand, Response } from '@batonmq/remoting';
-import { commandOf, relayedRequest, retainedBytes } from '@batonmq/remoting/internals';
+import { MAX_FRAME_BYTES, commandOf, relayedRequest, retainedBytes } from '@batonmq/remoting/internals';
 import { turnOf } from '../call';
 import type { Sessions } from '../clients/sessions';
 import { QueryLanes } from '../cluster/query-lanes';
@@ -80,8 +79,11 @@ export class SiblingRequests {
     if (lists.length === 0) return undefined;
     // After a reconnect, a client's session remains in its previous worker until it expires.
     const connections = new Map(lists.flatMap(({ connectionSet }) => connectionSet.map((one) => [one.clientId, one])));
-    const subscriptionTable = subscriptionTableOf(lists.flatMap((one) => Object.entries(one.subscriptionTable)));
-    const body = writeJson({ ...lists[0], connectionSet: [...connections.values()], subscriptionTable });
+    const subscriptionTable = Object.fromEntries(lists.flatMap((one) => Object.entries(one.subscriptionTable)));
+    const body = writeJson(
+      { ...lists[0], connectionSet: [...connections.values()], subscriptionTable },
+      MAX_FRAME_BYTES,
+    );
     return { code: ResponseCode.SUCCESS, body };
   }
 }

@@ -1,5 +1,6 @@
 import { Requests, type RequestDeclaration } from '@batonmq/protocol';
 import { ResponseCode, type RemotingCommand, type Response } from '@batonmq/remoting';
+import { MAX_FRAME_BYTES } from '@batonmq/remoting/internals';
 
 /** How to answer a request from all groups. Clients send these once per address of a route, without a broker name. */
 export interface MergeRule {
@@ -27,7 +28,7 @@ function mergingBodies<H, B, RH, RB, BIn, RBIn>(
   more?: Omit<MergeRule, 'merge'>,
 ): [number, MergeRule] {
   const bodyOf = (all: readonly RemotingCommand[]) =>
-    response.body.encode(merge(all.map((one) => response.body.of(one))));
+    response.body.encode(merge(all.map((one) => response.body.of(one))), MAX_FRAME_BYTES);
   return [code, { ...more, merge: (all) => ({ code: ResponseCode.SUCCESS, body: bodyOf(all) ?? [] }) }];
 }
 

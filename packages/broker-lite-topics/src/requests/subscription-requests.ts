@@ -23,6 +23,23 @@ const MAX_ENTRIES = 256;
 const NAME_BYTES = 100;
 /** Each can write a cursor. The quotas limit additions. */
 const REMOVALS_PER_TURN = 10_000;
+const NOTICES_PER_TURN = 256;
+
+type Eviction = readonly [client: LiteClient, liteTopic: string];
+
+const turnOf = (peer: Peer): Promise<void> => new Promise((resolve) => inTurn(peer, resolve));
+
+/** In the turns of the client that has caused them. */
+async function notifyEvicted(
+  session: Subscriber['session'],
+  { peer }: LiteClient,
+  evicted: readonly Eviction[],
+): Promise<void> {
+  for (const [index, [client, name]] of evicted.entries()) {
+    if (index % NOTICES_PER_TURN === 0) await turnOf(peer);
+    session.notifyEvicted(client, name);
+  }
+}
 
 function* partsOf(change: LiteSubscriptionChange): Generator<LiteSubscriptionChange> {
   const names = [...new Set(change.liteTopicSet)];
@@ -63,7 +80,7 @@ export class SubscriptionRequests {
       let logEnd = core.store.log.maxOffset();
       for (const change of body.subscriptionSet.flatMap((one) => [...partsOf(one)])) {
         // Any number of requests can wait for the same confirmation.
-        if (core.store.log.maxOffset() !== logEnd) await new Promise<void>((resolve) => inTurn(peer, resolve));
+        if (core.store.log.maxOffset() !== logEnd) await turnOf(peer);
         logEnd = core.store.log.maxOffset();
         await this.apply(change, peer, payer);
       }
@@ -110,7 +127,7 @@ export class SubscriptionRequests {
       throw overQuota(`maxLiteSubscriptionCount allows ${max} subscriptions, and one user at most half`);
     reserveSubscriptions(client, added);
     const isLogged = group.isExclusive || option !== undefined;
-    const evicted: [LiteClient, string][] = [];
+    const evicted: Eviction[] = [];
     for (const name of names) {
       if (isLogged) {
         const position = state.cursors.get(group, name);
@@ -130,7 +147,7 @@ export class SubscriptionRequests {
     }
     if (isLogged) await state.confirmed();
     // If a notice is lost, or this change stays unconfirmed, the client's next full list repeats it.
-    for (const [other, name] of evicted) session.notifyEvicted(other, name);
+    await notifyEvicted(session, client, evicted);
   }
 
   private async remove({ state, session, client }: Subscriber, names: readonly string[]): Promise<void> {
@@ -156,7 +173,7 @@ export class SubscriptionRequests {
   }
 
   /** A full list only restores subscriptions. It never takes a lite topic from its owner. */
-  private replace({ state, session, client }: Subscriber, names: readonly string[]): void {
+  private replace({ state, session, client }: Subscriber, names: readonly string[]): Promise<void> {
     const { group } = session;
     const wanted = new Set(names);
     for (const name of client.liteTopics) if (!wanted.has(name)) session.unsubscribe(client, name);
@@ -168,16 +185,18 @@ export class SubscriptionRequests {
     if (added > 0 && !state.totals.subscriptions.allows(user, max, added))
       throw overQuota(`a broker restores at most ${max} subscriptions, and of one user at most half`);
     reserveSubscriptions(client, added);
+    const evicted: Eviction[] = [];
     for (const name of wanted) {
       if (client.liteTopics.has(name)) continue;
       const isTaken =
         group.isExclusive &&
         (session.subscribersOf(name).size > 0 ||
           (state.cursors.get(group, name).cursor.owner ?? client.id) !== client.id);
-      if (isTaken) session.notifyEvicted(client, name);
+      if (isTaken) evicted.push([client, name]);
       else session.subscribe(client, name);
     }
     client.isComplete = true;
+    return notifyEvicted(session, client, evicted);
   }
 
   /** @returns undefined to continue at the committed offset */

@@ -58,6 +58,7 @@ export class QueueLocks {
     const locks = this.locksOf(group);
     const nowMs = this.clock.monotonicMs();
     const expiresMs = nowMs + LOCK_LIVES_MS;
+    const newLock = lockFactory(group, { clientId, user: payer?.user }, expiresMs);
     const granted = queues.filter((queue) => {
       const key = keyOf(queue);
       if (isExpired(locks.get(key), nowMs)) this.drop(locks, key);
@@ -66,7 +67,7 @@ export class QueueLocks {
         if (held.clientId === clientId) held.expiresMs = expiresMs;
         return held.clientId === clientId;
       }
-      const lock = newLock(group, queue, { clientId, user: payer?.user }, expiresMs);
+      const lock = newLock(queue);
       if (!this.count.allows(lock.user, MAX_LOCKS, lock.weight)) return false;
       lock.reservation = payer?.tryReserve(retainedBytes([key, group, queue, clientId]));
       if (payer !== undefined && lock.reservation === undefined) return false;
@@ -81,7 +82,7 @@ export class QueueLocks {
 
   /** Takes over a lock of an earlier master, even beyond the limits. Call it before any `lock`. */
   inherit(group: string, queue: MessageQueue, holder: LockHolder, livesMs: number): void {
-    const lock = newLock(group, queue, holder, this.clock.monotonicMs() + livesMs);
+    const lock = lockFactory(group, holder, this.clock.monotonicMs() + livesMs)(queue);
     this.locksOf(group).set(keyOf(queue), lock);
     this.count.add(lock.user, lock.weight);
   }
@@ -142,9 +143,15 @@ export class QueueLocks {
   }
 }
 
-function newLock(group: string, queue: MessageQueue, { clientId, user }: LockHolder, expiresMs: number): Lock {
-  const bytes = user === undefined ? 0 : Buffer.byteLength(JSON.stringify(group + queue.topic + clientId));
-  return { group, queue, clientId, user, expiresMs, weight: 1 + Math.floor(bytes / BYTES_PER_LOCK) };
+const jsonBytes = (text: string): number => Buffer.byteLength(JSON.stringify(text));
+
+/** Measures the holder's names once for all queues of a request. */
+function lockFactory(group: string, { clientId, user }: LockHolder, expiresMs: number): (queue: MessageQueue) => Lock {
+  const holderBytes = jsonBytes(group + clientId) - jsonBytes('');
+  return (queue) => {
+    const bytes = user === undefined ? 0 : holderBytes + jsonBytes(queue.topic);
+    return { group, queue, clientId, user, expiresMs, weight: 1 + Math.floor(bytes / BYTES_PER_LOCK) };
+  };
 }
 
 const isExpired = (lock: Lock | undefined, nowMs: number): boolean => lock !== undefined && nowMs > lock.expiresMs;

@@ -12,7 +12,7 @@ const TOPIC = `${SYSTEM_PREFIX}QUEUE_LOCKS`;
 const INHERITED_LIVES_MS = 35_000;
 const MAX_NAME = 512;
 /** Snapshots have the names as JSON, in which a control character takes six. */
-const isTooLong = (name: string): boolean => JSON.stringify(name).length - 2 > MAX_NAME;
+const isTooLong = (name: string): boolean => name.length > MAX_NAME || JSON.stringify(name).length - 2 > MAX_NAME;
 /** The broker name of a static topic's queues. @source MixAll.LOGICAL_QUEUE_MOCK_BROKER_PREFIX */
 const STATIC_BROKER = '__syslo__global__';
 const MAX_STATIC_QUEUES = 4096;

@@ -18,7 +18,7 @@ import { SingleRequestCall } from './single-request-call';
 
 /** What all connections of a server share. */
 export interface ConnectionDeps {
-  readonly host: Pick<Host, 'clock' | 'timers' | 'log'>;
+  readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network'>;
   readonly methods: GrpcMethods;
   readonly budget: MemoryBudget;
   readonly maxMessageBytes: number;
@@ -164,7 +164,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     if (method.requestStream) return new BidirectionalCall(this, incoming, method, budget);
     const call = new SingleRequestCall(this, incoming, method, budget);
     if (this.user === undefined) method.identify?.(call);
-    call.expireAfter(host.timers, timeoutMs);
+    call.expireAfter(host, timeoutMs);
     return call;
   }
 

@@ -1,8 +1,12 @@
-import type { Cancel, Timers } from '@batonmq/host';
+import type { Cancel, Host } from '@batonmq/host';
 import { GrpcStatus, type GrpcMethod } from '@batonmq/proxy';
 import { GrpcError } from './framing';
 import type { MemoryBudget } from './memory-budget';
 import { ServerCall, type CallOwner, type IncomingCall } from './server-call';
+
+/** Any number of calls can have the same deadline, and Node.js closes their streams later, outside the turn. */
+const EXPIRIES_PER_TURN = 100;
+const ANONYMOUS = Symbol('anonymous deadlines');
 
 /** A unary or server-streaming call. The method runs only once the request is complete. */
 export class SingleRequestCall extends ServerCall {
@@ -20,10 +24,15 @@ export class SingleRequestCall extends ServerCall {
   }
 
   /** Ends the call with DEADLINE_EXCEEDED after `timeoutMs`. */
-  expireAfter(timers: Timers, timeoutMs: number): void {
+  expireAfter({ timers, network }: Pick<Host, 'timers' | 'network'>, timeoutMs: number): void {
     if (timeoutMs === Infinity) return;
-    const expire = (): void => this.end(GrpcStatus.DEADLINE_EXCEEDED, 'the deadline has passed');
-    this.cancelTimer = timers.after(Math.ceil(timeoutMs), expire);
+    const expire = (): void => {
+      network.timeShares?.charge(1 / EXPIRIES_PER_TURN);
+      this.end(GrpcStatus.DEADLINE_EXCEEDED, 'the deadline has passed');
+    };
+    this.cancelTimer = timers.after(Math.ceil(timeoutMs), () =>
+      network.timeShares === undefined ? expire() : network.timeShares.run(this.owner.user ?? ANONYMOUS, expire),
+    );
   }
 
   receive(message: Buffer): void {

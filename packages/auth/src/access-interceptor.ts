@@ -164,6 +164,18 @@ export class AccessInterceptor implements Publishers {
     return (signer?.userType === 'Super' && ForwardingHeader.field(admitted, 'sentBy')) || signer?.username;
   }
 
+  /** Whether the origin of an admitted request may also send `implied`, which names what only the handler knows. */
+  alsoAllows(admitted: RemotingCommand, sender: string, implied: RemotingCommand): boolean {
+    const [signer, source] = [accessKeyOf(admitted), this.sourceOf(admitted, sender)];
+    if (!this.requiresAuthorization(admitted.code)) return true;
+    const user = this.originOf(admitted) ?? signer;
+    const remote = (user !== signer && ForwardingHeader.field(admitted, 'bornAt')) || source;
+    const account = this.accounts.account(user ?? '');
+    return account === undefined
+      ? this.trusted?.trusts(user, remote) === true
+      : this.allows(account, implied, { remote });
+  }
+
   /** @param admitted a request that passed `check`. It is not retained */
   principalOf(admitted: RemotingCommand, sender: string): Principal {
     const remote = this.sourceOf(admitted, sender);

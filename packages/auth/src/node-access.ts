@@ -39,7 +39,10 @@ export class NodeAccess {
   readonly publishers: Publishers;
   /** All accounts, for nodes whose clients authenticate in another way (the gRPC proxy). */
   readonly accounts: Accounts;
-  readonly authorizer: Pick<AccessInterceptor, 'checkAs' | 'allows' | 'signerOf' | 'principalOf' | 'originOf'>;
+  readonly authorizer: Pick<
+    AccessInterceptor,
+    'checkAs' | 'allows' | 'alsoAllows' | 'signerOf' | 'principalOf' | 'originOf'
+  >;
   private readonly files: AclFiles | undefined;
 
   /**

@@ -332,3 +332,14 @@ it("paces a user's changes of request modes", async () => {
   expect(await invoke('hostile', { code: RequestCode.SET_MESSAGE_REQUEST_MODE, body })).toBe(SUCCESS);
   expect(paced).toHaveBeenCalledTimes(1);
 });
+
+it("does not list another user's lite topics through a group that is bound to their parent", async () => {
+  const { at, invoke } = await startTenants({}, true);
+  await invoke('hostile', createGroup('hostile-spy', { '+lite.bind.topic': 'honest', '+lite.sub.wildcard': 'true' }));
+  await at.cluster.world.run(1000);
+  const lagOf = (group: string) => ({ code: RequestCode.GET_LITE_GROUP_INFO, header: { group, topK: 10 } });
+  for (const { address } of at.cluster.brokers) {
+    expect(await at.invoke('hostile', lagOf('hostile'), address)).toBe(SUCCESS);
+    expect(await at.invoke('hostile', lagOf('hostile-spy'), address)).toBe(ResponseCode.NO_PERMISSION);
+  }
+});

@@ -2,6 +2,8 @@ import { NameServers, Routes } from '@batonmq/cluster-client';
 import { queueOfHash } from '@batonmq/cluster-client/internals';
 import { liteQueueName } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
+import { RequestRejected, ResponseCode } from '@batonmq/remoting';
+import { commandOf } from '@batonmq/remoting/internals';
 import { committedOf } from '../cursors/cursor';
 import type { LiteService } from '../lite-service';
 import { invalid } from '../topics/catalog';
@@ -111,9 +113,16 @@ function routeGroupRequests(service: LiteService): void {
     );
   });
 
-  requests.handle(Requests.GetLiteGroupInfo, ({ header: { group: name, liteTopic, topK }, reply }) => {
+  requests.handle(Requests.GetLiteGroupInfo, ({ header: { group: name, liteTopic, topK }, request, peer, reply }) => {
     const { state, lag } = service.requireMaster();
     const group = catalog.requireGroup(name);
+    // Whoever may create a group can bind it to any topic.
+    const readParent = commandOf(Requests.GetParentTopicInfo.request({ topic: group.parent }));
+    if (core.tenants.access?.alsoAllows(request, peer.remote, readParent) === false)
+      throw new RequestRejected(
+        ResponseCode.NO_PERMISSION,
+        `the lag of ${name} also requires Get on Topic:${group.parent}`,
+      );
     const batonClients = [...(state.sessionOf(name)?.clients.keys() ?? [])].slice(0, MAX_LISTED_CLIENTS);
     const common = { group: name, parentTopic: group.parent, batonClients };
     if (!liteTopic) {

@@ -1,4 +1,4 @@
-import { liteTopicProblem } from '@batonmq/message/internals';
+import { liteQueueName, liteTopicProblem } from '@batonmq/message/internals';
 import type { Requests } from '@batonmq/protocol';
 import { LITE_POLICY, type LiteOffsetOption, type LiteSubscriptionChange } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type Incoming, type Peer, type Response } from '@batonmq/remoting';
@@ -16,37 +16,15 @@ interface Subscriber {
   readonly client: LiteClient;
 }
 
-/** In one request, unless a broker may hold more subscriptions. They can all be applied in one event-loop tick. */
+/** In one request, unless a broker may hold more subscriptions. */
 const MAX_NAMES = 200_000;
 /** Clients send one. Entries that add and remove the same name take time in proportion to all subscriptions. */
 const MAX_ENTRIES = 256;
 const NAME_BYTES = 100;
-/** Each can write a cursor. The quotas limit additions. */
-const REMOVALS_PER_TURN = 10_000;
-const NOTICES_PER_TURN = 256;
-
-type Eviction = readonly [client: LiteClient, liteTopic: string];
+/** Each can read and write a cursor, search its queue, and cause a notice. */
+const NAMES_PER_TURN = 256;
 
 const turnOf = (peer: Peer): Promise<void> => new Promise((resolve) => inTurn(peer, resolve));
-
-/** In the turns of the client that has caused them. */
-async function notifyEvicted(
-  session: Subscriber['session'],
-  { peer }: LiteClient,
-  evicted: readonly Eviction[],
-): Promise<void> {
-  for (const [index, [client, name]] of evicted.entries()) {
-    if (index % NOTICES_PER_TURN === 0) await turnOf(peer);
-    session.notifyEvicted(client, name);
-  }
-}
-
-function* partsOf(change: LiteSubscriptionChange): Generator<LiteSubscriptionChange> {
-  const names = [...new Set(change.liteTopicSet)];
-  const size = change.action === 'PARTIAL_REMOVE' ? REMOVALS_PER_TURN : Infinity;
-  do yield { ...change, liteTopicSet: names.splice(0, size) };
-  while (names.length > 0);
-}
 
 const overQuota = (remark: string): RequestRejected =>
   new RequestRejected(ResponseCode.LITE_SUBSCRIPTION_QUOTA_EXCEEDED, remark);
@@ -77,11 +55,8 @@ export class SubscriptionRequests {
     // Each entry can wait for the replicas.
     const held = core.tenants.holderOf(request, peer).reserve((request.body?.length ?? 0) + NAME_BYTES * count);
     try {
-      let logEnd = core.store.log.maxOffset();
-      for (const change of body.subscriptionSet.flatMap((one) => [...partsOf(one)])) {
-        // Any number of requests can wait for the same confirmation.
-        if (core.store.log.maxOffset() !== logEnd) await turnOf(peer);
-        logEnd = core.store.log.maxOffset();
+      for (const [index, change] of body.subscriptionSet.entries()) {
+        if (index > 0) await turnOf(peer);
         await this.apply(change, peer, payer);
       }
     } finally {
@@ -90,7 +65,7 @@ export class SubscriptionRequests {
     return reply({});
   };
 
-  private apply(change: LiteSubscriptionChange, peer: Peer, payer: Payer): void | Promise<void> {
+  private async apply(change: LiteSubscriptionChange, peer: Peer, payer: Payer): Promise<void> {
     const { action, clientId, topic, group, liteTopicSet } = change;
     if (action === 'COMPLETE_REMOVE') {
       const session = this.service.requireMaster().state.sessionOf(group);
@@ -98,36 +73,59 @@ export class SubscriptionRequests {
       return client && session?.leave(client);
     }
     for (const problem of liteTopicSet.map(liteTopicProblem)) if (problem !== undefined) throw invalid(problem);
-    const { state, session } = this.service.requireConsumer(topic, group);
-    const subscriber = { state, session, client: state.join(session, clientId, peer, payer) };
-    if (session.group.isWildcard) {
+    const join = (): Subscriber => {
+      const { state, session } = this.service.requireConsumer(topic, group);
+      return { state, session, client: state.join(session, clientId, peer, payer) };
+    };
+    const subscriber = join();
+    if (subscriber.session.group.isWildcard) {
       if (action === 'PARTIAL_ADD')
         throw illegal(`the wildcard group ${group} gets every lite topic without subscribing`);
       return;
     }
+    const inParts = async (
+      names: readonly string[],
+      work: (one: Subscriber, part: string[]) => unknown,
+    ): Promise<void> => {
+      for (let at = 0; at < names.length; at += NAMES_PER_TURN) {
+        if (at > 0) await turnOf(peer);
+        await work(at > 0 ? join() : subscriber, names.slice(at, at + NAMES_PER_TURN));
+      }
+    };
+    const all = [...new Set(liteTopicSet)];
+    if (action === 'PARTIAL_REMOVE') return inParts(all, (one, part) => this.remove(one, part));
+    const { store } = this.service.core;
     const foreign = new Set(change.batonForeignSet);
-    const names = liteTopicSet.filter((name) => !foreign.has(name) || state.catalog.bounds(topic, name).end > 0);
-    if (action === 'PARTIAL_REMOVE') return this.remove(subscriber, liteTopicSet);
-    return action === 'PARTIAL_ADD'
-      ? this.add(subscriber, names, change.offsetOption)
-      : this.replace(subscriber, names);
+    const names = all.filter((name) => !foreign.has(name) || store.maxOffsetInQueue(liteQueueName(topic, name), 0) > 0);
+    if (action === 'PARTIAL_ADD') {
+      this.reserveNew(subscriber, names);
+      return inParts(names, (one, part) => this.add(one, part, change.offsetOption));
+    }
+    const { session, client } = subscriber;
+    const wanted = new Set(names);
+    for (const name of client.liteTopics) if (!wanted.has(name)) session.unsubscribe(client, name);
+    await inParts(this.reserveRestored(subscriber, names), (one, part) => this.restore(one, part));
+    client.isComplete = true;
   }
 
-  private async add(
-    { state, session, client }: Subscriber,
-    names: readonly string[],
-    option?: LiteOffsetOption,
-  ): Promise<void> {
+  /** For a whole list, so that one over the quota changes nothing, and again for each part. */
+  private reserveNew({ state, session, client }: Subscriber, names: readonly string[]): void {
     const { group } = session;
     const { maxLiteSubscriptionCount: max } = this.service.settings;
-    const added = new Set(names.filter((name) => !client.liteTopics.has(name))).size;
+    const added = names.filter((name) => !client.liteTopics.has(name)).length;
     if (added > 0 && client.liteTopics.size + added > group.quota)
       throw overQuota(`lite.sub.client.quota of ${group.name} allows ${group.quota} lite topics per consumer`);
     if (added > 0 && !state.totals.subscriptions.allows(client.payer.user, max, added))
       throw overQuota(`maxLiteSubscriptionCount allows ${max} subscriptions, and one user at most half`);
     reserveSubscriptions(client, added);
+  }
+
+  private async add(subscriber: Subscriber, names: readonly string[], option?: LiteOffsetOption): Promise<void> {
+    const { state, session, client } = subscriber;
+    const { group } = session;
+    this.reserveNew(subscriber, names);
     const isLogged = group.isExclusive || option !== undefined;
-    const evicted: Eviction[] = [];
+    const evicted: [LiteClient, string][] = [];
     for (const name of names) {
       if (isLogged) {
         const position = state.cursors.get(group, name);
@@ -146,8 +144,10 @@ export class SubscriptionRequests {
       session.subscribe(client, name);
     }
     if (isLogged) await state.confirmed();
+    // Any number of requests can wait for the same confirmation.
+    if (evicted.length > 0) await turnOf(client.peer);
     // If a notice is lost, or this change stays unconfirmed, the client's next full list repeats it.
-    await notifyEvicted(session, client, evicted);
+    for (const [other, name] of evicted) session.notifyEvicted(other, name);
   }
 
   private async remove({ state, session, client }: Subscriber, names: readonly string[]): Promise<void> {
@@ -172,31 +172,32 @@ export class SubscriptionRequests {
     if (isLogged) await state.confirmed();
   }
 
-  /** A full list only restores subscriptions. It never takes a lite topic from its owner. */
-  private replace({ state, session, client }: Subscriber, names: readonly string[]): Promise<void> {
-    const { group } = session;
-    const wanted = new Set(names);
-    for (const name of client.liteTopics) if (!wanted.has(name)) session.unsubscribe(client, name);
+  /** @returns the names that the client lacks */
+  private reserveRestored({ state, client }: Subscriber, names: readonly string[]): string[] {
     // Confirmed subscriptions must be restored even after the limit was lowered, so this one only bounds memory.
     // A user's share is at most 3/4 of the limit, so it cannot keep others from subscribing in this way.
     const { user } = client.payer;
     const max = (user === undefined ? 2 : 1.5) * this.service.settings.maxLiteSubscriptionCount;
-    const added = wanted.size - client.liteTopics.size;
+    const missing = names.filter((name) => !client.liteTopics.has(name));
+    const added = missing.length;
     if (added > 0 && !state.totals.subscriptions.allows(user, max, added))
       throw overQuota(`a broker restores at most ${max} subscriptions, and of one user at most half`);
     reserveSubscriptions(client, added);
-    const evicted: Eviction[] = [];
-    for (const name of wanted) {
-      if (client.liteTopics.has(name)) continue;
+    return missing;
+  }
+
+  /** A full list only restores subscriptions. It never takes a lite topic from its owner. */
+  private restore(subscriber: Subscriber, names: readonly string[]): void {
+    const { state, session, client } = subscriber;
+    const { group } = session;
+    for (const name of this.reserveRestored(subscriber, names)) {
       const isTaken =
         group.isExclusive &&
         (session.subscribersOf(name).size > 0 ||
           (state.cursors.get(group, name).cursor.owner ?? client.id) !== client.id);
-      if (isTaken) evicted.push([client, name]);
+      if (isTaken) session.notifyEvicted(client, name);
       else session.subscribe(client, name);
     }
-    client.isComplete = true;
-    return notifyEvicted(session, client, evicted);
   }
 
   /** @returns undefined to continue at the committed offset */

@@ -78,15 +78,7 @@ export class Catalog {
     const { store, topics } = this.core;
     const queue = liteQueueName(parent, liteTopic);
     const end = store.maxOffsetInQueue(queue, 0);
-    let first = end === 0 ? 0 : store.minOffsetInQueue(queue, 0);
-    const deletedAt = topics.deletedAt(parent) ?? 0;
-    if (deletedAt === 0 || first === end || store.logOffsetOf(queue, 0, first) >= deletedAt)
-      return { queue, first, end };
-    for (let high = end; first < high;) {
-      const middle = Math.floor((first + high) / 2);
-      if (store.logOffsetOf(queue, 0, middle) < deletedAt) first = middle + 1;
-      else high = middle;
-    }
+    const first = end === 0 ? 0 : store.queueOffsetAt(queue, 0, topics.deletedAt(parent) ?? 0);
     return { queue, first, end };
   }
 

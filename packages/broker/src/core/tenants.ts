@@ -24,7 +24,7 @@ export class Tenants {
   readonly memory: MemoryBudget;
   readonly timers: TimerShares;
   /** Set by access control, if it is enabled. */
-  access: Pick<NodeAccess['authorizer'], 'principalOf' | 'originOf'> | undefined;
+  access: Pick<NodeAccess['authorizer'], 'principalOf' | 'originOf' | 'alsoAllows'> | undefined;
   private readonly unconfirmed: MemoryBudget;
   private readonly tables: SharedTable[] = [];
 

@@ -253,6 +253,13 @@ describe.each(MODES)('malformed input, %s', (mode, setUp) => {
     expect(await statusOf(begin('/echo').end(HELLO))).toBe(status.OK);
   });
 
+  it('a HEAD request closes its connection', async () => {
+    const stream = (await setUp()).begin('/none', { ':method': 'HEAD' }).on('error', () => {});
+    const onResponse = jest.fn();
+    await new Promise((resolve) => stream.on('response', onResponse).session?.once('close', resolve));
+    expect(onResponse).not.toHaveBeenCalled();
+  });
+
   it('another content type gets HTTP status 415', async () => {
     const [headers] = await once((await setUp()).begin('/echo', { 'content-type': 'text/plain' }).end(), 'response');
     expect(headers[':status']).toBe(415);

@@ -135,6 +135,8 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     stream.on('error', ignore);
     // The setting applies only once the client has acknowledged it.
     if (headerBytes > MAX_HEADER_BYTES) return void setImmediate(() => this.close());
+    // Node.js leaves such a stream open after its response, and buffers its input outside the budget.
+    if (headers[':method'] === 'HEAD') return void setImmediate(() => this.close());
     if (stream.closed) return;
     // GOAWAY tells the client that this call has not run.
     if (this.isDraining) return void setImmediate(() => stream.close(constants.NGHTTP2_REFUSED_STREAM));

@@ -116,7 +116,7 @@ function routeGroupRequests(service: LiteService): void {
   requests.handle(Requests.GetLiteGroupInfo, ({ header: { group: name, liteTopic, topK }, request, peer, reply }) => {
     const { state, lag } = service.requireMaster();
     const group = catalog.requireGroup(name);
-    // Whoever may create a group can bind it to any topic.
+    // Binding a group to a topic requires no permission on that topic.
     const readParent = commandOf(Requests.GetParentTopicInfo.request({ topic: group.parent }));
     if (core.tenants.access?.alsoAllows(request, peer.remote, readParent) === false)
       throw new RequestRejected(

@@ -1,4 +1,4 @@
-import { liteQueueName } from '@batonmq/message/internals';
+import { parseLiteQueueName } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import { popRetryTopic } from '@batonmq/protocol/internals';
 import { RequestCode, RequestRejected, ResponseCode } from '@batonmq/remoting';
@@ -21,12 +21,12 @@ export const readForbidden = (type: keyof typeof FORBIDDEN_TYPES, remark: string
     Requests.PullMessage.response.header.encodeSome({ forbiddenType: FORBIDDEN_TYPES[type] }),
   );
 
-/** Whether `name` is the topic, one of its lite topics, or holds the group's pop retries of it. */
-const hasMessagesOf = (topic: string, group: string, name: string): boolean =>
-  name === topic ||
-  name.startsWith(liteQueueName(topic, '')) ||
-  name === popRetryTopic(topic, group, 1) ||
-  name === popRetryTopic(topic, group, 2);
+/** The topics whose messages `name` can hold: itself, a lite topic's parent, and the origin of the group's pop retries. */
+function sourcesOf(group: string, name: string): string[] {
+  const prefix = [popRetryTopic('', group, 1), popRetryTopic('', group, 2)].find((one) => name.startsWith(one));
+  const source = prefix === undefined ? parseLiteQueueName(name)?.parent : name.slice(prefix.length);
+  return source === undefined ? [name] : [name, source];
+}
 
 /** A group's forbidden operations, as bits by topic. */
 type Row = Readonly<Record<string, number>>;
@@ -49,9 +49,8 @@ export class ForbiddenTopics {
 
   /** @throws RequestRejected NO_PERMISSION */
   requireReadable(group: string, name: string): void {
-    const row = this.table.get(group);
-    if (row === undefined) return;
-    const topic = Object.keys(row).find((one) => !this.isReadable(group, one) && hasMessagesOf(one, group, name));
+    if (this.table.get(group) === undefined) return;
+    const topic = sourcesOf(group, name).find((one) => !this.isReadable(group, one));
     if (topic !== undefined)
       throw readForbidden('subscription', `the consumer group[${group}] is forbidden for topic[${topic}]`);
   }

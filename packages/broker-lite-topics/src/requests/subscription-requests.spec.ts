@@ -1,17 +1,19 @@
 import { MemoryBudget, SharedCount } from '@batonmq/remoting/internals';
 import { SubscriptionRequests } from './subscription-requests';
 
-it.each(['PARTIAL_ADD', 'PARTIAL_REMOVE', 'COMPLETE_ADD'])('reads few cursors per turn for %s', async (action) => {
+function applying(action: string) {
   const turns: string[][] = [[]];
   const peer = { inTurn: (task: () => void) => (turns.push([]), task()) };
   const payer = new MemoryBudget(Infinity).payer('tenant', 1);
+  const client = { liteTopics: new Set(), payer, peer, id: 'c' };
   const state = {
-    join: () => ({ liteTopics: new Set(), payer, peer, id: 'c' }),
+    join: () => client,
     totals: { subscriptions: new SharedCount() },
     cursors: { get: (_group: unknown, name: string) => (turns.at(-1)?.push(name), { cursor: {} }), set: jest.fn() },
     confirmed: jest.fn(),
   };
   const session = {
+    clients: new Map([['c', client]]),
     group: { isExclusive: true, quota: Infinity },
     subscribersOf: () => new Set(),
     subscribe: jest.fn(),
@@ -23,7 +25,27 @@ it.each(['PARTIAL_ADD', 'PARTIAL_REMOVE', 'COMPLETE_ADD'])('reads few cursors pe
     settings: { maxLiteSubscriptionCount: 10_000 },
     requireConsumer: () => ({ state, session }),
   } as never);
-  const entry = { action, liteTopicSet: Array.from({ length: 300 }, (_, id) => `room${id}`) };
-  await requests.handle({ body: { subscriptionSet: [entry, entry] }, request: {}, peer, reply: jest.fn() } as never);
-  expect(turns.map(({ length }) => length)).toEqual([256, 44, 256, 44]);
+  const entry = { action, clientId: 'c', liteTopicSet: Array.from({ length: 300 }, (_, id) => `room${id}`) };
+  const done = requests.handle({
+    body: { subscriptionSet: [entry, entry] },
+    request: {},
+    peer,
+    reply: jest.fn(),
+  } as never);
+  return { turns, session, done };
+}
+
+describe.each(['PARTIAL_ADD', 'PARTIAL_REMOVE', 'COMPLETE_ADD'])('%s', (action) => {
+  it('reads few cursors per turn', async () => {
+    const { turns, done } = applying(action);
+    await done;
+    expect(turns.map(({ length }) => length)).toEqual([256, 44, 256, 44]);
+  });
+
+  it('stops when the consumer leaves', async () => {
+    const { turns, session, done } = applying(action);
+    session.clients.clear();
+    await expect(done).rejects.toThrow('has left');
+    expect(turns.flat()).toHaveLength(256);
+  });
 });

@@ -8,6 +8,7 @@ import type { Position } from '../cursors/cursors';
 import { reserveSubscriptions, type GroupSession, type LiteClient } from '../delivery/group-session';
 import type { MasterState } from '../delivery/master-state';
 import type { LiteService } from '../lite-service';
+import { busy } from '../system-record';
 import { invalid } from '../topics/catalog';
 
 interface Subscriber {
@@ -73,38 +74,33 @@ export class SubscriptionRequests {
       return client && session?.leave(client);
     }
     for (const problem of liteTopicSet.map(liteTopicProblem)) if (problem !== undefined) throw invalid(problem);
-    const join = (): Subscriber => {
-      const { state, session } = this.service.requireConsumer(topic, group);
-      return { state, session, client: state.join(session, clientId, peer, payer) };
-    };
-    const subscriber = join();
-    if (subscriber.session.group.isWildcard) {
+    const { state, session } = this.service.requireConsumer(topic, group);
+    const client = state.join(session, clientId, peer, payer);
+    const subscriber = { state, session, client };
+    if (session.group.isWildcard) {
       if (action === 'PARTIAL_ADD')
         throw illegal(`the wildcard group ${group} gets every lite topic without subscribing`);
       return;
     }
-    const inParts = async (
-      names: readonly string[],
-      work: (one: Subscriber, part: string[]) => unknown,
-    ): Promise<void> => {
+    const inParts = async (names: readonly string[], work: (part: string[]) => unknown): Promise<void> => {
       for (let at = 0; at < names.length; at += NAMES_PER_TURN) {
         if (at > 0) await turnOf(peer);
-        await work(at > 0 ? join() : subscriber, names.slice(at, at + NAMES_PER_TURN));
+        if (session.clients.get(clientId) !== client) throw busy(`the consumer ${clientId} has left ${group}`);
+        await work(names.slice(at, at + NAMES_PER_TURN));
       }
     };
     const all = [...new Set(liteTopicSet)];
-    if (action === 'PARTIAL_REMOVE') return inParts(all, (one, part) => this.remove(one, part));
+    if (action === 'PARTIAL_REMOVE') return inParts(all, (part) => this.remove(subscriber, part));
     const { store } = this.service.core;
     const foreign = new Set(change.batonForeignSet);
     const names = all.filter((name) => !foreign.has(name) || store.maxOffsetInQueue(liteQueueName(topic, name), 0) > 0);
     if (action === 'PARTIAL_ADD') {
       this.reserveNew(subscriber, names);
-      return inParts(names, (one, part) => this.add(one, part, change.offsetOption));
+      return inParts(names, (part) => this.add(subscriber, part, change.offsetOption));
     }
-    const { session, client } = subscriber;
     const wanted = new Set(names);
     for (const name of client.liteTopics) if (!wanted.has(name)) session.unsubscribe(client, name);
-    await inParts(this.reserveRestored(subscriber, names), (one, part) => this.restore(one, part));
+    await inParts(this.reserveRestored(subscriber, names), (part) => this.restore(subscriber, part));
     client.isComplete = true;
   }
 

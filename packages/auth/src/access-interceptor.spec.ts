@@ -1,3 +1,4 @@
+import { ForwardingHeader } from '@batonmq/protocol/internals';
 import { RequestCode, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { host, request } from '../test/requests';
 import { readPolicies } from './acl-json';
@@ -220,5 +221,28 @@ describe('AccessInterceptor', () => {
     changing.updateUser('late', { password: 'first' });
     changing.deletePolicies('late', 'Custom', { type: 'Topic', pattern: 'prefix', name: 'ord' });
     expect(invoke()).toContain('no policy allows it');
+  });
+});
+
+describe('a request that is implied by another', () => {
+  const local = ['local', 'secret-4'] as const;
+  const entry = { resource: 'Topic:rooms', actions: ['Pub'], sourceIps: ['10.0.0.1'], decision: 'Allow' };
+  directory.createUser('local', { password: 'secret-4' });
+  directory.addPolicies('local', readPolicies({ policies: [{ entries: [entry] }] }));
+  const access = new AccessInterceptor(host, directory, on, { trusts: (_user, remote) => remote === '10.0.0.9:1' });
+  const forwarded = (bornAt: string) => ForwardingHeader.encodeSome({ sentBy: 'local', bornAt });
+
+  it.each([
+    ['from a granted address', local, '10.0.0.1:1', {}, true],
+    ['from another address', local, '10.0.0.2:1', {}, false],
+    ['with a forged address', local, '10.0.0.2:1', forwarded('10.0.0.1:1'), false],
+    ['with a forged user', rocket, '10.0.0.1:1', forwarded('10.0.0.1:1'), false],
+    ['forwarded from a granted address', admin, '10.0.0.2:1', forwarded('10.0.0.1:1'), true],
+    ['forwarded from another address', admin, '10.0.0.1:1', forwarded('10.0.0.2:1'), false],
+    ['from a whitelisted address', undefined, '10.0.0.9:1', {}, true],
+    ['relayed by a whitelisted proxy', local, '10.0.0.9:1', forwarded('10.0.0.2:1'), false],
+  ])('is checked for its origin: %s', (_case, signer, sender, fields, isAllowed) => {
+    const admitted = request(RequestCode.SEND_MESSAGE_V2, { b: 'orders', ...fields }, {}, signer);
+    expect(access.alsoAllows(admitted, sender, send('rooms'))).toBe(isAllowed);
   });
 });

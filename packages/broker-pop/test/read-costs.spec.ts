@@ -32,6 +32,14 @@ it('reads no further queue for a full response', () => {
   expect(fixture.take().length).toBe(9);
 });
 
+it('peeks at a limited number of messages', () => {
+  fixture.invoke(
+    (request, peer) => fixture.pop.notifications.peek(decodeRequest(Requests.PeekMessage, request, peer)),
+    { topic: 't', consumerGroup: 'g', queueId: '0', maxMsgNums: '1000000' },
+  );
+  expect(reads.mock.calls.map(([, , , maxCount]) => maxCount)).toEqual([1024]);
+});
+
 it('takes a retry from the log, where a compacted queue could read another message', async () => {
   fixture.take({ maxMsgNums: '1' });
   const getMessages = (fixture.queues.getMessages = jest.fn());

@@ -1,5 +1,5 @@
 import type { GetResult, MessageFilter, MessageStore } from '@batonmq/broker-store';
-import { filterBudget } from '@batonmq/broker-store/internals';
+import { filterBudget, skipCost } from '@batonmq/broker-store/internals';
 import type { Checksums } from '@batonmq/host';
 import { RecordHeader, SYS_FLAG, withoutProperty } from '@batonmq/message';
 import {
@@ -79,16 +79,18 @@ export class MessageReader implements QueueReader {
     if (!isLmq && !found.messages.some(needsRewrite)) return found;
     const messages: Buffer[] = [];
     let { nextBeginOffset } = found;
+    let rejectedBytes = 0;
     const isSpent = filterBudget(filter);
     for (const record of this.rewrite(topic, offset, found.messages)) {
-      if (messages.length >= Math.max(1, maxCount) || isSpent(0)) {
+      if (messages.length >= Math.max(1, maxCount) || isSpent(rejectedBytes)) {
         nextBeginOffset = readInt64(record, QUEUE_OFFSET_AT);
         break;
       }
       if (filter?.matchesMessage?.(record, 0) !== false) messages.push(record);
+      else rejectedBytes += skipCost(record.length);
     }
     const bytes = messages.reduce((sum, { length }) => sum + length, 0);
-    const skippedBytes = (found.skippedBytes ?? 0) + Math.max(0, found.bytes - bytes);
+    const skippedBytes = (found.skippedBytes ?? 0) + Math.max(rejectedBytes, found.bytes - bytes);
     return {
       ...found,
       messages,

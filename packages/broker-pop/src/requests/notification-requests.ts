@@ -38,6 +38,8 @@ export interface NotificationDeps {
 type Header = HeaderOf<typeof Requests.Notification.header>;
 
 const EARLY_MS = 50;
+/** The byte limit alone would let a peek split inner batches into 100,000 messages. */
+const MAX_PEEK_COUNT = 1024;
 const MAX_PEEK_BYTES = 8 * 1024 * 1024;
 
 /**
@@ -96,7 +98,8 @@ export class NotificationRequests {
   readonly peek = ({ header, request }: Incoming<typeof Requests.PeekMessage>): Response => {
     const { validator, topicPopper, queuePopper, store } = this.deps;
     validator.validateConsumer(header, this.deps.limits.of(request));
-    const { topic: requested, consumerGroup: group, maxMsgNums } = header;
+    const { topic: requested, consumerGroup: group } = header;
+    const maxMsgNums = Math.min(header.maxMsgNums, MAX_PEEK_COUNT);
     const messages: Buffer[] = [];
     let count = 0;
     let room = MAX_PEEK_BYTES;

@@ -62,6 +62,7 @@ const tables: Basic = {
       store.forgetTopic(topic, logEnd);
       core.traffic.forget(topic);
     });
+    offsets.onRemoved((topic, group) => core.traffic.given.get(topic, group)?.next?.clear());
     core.admission.require('consumer offsets', () => metadataSync.hasProgress);
     checkpointer.add(() => metadata.flush());
     checkpointer.add(() => offsets.saveIfChanged());

@@ -66,3 +66,21 @@ it("reports rates to RocketMQ's tools", async () => {
     await work.end();
   }
 });
+
+it("forgets a group's pull positions with its offsets", async () => {
+  const work = new BrokerFixture();
+  await work.start();
+  try {
+    const pair = { consumerGroup: 'readers', topic: 'orders' };
+    const stats = async (): Promise<string> => String((await work.invoke(RequestCode.GET_CONSUME_STATS, pair)).body);
+    await work.send('orders', 'one');
+    await work.pull('orders', 0);
+    await work.invoke(RequestCode.UPDATE_CONSUMER_OFFSET, { ...pair, queueId: '0', commitOffset: '0' });
+    expect(await stats()).toContain('"pullOffset":1');
+    await work.invoke(RequestCode.DELETE_SUBSCRIPTIONGROUP, { groupName: 'readers', cleanOffset: 'true' });
+    expect(await stats()).toContain('"pullOffset":0');
+    expect(await stats()).not.toContain('"pullOffset":1');
+  } finally {
+    await work.end();
+  }
+});

@@ -65,6 +65,7 @@ export class ConsumerOffsets {
   /** Keys changed by a metadata record. They are journaled with it, because it is not replayed afterwards. */
   private readonly confirmed = new Set<string>();
   private readonly resetListeners: ((reset: OffsetReset) => void)[] = [];
+  private readonly removalListeners: ((topic: string, group: string) => void)[] = [];
   private readonly overwriteListeners: ((key: string, offset: number) => void)[] = [];
 
   constructor(
@@ -115,6 +116,11 @@ export class ConsumerOffsets {
   /** Adds a listener that gets the {@link resetKey} and old value of each offset that a copy from the master changes. */
   onOverwritten(listener: (key: string, offset: number) => void): void {
     this.overwriteListeners.push(listener);
+  }
+
+  /** Adds a listener that is called after a group's offsets in a topic were removed. */
+  onRemoved(listener: (topic: string, group: string) => void): void {
+    this.removalListeners.push(listener);
   }
 
   lastReset(topic: string, group: string, queueId: number): OffsetReset | undefined {
@@ -206,6 +212,8 @@ export class ConsumerOffsets {
     else if (!isCopied) return;
     if (!isCopied) this.confirmed.add(key);
     this.share.changed(key, false, isCopied);
+    const at = key.lastIndexOf('@');
+    for (const listener of this.removalListeners) listener(key.slice(0, at), key.slice(at + 1));
   }
 
   page(keys: readonly string[]): Record<string, unknown> {

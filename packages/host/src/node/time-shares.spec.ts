@@ -58,6 +58,12 @@ it('skips the turns that a task was charged for, and charges nobody outside a ta
   expect(await workByTick()).toEqual(['Aa', 'b', 'Bc', 'd']);
 });
 
+it('pauses a user after the turns that it skips for long deferred work', async () => {
+  const { shares, work, workByTick } = setUp();
+  for (const name of 'ab') shares.run('user', () => (work(name, 0), shares.charge(30)));
+  expect((await workByTick()).indexOf('b')).toBe(80);
+});
+
 it('alternates between the tasks of a user that have more work', async () => {
   const { shares, work, workByTick } = setUp();
   for (const name of 'ab') {

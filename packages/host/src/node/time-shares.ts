@@ -19,6 +19,8 @@ interface Account {
   resumesMs: number;
   /** Includes what earlier ticks have exceeded their share by. */
   usedMs: number;
+  /** It was charged for long work that runs later, so its pause begins after the turns that it skips. */
+  owesPause: boolean;
   readonly tasks: (() => boolean | void)[];
 }
 
@@ -44,7 +46,8 @@ export class NodeTimeShares implements TimeShares {
   run(owner: TimeOwner, task: () => boolean | void): void {
     if (this.accounts.size === 0) this.scheduler.nextIteration(this.refill);
     let account = this.accounts.get(owner);
-    if (account === undefined) this.accounts.set(owner, (account = { owner, resumesMs: 0, usedMs: 0, tasks: [] }));
+    if (account === undefined)
+      this.accounts.set(owner, (account = { owner, resumesMs: 0, usedMs: 0, owesPause: false, tasks: [] }));
     if (account.tasks.push(task) === 1) this.offer(account);
   }
 
@@ -53,7 +56,9 @@ export class NodeTimeShares implements TimeShares {
   }
 
   charge(turns: number): void {
-    if (this.running !== undefined) this.running.usedMs += turns * SHARE_MS;
+    if (this.running === undefined) return;
+    this.running.usedMs += turns * SHARE_MS;
+    this.running.owesPause ||= turns * SHARE_MS > LONG_TASK_MS;
   }
 
   private offer(account: Account): void {
@@ -103,6 +108,10 @@ export class NodeTimeShares implements TimeShares {
   private readonly refill = (): void => {
     const nowMs = this.clock.monotonicMs();
     for (const [owner, account] of this.accounts) {
+      if (account.owesPause && account.usedMs < 2 * SHARE_MS) {
+        account.owesPause = false;
+        account.resumesMs = nowMs + PAUSE_MS;
+      }
       // The turns that pass during a pause count as skipped.
       account.usedMs = Math.max(nowMs < account.resumesMs ? SHARE_MS : 0, account.usedMs - SHARE_MS);
       if (account.tasks.length > 0) this.offer(account);

@@ -1,4 +1,5 @@
-import { Duplex } from 'node:stream';
+import { connect } from 'node:http2';
+import { Duplex, PassThrough } from 'node:stream';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { MemoryBudget } from './memory-budget';
 import { ServerConnection } from './server-connection';
@@ -13,4 +14,34 @@ it('is charged for what closed calls have left in its socket, until that closes'
   connection.close();
   await connection.closed;
   expect([bytes >> 20, connection.bytes]).toEqual([1, 0]);
+});
+
+it.each([
+  ['GOAWAY', [[2]]],
+  ['HEAD', [[2]]],
+  ['a reset', [[2]]],
+  ['the server', []],
+] as const)('charges the running turn for the open calls only if the client ends it: %s', async (cause, charges) => {
+  const [up, down, charge] = [new PassThrough(), new PassThrough(), jest.fn()];
+  const socket = Duplex.from({ readable: up, writable: down });
+  const host = { ...nodeHost(silentLog), network: { timeShares: { charge } } as never };
+  const methods = new Map();
+  const deps = { host, methods, maxMessageBytes: 1, idleMs: 60_000, budget: new MemoryBudget(silentLog, 8 << 20) };
+  const connection = new ServerConnection(deps, socket);
+  const createConnection = () => Duplex.from({ readable: down, writable: up });
+  const client = connect('http://proxy', { createConnection }).on('error', () => {});
+  const call = (method: string) =>
+    client.request({ ':method': method, 'content-type': 'application/grpc' }).on('error', () => {});
+  await new Promise<void>((resolve) => {
+    let opened = 0;
+    methods.set('/', { requestStream: true, open: () => ++opened === 200 && resolve() });
+    for (let count = 0; count < 200; count++) call('POST');
+  });
+  if (cause === 'GOAWAY') client.goaway(2);
+  else if (cause === 'HEAD') call('HEAD');
+  else if (cause === 'a reset') socket.destroy();
+  else connection.close();
+  await connection.closed;
+  client.destroy();
+  expect(charge.mock.calls).toEqual(charges);
 });

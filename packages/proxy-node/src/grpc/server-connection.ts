@@ -49,6 +49,8 @@ const SESSION_OPTIONS = {
 const CONNECTION_WINDOW_BYTES = 4 * WINDOW_BYTES;
 /** Interval of pings, and the time to respond to one. */
 const KEEPALIVE_MS = 60_000;
+/** Ending so many calls takes about one turn. */
+const CALLS_PER_TURN = 100;
 const UNSUPPORTED_MEDIA_TYPE = 415;
 
 const ignore = (): void => {};
@@ -66,6 +68,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
   private openCalls = 0;
   private socketBytes = 0;
   private isDraining = false;
+  private isEnding = false;
   private awaitsPingResponse = false;
   private idleSinceMs: number;
   private cancelIdleTimer: Cancel = ignore;
@@ -88,8 +91,12 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
         this.cancelIdleTimer();
       },
     );
-    socket.on('drain', () => this.meterSocket());
-    this.session = guard(performServerHandshake(socket, SESSION_OPTIONS), () => this.drain())
+    socket.on('drain', () => this.meterSocket()).once('close', () => this.chargeEnd());
+    this.session = guard(
+      performServerHandshake(socket, SESSION_OPTIONS),
+      () => this.drain(),
+      () => this.chargeEnd(),
+    )
       .on('error', (error) => this.log.debug({ remote: this.remote, error: textOf(error) }, 'HTTP/2 session failed'))
       .on('stream', (stream, headers, _flags, raw: string[] = []) => this.accept(stream, headers, bytesOf(raw)))
       .once('connect', () => this.session.destroyed || this.session.setLocalWindowSize(CONNECTION_WINDOW_BYTES));
@@ -106,6 +113,8 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
 
   /** Closes the connection immediately, cancelling its calls. */
   close(): void {
+    // This can be another user's turn.
+    this.isEnding = true;
     this.session.destroy();
     this.socket.destroy();
   }
@@ -123,6 +132,18 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     if (this.isDraining) this.session.destroy();
   }
 
+  /** Like `close`, while the input is being parsed. */
+  private abort(): void {
+    this.chargeEnd();
+    setImmediate(() => this.close());
+  }
+
+  /** Node.js ends all calls of a connection at once, after the turn of the input that has ended it. */
+  private chargeEnd(): void {
+    if (!this.isEnding) this.deps.host.network.timeShares?.charge(this.openCalls / CALLS_PER_TURN);
+    this.isEnding = true;
+  }
+
   /** The response of a closed call can still be in the socket. */
   private meterSocket(): void {
     const before = this.socketBytes;
@@ -134,9 +155,9 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     // A reset by the client is reported as an error, and then as `close`.
     stream.on('error', ignore);
     // The setting applies only once the client has acknowledged it.
-    if (headerBytes > MAX_HEADER_BYTES) return void setImmediate(() => this.close());
+    if (headerBytes > MAX_HEADER_BYTES) return this.abort();
     // Node.js leaves such a stream open after its response, and buffers its input outside the budget.
-    if (headers[':method'] === 'HEAD') return void setImmediate(() => this.close());
+    if (headers[':method'] === 'HEAD') return this.abort();
     if (stream.closed) return;
     // GOAWAY tells the client that this call has not run.
     if (this.isDraining) return void setImmediate(() => stream.close(constants.NGHTTP2_REFUSED_STREAM));
@@ -199,15 +220,17 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
  * - After `close`, Node.js resets new streams from within the parser. In Node.js 20 that can free the stream being parsed,
  *   which corrupts the heap. So the session is never closed while it can receive, and `drain` takes the place of `close`.
  */
-function guard(session: ServerHttp2Session, drain: () => void): ServerHttp2Session {
+function guard(session: ServerHttp2Session, drain: () => void, onDestroy: () => void): ServerHttp2Session {
   const [close, destroy] = [session.close.bind(session), session.destroy.bind(session)];
   session.close = () => void setImmediate(drain);
-  session.destroy = (error?: Error, code?: number) =>
-    void setImmediate(() => {
+  session.destroy = (error?: Error, code?: number) => {
+    onDestroy();
+    setImmediate(() => {
       // A closed session leaves it to the client to close the socket, so that no reset discards the last responses.
       if (error === undefined) close();
       destroy(error, code);
     });
+  };
   return session;
 }
 

@@ -19,7 +19,7 @@ export {
   isForbiddenToSend,
 } from './names';
 export { PropertyOffsets } from './properties/offsets';
-export { appendProperties, isPropertyValue } from './properties/text';
+export { appendProperties, isPropertyValue, splitLmqNames } from './properties/text';
 export { hostBytes } from './record/encoder';
 export { readInt32, readInt64, writeInt64 } from './record/int64';
 export { parseIp } from './record/ip';

@@ -6,6 +6,7 @@ import {
   LITE_PREFIX,
   SCHEDULE_TOPIC,
   SYSTEM_PREFIX,
+  splitLmqNames,
 } from '@batonmq/message/internals';
 import type { LmqIndex } from './lmq-index';
 import { isLmqName } from './lmq-name';
@@ -59,13 +60,13 @@ export class LmqDispatch {
   }
 
   private namesIn(text: string | undefined): string[] {
-    return text === undefined ? [] : [...new Set(text.split(','))].filter(isLmqName);
+    return [...new Set(splitLmqNames(text))].filter(isLmqName);
   }
 
   /** Visits each LMQ of a stored record with its offset. Takes the raw property values, and ignores malformed ones. */
   eachUnit(names: string, offsets: string, unit: (name: string, offset: number) => void): void {
     if (!this.isEnabled && !names.startsWith(LITE_PREFIX)) return;
-    const [nameList, offsetList] = [names.split(','), offsets.split(',')];
+    const [nameList, offsetList] = [splitLmqNames(names), offsets.split(',')];
     if (nameList.length !== offsetList.length) return;
     for (const [i, name] of nameList.entries()) {
       const offset = offsetList[i] as string;

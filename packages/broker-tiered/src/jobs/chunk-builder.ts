@@ -1,7 +1,13 @@
 import { isLmqTopic, keyPrefixHash, messagesIn } from '@batonmq/broker-store/internals';
 import type { Checksums } from '@batonmq/host';
 import type { RecordHeader } from '@batonmq/message';
-import { PropertyOffsets, javaHashOfBytes, parseLiteQueueName, takesQueueOffset } from '@batonmq/message/internals';
+import {
+  PropertyOffsets,
+  javaHashOfBytes,
+  parseLiteQueueName,
+  takesQueueOffset,
+  splitLmqNames,
+} from '@batonmq/message/internals';
 import { FRAME_HEADER_BYTES, sealFrame } from '../format/frame';
 import type { Run } from '../format/segment-index';
 
@@ -174,7 +180,7 @@ export class ChunkBuilder {
   private addLmqEntries(window: Buffer, header: RecordHeader, block: OpenBlock): void {
     const { lmqNamesStart, lmqNamesEnd, lmqOffsetsStart, lmqOffsetsEnd } = this.properties;
     if (lmqNamesStart === 0 || lmqOffsetsStart === 0) return;
-    const names = window.toString('utf8', lmqNamesStart, lmqNamesEnd).split(',');
+    const names = splitLmqNames(window.toString('utf8', lmqNamesStart, lmqNamesEnd));
     const offsets = window.toString('latin1', lmqOffsetsStart, lmqOffsetsEnd).split(',');
     if (names.length !== offsets.length) return;
     const { physicalOffset: logOffset, storeTimestamp: storeMs } = header;

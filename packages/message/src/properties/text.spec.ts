@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { decodeProperties } from './codec';
-import { appendProperties, pair, propertyOf, withoutProperty } from './text';
+import { appendProperties, pair, propertyOf, withoutProperty, splitLmqNames } from './text';
 
 const TEXT = pair('TAGS', 'red') + pair('MY_TAGS', 'blue') + pair('EMPTY', '') + pair('KEYS', 'a b');
 
@@ -48,9 +48,13 @@ it('returns values that do not keep a long text in memory', () => {
   const heapBytes = (): number => (runInNewContext('gc()'), process.memoryUsage().heapUsed);
   const before = heapBytes();
   const values = Array.from({ length: 1000 }, (_, n) => {
-    const text = pair('ID', `a rather long id, ${n}`) + pair('PADDING', 'x'.repeat(30_000));
-    return [propertyOf(text, 'ID'), decodeProperties(text).get('ID')];
+    const text = pair('ID', `a rather long id ${n}`) + pair('PADDING', 'x'.repeat(30_000));
+    return [
+      propertyOf(text, 'ID'),
+      decodeProperties(text).get('ID'),
+      splitLmqNames(`a rather long id ${n},${text}`)[0],
+    ];
   });
   expect(heapBytes() - before).toBeLessThan(5_000_000);
-  expect(values[7]).toEqual(Array(2).fill('a rather long id, 7'));
+  expect(values[7]).toEqual(Array(3).fill('a rather long id 7'));
 });

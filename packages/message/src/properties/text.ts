@@ -15,6 +15,12 @@ export function valueIn(properties: string, start: number, end: number): string 
   return properties.length > MAX_SHARED_LENGTH ? copyString(value) : value;
 }
 
+/** Splits the value of INNER_MULTI_DISPATCH into names that do not keep a long list alive. */
+export function splitLmqNames(list: string | undefined): string[] {
+  if (list === undefined) return [];
+  return list.length > MAX_SHARED_LENGTH ? list.split(',').map(copyString) : list.split(',');
+}
+
 /** Returns the first value of a property; undefined if absent or empty. */
 export function propertyOf(properties: string, name: string): string | undefined {
   const at = startOf(properties, name);

@@ -1,5 +1,5 @@
 import { PROPERTY, decodeMessages } from '@batonmq/message';
-import { parseLiteQueueName } from '@batonmq/message/internals';
+import { parseLiteQueueName, splitLmqNames } from '@batonmq/message/internals';
 import type { RemotingCommand } from '@batonmq/remoting';
 import { PopLiteMessage } from '../requests/lite';
 import { ORDERED, formatPopHandle } from './handle';
@@ -17,7 +17,7 @@ export function poppedLiteMessages(response: RemotingCommand, brokerName: string
   const parts = orderCountInfo.split(';');
   const counts = parts.length === messages.length ? parts.map((part) => Number(part.split(' ').at(-1)) || 0) : [];
   return messages.flatMap((message, index) => {
-    const queues = message.properties.get(PROPERTY.lmqNames)?.split(',').map(parseLiteQueueName) ?? [];
+    const queues = splitLmqNames(message.properties.get(PROPERTY.lmqNames)).map(parseLiteQueueName);
     const at = queues.findIndex((queue) => queue !== undefined);
     const queueOffset = Number(message.properties.get(PROPERTY.lmqOffsets)?.split(',')[at]);
     const liteTopic = queues[at]?.liteTopic;

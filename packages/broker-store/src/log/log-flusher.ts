@@ -51,7 +51,7 @@ export class LogFlusher {
 
   /** Called after each write. */
   written(): void {
-    if (this.options.flushDiskType === 'SYNC_FLUSH' && this.log.writtenEnd > this.flushed) this.startSync();
+    if (this.options.flushDiskType === 'SYNC_FLUSH' && this.log.writtenEnd > this.flushed) void this.sync();
   }
 
   private tick(): void {
@@ -60,21 +60,15 @@ export class LogFlusher {
     const unsynced = this.log.writtenEnd - this.flushed;
     if (unsynced === 0 || (!thorough && unsynced < LEAST_PAGES * PAGE_BYTES)) return;
     if (thorough) this.lastThoroughMs = now;
-    this.startSync();
+    void this.sync();
   }
 
-  private startSync(): void {
-    this.running ??= this.syncUntilDone().finally(() => (this.running = undefined));
-  }
-
-  private async syncUntilDone(): Promise<void> {
-    do {
-      await this.syncOnce();
-    } while (
-      this.options.flushDiskType === 'SYNC_FLUSH' &&
-      this.log.failed === undefined &&
-      this.log.writtenEnd > this.flushed
-    );
+  /** Joins the sync in flight: a concurrent one would find no dirty files and report durability too early. */
+  private sync(): Promise<void> {
+    return (this.running ??= this.syncOnce().finally(() => {
+      this.running = undefined;
+      if (this.log.failed === undefined) this.written();
+    }));
   }
 
   private async syncOnce(): Promise<void> {
@@ -95,18 +89,16 @@ export class LogFlusher {
     this.onFlushed();
   }
 
-  /** Syncs everything written so far. Also resolves on failure; check `log.failed`. */
+  /** Syncs everything written so far, within two syncs however many callers wait. Also resolves on failure; check `log.failed`. */
   async flushNow(): Promise<void> {
-    while (this.running !== undefined) await this.running;
-    if (this.log.writtenEnd <= this.flushed) return;
-    // Set `running`: a concurrent sync would find no dirty files and report durability too early.
-    await (this.running = this.syncOnce().finally(() => (this.running = undefined)));
-    this.written();
+    const target = this.log.writtenEnd;
+    if (this.running !== undefined) await this.running;
+    if (this.flushed < Math.min(target, this.log.writtenEnd)) await this.sync();
   }
 
-  /** Resolves when the sync in flight, if any, has finished. */
+  /** Resolves when no sync is in flight. */
   async whenIdle(): Promise<void> {
-    await this.running;
+    while (this.running !== undefined) await this.running;
   }
 
   /** Called after a truncation, which does its own sync. */
@@ -117,6 +109,7 @@ export class LogFlusher {
 
   async stop(): Promise<void> {
     this.cancel();
+    await this.whenIdle();
     await this.flushNow();
   }
 }

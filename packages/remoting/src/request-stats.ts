@@ -24,6 +24,8 @@ export function percentileOf(steps: readonly number[], share: number): number {
 
 /** Peers can send arbitrary request codes. Distinct codes beyond this limit are counted under -1. */
 const MAX_CODES = 512;
+/** The same for the responses to one request code: some are passed on from clients. */
+const MAX_RESPONSE_KINDS = 64;
 
 /** `cancelled`: the connection closed before the response. */
 export type ResponseResult = 'success' | 'oneway' | 'cancelled';
@@ -97,6 +99,8 @@ export class RequestStats {
     const kind = (responseCode << KIND_BITS) | (RESULTS.indexOf(result) << 1) | Number(isLongPolling);
     let one = responses.get(kind);
     if (one === undefined) {
+      if (responses.size >= MAX_RESPONSE_KINDS && responseCode !== -1)
+        return this.find(requestCode, -1, result, isLongPolling);
       const buckets = new Array<number>(LATENCY_BOUNDS_MS.length + 1).fill(0);
       const distribution = DISTRIBUTION_BOUNDS_MS.map(() => 0);
       const steps = new Array<number>(STEP_COUNT + 1).fill(0);

@@ -23,8 +23,6 @@ export const nodeAcceptor = (host: Pick<Host, 'network' | 'log'>): Acceptor => (
 
 /** Unsent bytes at which backpressure starts. */
 const HIGH_WATER_BYTES = 64 * 1024;
-/** Any number of connections can close at once, and Node.js ends their streams later, outside the turn. */
-const CLOSES_PER_TURN = 16;
 
 function socketOf(connection: Connection, turns?: InputTurns): Duplex & Pick<Connection, 'remote'> {
   let waiting: (() => void) | undefined;
@@ -58,10 +56,7 @@ function socketOf(connection: Connection, turns?: InputTurns): Duplex & Pick<Con
     },
     close() {
       if (turns === undefined || socket.destroyed) return void socket.destroy();
-      turns.shares.run(turns.ownerOf(Buffer.alloc(0)), () => {
-        turns.shares.charge(1 / CLOSES_PER_TURN);
-        socket.destroy();
-      });
+      turns.shares.run(turns.ownerOf(Buffer.alloc(0)), () => void socket.destroy());
     },
   });
   return Object.assign(socket, { remote: connection.remote });

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { silentLog } from '..';
+import { Admission } from './admission';
 import { NodeConnection } from './connection';
 
 function connectWithTurns() {
@@ -34,4 +35,25 @@ it('charges a user for reading its input', async () => {
   socket.push(Buffer.alloc(1 << 20));
   await received;
   expect(shares.charge.mock.calls).toEqual([[0.5]]);
+});
+
+it("closes a connection whose input exceeds its user's limit, until earlier input is delivered or dropped", async () => {
+  const admission = new Admission({}, silentLog);
+  const turns: (() => unknown)[] = [];
+  const shares = { run: (_: unknown, task: () => unknown) => turns.push(task), turn: jest.fn(), charge: jest.fn() };
+  const half = Buffer.alloc(64 << 20);
+  const send = async (user: string, bytes = half): Promise<NodeConnection> => {
+    const socket = Object.assign(new Duplex({ read() {} }), { setNoDelay() {} });
+    const connection = new NodeConnection(socket as unknown as Socket, silentLog, undefined, admission);
+    connection.receive({ data() {}, close() {}, turns: { shares, ownerOf: () => user, lengthOf: () => bytes.length } });
+    socket.push(bytes);
+    await new Promise((resolve) => socket.once('data', resolve));
+    return connection;
+  };
+  const all = [await send('a'), await send('a'), await send('a'), await send('a', Buffer.alloc(100)), await send('b')];
+  expect(all.map(({ closed }) => closed)).toEqual([false, false, true, false, false]);
+  expect(admission.overLimit).toBe(1);
+  turns[0]?.();
+  all[1]?.destroy();
+  expect([await send('a'), await send('a'), await send('a')].map(({ closed }) => closed)).toEqual([false, false, true]);
 });

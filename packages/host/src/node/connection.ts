@@ -1,11 +1,18 @@
 import type { Socket } from 'node:net';
 import { HostError, textOf } from '../errors';
 import type { Connection, ConnectionHandlers, InputTurns, Logger, TimeOwner } from '../host';
+import type { Admission } from './admission';
 import { scheduleFlush } from './end-of-tick';
 
 const LARGE_OUTPUT_BYTES = 64 << 10;
 /** Node.js reads and decrypts input outside the turns. This much takes about as long as one. */
 const INPUT_BYTES_PER_TURN = 2 << 20;
+/** So much waiting input is not counted, so that small requests never close a connection. */
+const FREE_INPUT_BYTES = 8 << 10;
+/** What a paused socket can still read into its own buffer. */
+const READ_AHEAD_BYTES = 64 << 10;
+/** Shared, because thousands of connections can get it in one tick. */
+const NO_ROOM = new HostError('CONNECTION_CLOSED', "too much input waits for this user's turn");
 
 /**
  * Adapts a Node.js socket to Connection. `pending` buffers undelivered data: bytes received before handlers were set,
@@ -22,6 +29,9 @@ export class NodeConnection implements Connection {
   private paused = false;
   private pending: Buffer[] = [];
   private pumpScheduled = false;
+  /** Whose turn `pending` waits for, and what that owner is charged. */
+  private owner: TimeOwner | undefined;
+  private chargedBytes = 0;
   private corked = false;
   /** The output of an earlier tick is still unsent. */
   private isBackedUp = false;
@@ -38,6 +48,8 @@ export class NodeConnection implements Connection {
     private readonly log: Logger,
     /** The client address from a trusted PROXY header. */
     announced?: string,
+    /** For an inbound connection. */
+    private readonly budget?: Pick<Admission, 'holdInput'>,
   ) {
     this.remote = announced ?? addressOf(socket.remoteAddress, socket.remotePort);
     this.local = addressOf(socket.localAddress, socket.localPort);
@@ -155,9 +167,24 @@ export class NodeConnection implements Connection {
     if (this.handlers?.turns !== undefined) {
       if (this.pending.push(bytes) > 1) this.socket.pause();
       if (this.deliverable) this.schedulePump();
+      this.chargeInput();
     } else if (this.handlers !== undefined && this.deliverable && this.pending.length === 0)
       this.deliver(this.handlers, bytes);
     else if (this.handlers !== undefined || !this.ending) this.pending.push(bytes);
+  }
+
+  /** Closes the connection if its owner has no room for `pending`. */
+  private chargeInput(): void {
+    const waiting = this.pending.reduce((sum, { length }) => sum + length, 0);
+    if (waiting <= FREE_INPUT_BYTES || this.closed || this.budget === undefined || this.owner === undefined) return;
+    const bytes = waiting + (this.pending.length > 1 ? READ_AHEAD_BYTES : 0);
+    if (this.budget.holdInput(this.owner, bytes - this.chargedBytes)) this.chargedBytes = bytes;
+    else this.destroy(NO_ROOM);
+  }
+
+  private releaseInput(): void {
+    if (this.chargedBytes > 0 && this.owner !== undefined) this.budget?.holdInput(this.owner, -this.chargedBytes);
+    this.chargedBytes = 0;
   }
 
   private deliver(handlers: ConnectionHandlers, bytes: Buffer): void {
@@ -172,6 +199,11 @@ export class NodeConnection implements Connection {
     const [next] = this.pending;
     if (turns === undefined || next === undefined) return void setImmediate(this.pump);
     const owner = turns.ownerOf(next);
+    if (owner !== this.owner) {
+      this.releaseInput();
+      this.owner = owner;
+      this.chargeInput();
+    }
     turns.shares.run(owner, () => this.takeTurn(turns, owner));
   }
 
@@ -198,6 +230,7 @@ export class NodeConnection implements Connection {
       if (this.handlers.turns !== undefined) return this.schedulePump();
       this.deliver(this.handlers, this.pending.shift() as Buffer);
     }
+    if (this.pending.length === 0) this.releaseInput();
     if (this.gone) this.report();
     else if (this.peerEnded) this.handlePeerEnd();
     else if (this.deliverable && !this.socket.destroyed) this.socket.resume();
@@ -214,6 +247,7 @@ export class NodeConnection implements Connection {
     // Frees the unread input: a suspended request can keep the socket alive.
     this.socket.removeAllListeners('data').read();
     if (this.reason !== undefined) this.pending = [];
+    this.releaseInput();
     this.report();
   }
 

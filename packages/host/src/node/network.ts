@@ -166,6 +166,11 @@ export class NodeNetwork implements Network {
     return this.admission.isShared ? timeShares : undefined;
   }
 
+  /** Wraps a socket from `listenForSockets`. @param announced the client address from a trusted PROXY header */
+  connectionOf(socket: Socket, announced?: string): NodeConnection {
+    return new NodeConnection(socket, this.log, announced, this.admission);
+  }
+
   connectionsOverLimit(): number {
     return this.admission.overLimit;
   }
@@ -210,8 +215,7 @@ export class NodeNetwork implements Network {
    * @throws HostError NETWORK if the certificate is invalid
    */
   private makeServer({ tls: secure, plainFrom }: ListenAddress, accept: (connection: NodeConnection) => void): Server {
-    const deliver = (socket: Socket, announced?: string): void =>
-      accept(new NodeConnection(socket, this.log, announced));
+    const deliver = (socket: Socket, announced?: string): void => accept(this.connectionOf(socket, announced));
     if (typeof secure === 'object') {
       const server = makeTlsServer(secure, this.log, deliver);
       return server.prependListener('connection', (socket: Socket) => void this.admission.admit(socket));

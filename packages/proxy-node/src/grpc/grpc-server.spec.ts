@@ -316,9 +316,9 @@ describe.each(MODES)('malformed input, %s', (mode, setUp) => {
     const { server, opened, keepalives } = await setUp();
     await sendFrames(server.port, [...request(1, '/chat', 0), http2Frame(DATA, 0, 7, HELLO)]);
     for (const task of [...keepalives, ...keepalives]) task();
-    // The session is destroyed on the next turn of the event loop.
-    await new Promise(setImmediate);
-    expect((await opened).cancelled).toBe(true);
+    // The session is destroyed after its turn.
+    const call = await opened;
+    while (!call.cancelled) await new Promise(setImmediate);
   });
 
   // Node.js would reset this call from within its parser, which corrupts the heap only occasionally.

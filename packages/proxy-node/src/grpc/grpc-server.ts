@@ -1,8 +1,7 @@
 import type { Duplex } from 'node:stream';
 import type { Connection, Host } from '@batonmq/host';
-import { NodeConnection } from '@batonmq/host/internals';
 import type { GrpcMethods, GrpcTransport, ProxySettings } from '@batonmq/proxy';
-import type { Acceptor } from '../node-acceptor';
+import { nodeNetworkOf, type Acceptor } from '../node-acceptor';
 import { FrameBoundaries } from './frame-boundaries';
 import { MemoryBudget } from './memory-budget';
 import { ServerConnection, type ConnectionDeps } from './server-connection';
@@ -50,7 +49,7 @@ export class GrpcServer implements GrpcTransport {
       if (this.host.network.timeShares === undefined || socket.destroyed) return void this.serve(socket);
       // The connection must count towards the limit for as long as its input waits.
       socket.allowHalfOpen = true;
-      this.take(new NodeConnection(socket, this.host.log));
+      this.take(nodeNetworkOf(this.host).connectionOf(socket));
     });
   }
 

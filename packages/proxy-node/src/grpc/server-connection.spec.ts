@@ -17,14 +17,17 @@ it('is charged for what closed calls have left in its socket, until that closes'
 });
 
 it.each([
-  ['GOAWAY', [[2]]],
-  ['HEAD', [[2]]],
-  ['a reset', [[2]]],
+  ['GOAWAY', [[2 + 1 / 16]]],
+  ['HEAD', [[2 + 1 / 16]]],
+  ['a reset', [[2 + 1 / 16]]],
+  ['a missed ping', [[2 + 1 / 16]]],
   ['the server', []],
 ] as const)('charges the running turn for the open calls only if the client ends it: %s', async (cause, charges) => {
   const [up, down, charge] = [new PassThrough(), new PassThrough(), jest.fn()];
   const socket = Duplex.from({ readable: up, writable: down });
-  const host = { ...nodeHost(silentLog), network: { timeShares: { charge } } as never };
+  const every = jest.fn().mockReturnValue(jest.fn());
+  const timeShares = { charge, run: (_owner: unknown, task: () => void) => task() };
+  const host = { ...nodeHost(silentLog), timers: { every, after: () => jest.fn() }, network: { timeShares } } as never;
   const methods = new Map();
   const deps = { host, methods, maxMessageBytes: 1, idleMs: 60_000, budget: new MemoryBudget(silentLog, 8 << 20) };
   const connection = new ServerConnection(deps, socket);
@@ -40,6 +43,7 @@ it.each([
   if (cause === 'GOAWAY') client.goaway(2);
   else if (cause === 'HEAD') call('HEAD');
   else if (cause === 'a reset') socket.destroy();
+  else if (cause === 'a missed ping') for (let period = 0; period < 2; period++) every.mock.calls[0][1]();
   else connection.close();
   await connection.closed;
   client.destroy();

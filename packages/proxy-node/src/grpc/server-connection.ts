@@ -49,8 +49,10 @@ const SESSION_OPTIONS = {
 const CONNECTION_WINDOW_BYTES = 4 * WINDOW_BYTES;
 /** Interval of pings, and the time to respond to one. */
 const KEEPALIVE_MS = 60_000;
-/** Ending so many calls takes about one turn. */
+/** Ending so many calls, or connections, takes about one turn. */
 const CALLS_PER_TURN = 100;
+const CLOSES_PER_TURN = 16;
+const ANONYMOUS = Symbol('anonymous timeouts');
 const UNSUPPORTED_MEDIA_TYPE = 415;
 
 const ignore = (): void => {};
@@ -132,15 +134,23 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     if (this.isDraining) this.session.destroy();
   }
 
-  /** Like `close`, while the input is being parsed. */
+  /** Like `close`, in this connection's turn. Safe while the input is being parsed. */
   private abort(): void {
     this.chargeEnd();
     setImmediate(() => this.close());
   }
 
+  /** The timers of any number of connections can fire at once. */
+  private inTurn(task: () => void): void {
+    const { timeShares } = this.deps.host.network;
+    if (timeShares === undefined) task();
+    else timeShares.run(this.user ?? ANONYMOUS, task);
+  }
+
   /** Node.js ends all calls of a connection at once, after the turn of the input that has ended it. */
   private chargeEnd(): void {
-    if (!this.isEnding) this.deps.host.network.timeShares?.charge(this.openCalls / CALLS_PER_TURN);
+    if (!this.isEnding)
+      this.deps.host.network.timeShares?.charge(1 / CLOSES_PER_TURN + this.openCalls / CALLS_PER_TURN);
     this.isEnding = true;
   }
 
@@ -196,7 +206,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
    * without an event, so it would never notice even the end of the socket.
    */
   private keepAlive(): void {
-    if (this.awaitsPingResponse || this.session.destroyed) return this.close();
+    if (this.awaitsPingResponse || this.session.destroyed) return this.inTurn(() => this.abort());
     this.awaitsPingResponse = true;
     this.session.ping((error) => (this.awaitsPingResponse = error !== null));
   }
@@ -206,8 +216,8 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     const { host, idleMs } = this.deps;
     const idleForMs = this.openCalls > 0 ? 0 : host.clock.monotonicMs() - this.idleSinceMs;
     const isIdle = idleForMs >= idleMs;
-    if (isIdle && this.isDraining) return this.close();
-    if (isIdle) this.drain();
+    if (isIdle && this.isDraining) return this.inTurn(() => this.abort());
+    if (isIdle) this.inTurn(() => this.drain());
     this.cancelIdleTimer = host.timers.after(isIdle ? idleMs : idleMs - idleForMs, () => this.checkIdle());
   }
 }

@@ -1,3 +1,4 @@
+import { EventEmitter } from 'node:events';
 import { GrpcStatus } from '@batonmq/proxy';
 import { SingleRequestCall } from './single-request-call';
 
@@ -11,4 +12,17 @@ it("ends an expired call in its user's turn", () => {
   expect([owner, end.mock.calls]).toEqual(['tenant', []]);
   task();
   expect(end).toHaveBeenCalledWith(GrpcStatus.DEADLINE_EXCEEDED, expect.any(String));
+});
+
+it('lets go of a call that closes before that turn', () => {
+  const timeShares = { run: jest.fn(), charge: jest.fn() };
+  const timers = { after: (_ms: number, task: () => void) => (task(), jest.fn()) };
+  const [owner, stream] = [{ charge: jest.fn(), callClosed: jest.fn() }, new EventEmitter()];
+  const call = new SingleRequestCall(owner as never, { stream } as never, {} as never, {} as never);
+  const end = jest.spyOn(call, 'end').mockImplementation();
+  call.expireAfter({ timers, network: { timeShares } } as never, 1);
+  call.start();
+  stream.emit('close');
+  timeShares.run.mock.calls[0][1]();
+  expect(end).not.toHaveBeenCalled();
 });

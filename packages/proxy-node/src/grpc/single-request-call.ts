@@ -8,6 +8,27 @@ import { ServerCall, type CallOwner, type IncomingCall } from './server-call';
 const EXPIRIES_PER_TURN = 100;
 const ANONYMOUS = Symbol('anonymous deadlines');
 
+function scheduleExpiry(
+  { timers, network: { timeShares } }: Pick<Host, 'timers' | 'network'>,
+  timeoutMs: number,
+  owner: CallOwner | undefined,
+  call: ServerCall | undefined,
+): Cancel {
+  const expire = (): void => {
+    if (call === undefined) return;
+    timeShares?.charge(1 / EXPIRIES_PER_TURN);
+    call.end(GrpcStatus.DEADLINE_EXCEEDED, 'the deadline has passed');
+  };
+  const cancel = timers.after(Math.ceil(timeoutMs), () =>
+    timeShares === undefined ? expire() : timeShares.run(owner?.user ?? ANONYMOUS, expire),
+  );
+  return () => {
+    cancel();
+    // A task that waits for its turn would keep their memory after the budget has released it.
+    call = owner = undefined;
+  };
+}
+
 /** A unary or server-streaming call. The method runs only once the request is complete. */
 export class SingleRequestCall extends ServerCall {
   protected requestBytes = 0;
@@ -24,15 +45,8 @@ export class SingleRequestCall extends ServerCall {
   }
 
   /** Ends the call with DEADLINE_EXCEEDED after `timeoutMs`. */
-  expireAfter({ timers, network }: Pick<Host, 'timers' | 'network'>, timeoutMs: number): void {
-    if (timeoutMs === Infinity) return;
-    const expire = (): void => {
-      network.timeShares?.charge(1 / EXPIRIES_PER_TURN);
-      this.end(GrpcStatus.DEADLINE_EXCEEDED, 'the deadline has passed');
-    };
-    this.cancelTimer = timers.after(Math.ceil(timeoutMs), () =>
-      network.timeShares === undefined ? expire() : network.timeShares.run(this.owner.user ?? ANONYMOUS, expire),
-    );
+  expireAfter(host: Pick<Host, 'timers' | 'network'>, timeoutMs: number): void {
+    if (timeoutMs !== Infinity) this.cancelTimer = scheduleExpiry(host, timeoutMs, this.owner, this);
   }
 
   receive(message: Buffer): void {

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
-import type { Logger, TimeOwner } from '../host';
+import type { Logger } from '../host';
 import { InboundConnections } from './inbound-connections';
+import { WaitingInput } from './waiting-input';
 
 const { readFileSync } = process.getBuiltinModule('node:fs');
 
@@ -16,9 +17,6 @@ const MAX_RESERVED_DESCRIPTORS = 1024;
 
 const TOO_FEW_DESCRIPTORS = 'too few file descriptors are left (see ulimit -n)';
 
-/** Per user. Node.js reads every socket that has data before it can be paused, so backpressure sets no total. */
-const MAX_WAITING_INPUT_BYTES = 128 << 20;
-
 const REPORT_EVERY_MS = 10_000;
 
 /** Enforces connection limits. Rejected connections are closed immediately. */
@@ -27,9 +25,13 @@ export class Admission {
   overLimit = 0;
   /** Whether `share` has been called. */
   isShared = false;
+  readonly waitingInput = new WaitingInput(
+    () => performance.now(),
+    (owner) =>
+      this.report({ holder: String(owner) }, 'closing connections of a user whose waiting input exceeds the limit'),
+  );
   private readonly byAddress = new Map<string, number>();
   private readonly open = new InboundConnections<Socket>();
-  private readonly waitingInput = new Map<TimeOwner, number>();
   private rejected = 0;
   private reportedMs = -Infinity;
 
@@ -82,22 +84,6 @@ export class Admission {
       if (left === 0) this.byAddress.delete(address);
       else this.byAddress.set(address, left);
     });
-    return true;
-  }
-
-  /**
-   * Counts input that waits for its owner's turn.
-   * @param bytes negative to release it
-   * @returns false if there is no room: nothing is counted, and the caller closes the connection
-   */
-  holdInput(owner: TimeOwner, bytes: number): boolean {
-    const held = (this.waitingInput.get(owner) ?? 0) + bytes;
-    if (held > MAX_WAITING_INPUT_BYTES) {
-      this.report({ holder: String(owner) }, 'closing connections of a user whose waiting input exceeds the limit');
-      return false;
-    }
-    if (held === 0) this.waitingInput.delete(owner);
-    else this.waitingInput.set(owner, held);
     return true;
   }
 

@@ -1,8 +1,9 @@
+import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { silentLog } from '..';
-import { Admission } from './admission';
 import { NodeConnection } from './connection';
+import { WaitingInput } from './waiting-input';
 
 function connectWithTurns() {
   const written: number[] = [];
@@ -37,23 +38,64 @@ it('charges a user for reading its input', async () => {
   expect(shares.charge.mock.calls).toEqual([[0.5]]);
 });
 
-it("closes a connection whose input exceeds its user's limit, until earlier input is delivered or dropped", async () => {
-  const admission = new Admission({}, silentLog);
-  const turns: (() => unknown)[] = [];
-  const shares = { run: (_: unknown, task: () => unknown) => turns.push(task), turn: jest.fn(), charge: jest.fn() };
-  const half = Buffer.alloc(64 << 20);
-  const send = async (user: string, bytes = half): Promise<NodeConnection> => {
+describe('input that waits for its turn', () => {
+  const HALF = Buffer.alloc(64 << 20);
+  let nowMs = 0;
+  let budget: WaitingInput;
+  beforeEach(() => (budget = new WaitingInput(() => nowMs, jest.fn())));
+
+  async function send(user: string, bytes = HALF) {
     const socket = Object.assign(new Duplex({ read() {} }), { setNoDelay() {} });
-    const connection = new NodeConnection(socket as unknown as Socket, silentLog, undefined, admission);
-    connection.receive({ data() {}, close() {}, turns: { shares, ownerOf: () => user, lengthOf: () => bytes.length } });
+    const connection = new NodeConnection(socket as unknown as Socket, silentLog, undefined, budget);
+    const shares = { run: jest.fn(), turn: jest.fn(), charge: jest.fn() };
+    const turns = { shares, ownerOf: () => user, lengthOf: () => bytes.length };
+    const closed = new Promise((close) => connection.receive({ data() {}, close, turns }));
     socket.push(bytes);
-    await new Promise((resolve) => socket.once('data', resolve));
-    return connection;
-  };
-  const all = [await send('a'), await send('a'), await send('a'), await send('a', Buffer.alloc(100)), await send('b')];
-  expect(all.map(({ closed }) => closed)).toEqual([false, false, true, false, false]);
-  expect(admission.overLimit).toBe(1);
-  turns[0]?.();
-  all[1]?.destroy();
-  expect([await send('a'), await send('a'), await send('a')].map(({ closed }) => closed)).toEqual([false, false, true]);
+    await once(socket, 'data');
+    return { socket, connection, turns, closed, takeTurn: shares.run.mock.calls[0][1] };
+  }
+  const isClosed = ({ connection }: { connection: NodeConnection }): boolean => connection.closed;
+
+  it('is limited per user, unless it is small', async () => {
+    const all = [await send('a'), await send('a'), await send('a'), await send('a', Buffer.alloc(99)), await send('b')];
+    expect(all.map(isClosed)).toEqual([false, false, true, false, false]);
+  });
+
+  it('is released when it is delivered or dropped', async () => {
+    (await send('a')).takeTurn();
+    (await send('a')).connection.destroy();
+    expect([await send('a'), await send('a')].map(isClosed)).toEqual([false, false]);
+  });
+
+  it('makes room for new input after a second', async () => {
+    const old = [await send('a'), await send('a')];
+    nowMs += 1000;
+    expect([...old, await send('a')].map(isClosed)).toEqual([true, false, false]);
+  });
+
+  it('moves to the user of a paused connection', async () => {
+    const { connection, turns, takeTurn } = await send('new');
+    connection.pause();
+    turns.ownerOf = () => 'a';
+    takeTurn();
+    const all = [await send('new'), await send('new'), await send('a'), await send('a')];
+    expect(all.map(isClosed)).toEqual([false, false, false, true]);
+  });
+
+  it('is dropped once both sides have ended', async () => {
+    const { socket, connection, closed } = await send('a');
+    connection.end();
+    socket.push(null);
+    await expect(closed).resolves.toBeUndefined();
+  });
+
+  it.each([false, true])('does not keep a paused connection from closing (after FIN: %s)', async (hasEnded) => {
+    const { socket, connection, closed, takeTurn } = await send('a');
+    if (hasEnded) socket.emit('end');
+    connection.pause();
+    takeTurn();
+    await once(socket.destroy(), 'close');
+    if (hasEnded) connection.destroy();
+    await expect(closed).resolves.toBeUndefined();
+  });
 });

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import { HostError, textOf } from '../errors';
 import type { Connection, ConnectionHandlers, InputTurns, Logger, TimeOwner } from '../host';
-import type { Admission } from './admission';
 import { scheduleFlush } from './end-of-tick';
+import type { WaitingInput } from './waiting-input';
 
 const LARGE_OUTPUT_BYTES = 64 << 10;
 /** Node.js reads and decrypts input outside the turns. This much takes about as long as one. */
@@ -29,9 +29,8 @@ export class NodeConnection implements Connection {
   private paused = false;
   private pending: Buffer[] = [];
   private pumpScheduled = false;
-  /** Whose turn `pending` waits for, and what that owner is charged. */
+  /** Whose turn `pending` waits for. */
   private owner: TimeOwner | undefined;
-  private chargedBytes = 0;
   private corked = false;
   /** The output of an earlier tick is still unsent. */
   private isBackedUp = false;
@@ -49,7 +48,7 @@ export class NodeConnection implements Connection {
     /** The client address from a trusted PROXY header. */
     announced?: string,
     /** For an inbound connection. */
-    private readonly budget?: Pick<Admission, 'holdInput'>,
+    private readonly budget?: WaitingInput,
   ) {
     this.remote = announced ?? addressOf(socket.remoteAddress, socket.remotePort);
     this.local = addressOf(socket.localAddress, socket.localPort);
@@ -135,10 +134,16 @@ export class NodeConnection implements Connection {
   }
 
   destroy(reason?: Error): void {
-    if (this.closed) return;
-    this.reason ??= reason;
+    if (!this.closed) this.reason ??= reason;
+    // Also after the socket has closed: the input of a paused connection holds back the report.
     this.pending = [];
-    this.socket.destroy();
+    if (this.gone) this.schedulePump();
+    else this.socket.destroy();
+  }
+
+  /** For `WaitingInput`. */
+  evict(): void {
+    this.destroy(NO_ROOM);
   }
 
   private readonly uncork = (): void => {
@@ -173,18 +178,12 @@ export class NodeConnection implements Connection {
     else if (this.handlers !== undefined || !this.ending) this.pending.push(bytes);
   }
 
-  /** Closes the connection if its owner has no room for `pending`. */
+  /** Can close the connection. */
   private chargeInput(): void {
-    const waiting = this.pending.reduce((sum, { length }) => sum + length, 0);
-    if (waiting <= FREE_INPUT_BYTES || this.closed || this.budget === undefined || this.owner === undefined) return;
-    const bytes = waiting + (this.pending.length > 1 ? READ_AHEAD_BYTES : 0);
-    if (this.budget.holdInput(this.owner, bytes - this.chargedBytes)) this.chargedBytes = bytes;
-    else this.destroy(NO_ROOM);
-  }
-
-  private releaseInput(): void {
-    if (this.chargedBytes > 0 && this.owner !== undefined) this.budget?.holdInput(this.owner, -this.chargedBytes);
-    this.chargedBytes = 0;
+    const { owner, pending } = this;
+    const bytes = pending.reduce((sum, { length }) => sum + length, 0);
+    if (bytes <= FREE_INPUT_BYTES || owner === undefined) this.budget?.release(this);
+    else this.budget?.hold(this, owner, bytes + (pending.length > 1 ? READ_AHEAD_BYTES : 0));
   }
 
   private deliver(handlers: ConnectionHandlers, bytes: Buffer): void {
@@ -198,12 +197,8 @@ export class NodeConnection implements Connection {
     const turns = this.handlers?.turns;
     const [next] = this.pending;
     if (turns === undefined || next === undefined) return void setImmediate(this.pump);
-    const owner = turns.ownerOf(next);
-    if (owner !== this.owner) {
-      this.releaseInput();
-      this.owner = owner;
-      this.chargeInput();
-    }
+    const owner = (this.owner = turns.ownerOf(next));
+    this.chargeInput();
     turns.shares.run(owner, () => this.takeTurn(turns, owner));
   }
 
@@ -230,7 +225,9 @@ export class NodeConnection implements Connection {
       if (this.handlers.turns !== undefined) return this.schedulePump();
       this.deliver(this.handlers, this.pending.shift() as Buffer);
     }
-    if (this.pending.length === 0) this.releaseInput();
+    // The delivery that paused this connection may have identified its user.
+    if (this.pending[0] !== undefined) this.owner = this.handlers?.turns?.ownerOf(this.pending[0]);
+    this.chargeInput();
     if (this.gone) this.report();
     else if (this.peerEnded) this.handlePeerEnd();
     else if (this.deliverable && !this.socket.destroyed) this.socket.resume();
@@ -246,8 +243,10 @@ export class NodeConnection implements Connection {
     this.gone = true;
     // Frees the unread input: a suspended request can keep the socket alive.
     this.socket.removeAllListeners('data').read();
-    if (this.reason !== undefined) this.pending = [];
-    this.releaseInput();
+    // Nothing could answer such input, and the connection limit would not count it while it waits.
+    const isUnwanted = this.ending && this.budget !== undefined && this.handlers?.turns !== undefined;
+    if (this.reason !== undefined || !this.peerEnded || isUnwanted) this.pending = [];
+    this.chargeInput();
     this.report();
   }
 

@@ -168,7 +168,7 @@ export class NodeNetwork implements Network {
 
   /** Wraps a socket from `listenForSockets`. @param announced the client address from a trusted PROXY header */
   connectionOf(socket: Socket, announced?: string): NodeConnection {
-    return new NodeConnection(socket, this.log, announced, this.admission);
+    return new NodeConnection(socket, this.log, announced, this.admission.waitingInput);
   }
 
   connectionsOverLimit(): number {

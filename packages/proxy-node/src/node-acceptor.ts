@@ -56,7 +56,8 @@ function socketOf(connection: Connection, turns?: InputTurns): Duplex & Pick<Con
     },
     close() {
       if (turns === undefined || socket.destroyed) return void socket.destroy();
-      turns.shares.run(turns.ownerOf(Buffer.alloc(0)), () => void socket.destroy());
+      // Not behind the user's other tasks: the connection limit no longer counts this session.
+      turns.shares.run(`closes of ${String(turns.ownerOf(Buffer.alloc(0)))}`, () => void socket.destroy());
     },
   });
   return Object.assign(socket, { remote: connection.remote });

@@ -38,6 +38,28 @@ it('charges a user for reading its input', async () => {
   expect(shares.charge.mock.calls).toEqual([[0.5]]);
 });
 
+it.each(['drain', 'end'])('joins small writes that wait, and sends them in order before the %s', async (event) => {
+  const written: Buffer[] = [];
+  let unblock = (): void => {};
+  const write = (bytes: Buffer, _: unknown, done: () => void) => (written.push(bytes) > 1 ? done() : (unblock = done));
+  const socket = Object.assign(new Duplex({ read() {}, write }), { setNoDelay() {} });
+  const connection = new NodeConnection(socket as unknown as Socket, silentLog);
+  const drained = new Promise<void>((drain) => connection.receive({ data() {}, close() {}, drain }));
+  const parts = Array.from({ length: 5000 }, (_, at) => Buffer.alloc(at === 4000 ? 20_000 : 9, at));
+  const taken = jest.fn();
+  for (const [at, part] of parts.entries()) {
+    connection.write(part, taken);
+    if (at > 1000) await new Promise(setImmediate);
+  }
+  expect([connection.bufferedBytes, taken.mock.calls.length]).toEqual([Buffer.concat(parts).length, 0]);
+  if (event === 'end') connection.end();
+  unblock();
+  await (event === 'end' ? once(socket, 'finish') : drained);
+  expect(Buffer.concat(written).equals(Buffer.concat(parts))).toBe(true);
+  expect(written.length).toBeLessThan(140);
+  expect(taken).toHaveBeenCalledTimes(parts.length);
+});
+
 describe('input that waits for its turn', () => {
   const HALF = Buffer.alloc(64 << 20);
   let nowMs = 0;

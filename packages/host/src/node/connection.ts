@@ -2,9 +2,12 @@ import type { Socket } from 'node:net';
 import { HostError, textOf } from '../errors';
 import type { Connection, ConnectionHandlers, InputTurns, Logger, TimeOwner } from '../host';
 import { scheduleFlush } from './end-of-tick';
+import { SmallWrites } from './small-writes';
 import type { WaitingInput } from './waiting-input';
 
 const LARGE_OUTPUT_BYTES = 64 << 10;
+/** Per tick. Further small ones are joined, as are those that wait for earlier output. */
+const MAX_UNCOPIED_WRITES = 128;
 /** Node.js reads and decrypts input outside the turns. This much takes about as long as one. */
 const INPUT_BYTES_PER_TURN = 2 << 20;
 /** So much waiting input is not counted, so that small requests never close a connection. */
@@ -32,6 +35,8 @@ export class NodeConnection implements Connection {
   /** Whose turn `pending` waits for. */
   private owner: TimeOwner | undefined;
   private corked = false;
+  private corkedWrites = 0;
+  private readonly smallWrites = new SmallWrites((bytes, taken) => this.send(bytes, taken));
   /** The output of an earlier tick is still unsent. */
   private isBackedUp = false;
   private drainPending = false;
@@ -73,7 +78,7 @@ export class NodeConnection implements Connection {
   }
 
   get bufferedBytes(): number {
-    return this.closed ? 0 : this.socket.writableLength;
+    return this.closed ? 0 : this.socket.writableLength + this.smallWrites.length;
   }
 
   receive(handlers: ConnectionHandlers): void {
@@ -95,17 +100,17 @@ export class NodeConnection implements Connection {
     if (this.ending || !this.socket.writable || bytes.length === 0) return;
     if (!this.corked) {
       this.corked = true;
+      this.corkedWrites = 0;
       this.isBackedUp = this.socket.writableLength > 0;
       this.socket.cork();
       scheduleFlush(this.uncork);
     }
     this.drainPending = true;
-    if (taken === undefined) this.socket.write(this.isBackedUp ? unpooled(bytes) : bytes, this.written);
-    else
-      this.socket.write(bytes, (error) => {
-        if (!error) taken();
-        this.written(error);
-      });
+    const mayCopy = this.isBackedUp || ++this.corkedWrites > MAX_UNCOPIED_WRITES;
+    if (!mayCopy || !this.smallWrites.add(bytes, taken)) {
+      this.smallWrites.flush();
+      this.send(bytes, taken);
+    }
     // At the end of the tick, encrypting and sending it would be in no user's turn.
     if (this.handlers?.turns !== undefined && this.socket.writableLength >= LARGE_OUTPUT_BYTES) this.uncork();
   }
@@ -125,6 +130,7 @@ export class NodeConnection implements Connection {
   end(how?: 'reset'): void {
     if (this.ending || this.closed) return;
     this.ending = true;
+    this.smallWrites.flush();
     this.uncork();
     const { socket } = this;
     if (how === undefined || 'encrypted' in socket) socket.end();
@@ -146,15 +152,28 @@ export class NodeConnection implements Connection {
     this.destroy(NO_ROOM);
   }
 
+  private send(bytes: Uint8Array, taken?: () => void): void {
+    if (!this.socket.writable) return;
+    if (taken === undefined) this.socket.write(bytes, this.written);
+    else
+      this.socket.write(bytes, (error) => {
+        if (!error) taken();
+        this.written(error);
+      });
+  }
+
   private readonly uncork = (): void => {
     if (!this.corked) return;
     this.corked = false;
+    // Otherwise `written` does it.
+    if (!this.isBackedUp || this.socket.writableLength === 0) this.smallWrites.flush();
     this.socket.uncork();
   };
 
   /** Writes in one tick complete together, so the first callback already sees an empty buffer. */
   private readonly written = (error?: Error | null): void => {
     if (error || this.closed || !this.drainPending || this.socket.writableLength > 0) return;
+    if (this.smallWrites.length > 0) return this.smallWrites.flush();
     this.drainPending = false;
     if (!this.ending) this.guard(() => this.handlers?.drain?.());
   };
@@ -241,6 +260,7 @@ export class NodeConnection implements Connection {
 
   private socketClosed(): void {
     this.gone = true;
+    this.smallWrites.clear();
     // Frees the unread input: a suspended request can keep the socket alive.
     this.socket.removeAllListeners('data').read();
     // Nothing could answer such input, and the connection limit would not count it while it waits.
@@ -267,11 +287,6 @@ export class NodeConnection implements Connection {
       this.destroy(error instanceof Error ? error : new Error(String(error)));
     }
   }
-}
-
-/** A small buffer keeps a whole block of Node.js's pool alive, which `bufferedBytes` does not show. */
-function unpooled(bytes: Buffer): Uint8Array {
-  return bytes.length < Buffer.poolSize / 4 ? new Uint8Array(bytes) : bytes;
 }
 
 /** Formats an address as RocketMQ does, converting IPv4-mapped IPv6 addresses to IPv4. */

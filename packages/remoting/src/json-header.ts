@@ -48,7 +48,7 @@ function int32(fields: Parsed, name: string): number {
   if (value === undefined || value === null || value === '') return 0;
   const number = Math.trunc(Number(value));
   if (!Number.isFinite(number) || number < -0x80000000 || number > 0x7fffffff) {
-    throw new RemotingError('HEADER_MALFORMED', `header field ${name} is not an int32: ${String(value)}`);
+    throw new RemotingError('HEADER_MALFORMED', `header field ${name} is not an int32: ${String(value).slice(0, 100)}`);
   }
   return number;
 }

@@ -104,6 +104,14 @@ describe('input that waits for its turn', () => {
     expect(all.map(isClosed)).toEqual([false, false, false, true]);
   });
 
+  it('is not kept by the reason for the close', async () => {
+    const { connection, closed } = await send('a');
+    const reason = new Error('malformed', { cause: HALF });
+    connection.destroy(reason);
+    expect(await closed).toBe(reason);
+    expect(Object.values(connection).includes(reason)).toBe(false);
+  });
+
   it('is dropped once both sides have ended', async () => {
     const { socket, connection, closed } = await send('a');
     connection.end();

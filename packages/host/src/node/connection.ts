@@ -273,8 +273,11 @@ export class NodeConnection implements Connection {
   private report(): void {
     if (this.closeReported || this.handlers === undefined || this.pending.length > 0) return;
     this.closeReported = true;
+    // An error can hold the input that caused it, and tables of clients keep closed connections.
+    const { reason } = this;
+    this.reason = undefined;
     try {
-      this.handlers.close(this.reason);
+      this.handlers.close(reason);
     } catch (error) {
       this.log.error({ remote: this.remote, error: textOf(error) }, 'a close handler failed');
     }

@@ -136,7 +136,9 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   core.requests.handle(Requests.Notification, notifications.notify);
   core.requests.handle(Requests.PollingInfo, notifications.pollingInfo);
   core.requests.handle(Requests.PeekMessage, (incoming) => readThrough(incoming, () => notifications.peek(incoming)));
-  core.requests.handle(Requests.QueryAssignment, modeRequests.assign);
+  core.requests.handle(Requests.QueryAssignment, (incoming) =>
+    core.tenants.holding(incoming, () => modeRequests.assign(incoming)),
+  );
   core.requests.handle(Requests.SetMessageRequestMode, modeRequests.set);
   core.requests.handle(Requests.GetAllMessageRequestMode, modeRequests.all);
   core.topics.reserve({ topicName: reviveTopic, queues: settings.reviveQueueNum, closed: true });

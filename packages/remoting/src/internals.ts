@@ -3,7 +3,7 @@ export { AddressFallback, type FallbackSource } from './address-fallback';
 export { PROTOCOL_LANGUAGE, PROTOCOL_VERSION, isOneway, understandsGoAway } from './command';
 export { MAX_FRAME_BYTES } from './frame';
 export { sentAs, timeBound } from './header';
-export { MAX_SYNC_JSON_BYTES, preparsedBytes } from './json';
+export { MAX_SYNC_JSON_BYTES, markDecoded, preparsedBytes } from './json';
 export { memberNames, makeSparse } from './json-reader';
 export { bodyOfFragments, jsonFragments, chunksPerTick, type JsonContent } from './json-stream';
 export { newRequestBudget, BufferBudget } from './buffer-budget';

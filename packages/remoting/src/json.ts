@@ -12,8 +12,18 @@ const preparsed = new WeakMap<
 /** An array with one member takes about this much. */
 const HEAP_BYTES_PER_VALUE = 200;
 
-/** Estimates the memory of the parsed form that a large body keeps alive; 0 if it has none. */
+/** Of a small body at worst: nested arrays. */
+const HEAP_BYTES_PER_BYTE = 32;
+const decoded = new WeakSet<Buffer>();
+
+/** Notes that a handler has the parsed form of this body, so that {@link preparsedBytes} counts it even if it is small. */
+export function markDecoded(body: Buffer): void {
+  if (body.length <= MAX_SYNC_JSON_BYTES) decoded.add(body);
+}
+
+/** Estimates the memory of the parsed form that a body keeps alive; 0 if it has none. */
 export function preparsedBytes(body: Buffer): number {
+  if (decoded.has(body)) return HEAP_BYTES_PER_BYTE * body.length;
   const known = preparsed.get(body);
   return known !== undefined && 'value' in known ? known.heapBytes : 0;
 }

@@ -2,7 +2,7 @@ import { liteQueueName, liteTopicProblem } from '@batonmq/message/internals';
 import type { Requests } from '@batonmq/protocol';
 import { LITE_POLICY, type LiteOffsetOption, type LiteSubscriptionChange } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type Incoming, type Peer, type Response } from '@batonmq/remoting';
-import { inTurn, type Payer } from '@batonmq/remoting/internals';
+import { entryBytes, inTurn, type Payer } from '@batonmq/remoting/internals';
 import { committedOf, movedTo } from '../cursors/cursor';
 import type { Position } from '../cursors/cursors';
 import { reserveSubscriptions, type GroupSession, type LiteClient } from '../delivery/group-session';
@@ -21,7 +21,6 @@ interface Subscriber {
 const MAX_NAMES = 200_000;
 /** Clients send one. Entries that add and remove the same name take time in proportion to all subscriptions. */
 const MAX_ENTRIES = 256;
-const NAME_BYTES = 100;
 /** Each can read and write a cursor, search its queue, and cause a notice. */
 const NAMES_PER_TURN = 256;
 
@@ -54,7 +53,7 @@ export class SubscriptionRequests {
     if (count > max) throw overQuota(`the request names ${count} lite topics, at most ${max} are allowed`);
     const payer = core.tenants.payerOf(request, peer);
     // Each entry can wait for the replicas.
-    const held = core.tenants.holderOf(request, peer).reserve((request.body?.length ?? 0) + NAME_BYTES * count);
+    const held = core.tenants.holderOf(request, peer).reserve(entryBytes(request));
     try {
       for (const [index, change] of body.subscriptionSet.entries()) {
         if (index > 0) await turnOf(peer);

@@ -66,14 +66,14 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
     return reply({}, { connectionSet: connectionList(members.values()) });
   });
 
-  router.handle(Requests.LockBatchMq, async ({ body, request, peer, reply }) => {
+  router.handle(Requests.LockBatchMq, ({ body, request, peer, reply }) => {
     if (!deps.role.isMaster)
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, '[REJECTREQUEST]system busy: only the master grants locks');
-    const { consumerGroup, clientId, mqSet: queues } = body;
-    return reply(
-      {},
-      { lockOKMQSet: await locks.lock(consumerGroup, clientId, queues, tenants.payerOf(request, peer)) },
-    );
+    const { consumerGroup, clientId, mqSet } = body;
+    // No budget may refuse a renewal, so nothing else of the parsed body waits for the replicas.
+    const queues = mqSet.map(({ topic, brokerName, queueId }) => ({ topic, brokerName, queueId }));
+    const granted = locks.lock(consumerGroup, clientId, queues, tenants.payerOf(request, peer));
+    return granted.then((lockOKMQSet) => reply({}, { lockOKMQSet }));
   });
 
   router.handle(Requests.UnlockBatchMq, ({ body }) => {

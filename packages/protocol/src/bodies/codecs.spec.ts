@@ -1,4 +1,6 @@
-import { jsonOf } from './codecs';
+import { commandOf, entryBytes } from '@batonmq/remoting/internals';
+import { jsonBody, jsonOf } from './codecs';
+import { object } from './schemas';
 
 it('keeps the parsed form of the latest body only', () => {
   const waiting = Buffer.from('{"a":[]}');
@@ -7,4 +9,11 @@ it('keeps the parsed form of the latest body only', () => {
   jsonOf(Buffer.from('{}'));
   expect(jsonOf(waiting)).not.toBe(parsed);
   expect(jsonOf(waiting)).toEqual(parsed);
+});
+
+it('makes budgets count the parsed form of a small body', () => {
+  const request = commandOf({ code: 400, body: Buffer.from(`{"undeclared":[${'[[[]]],'.repeat(9000)}0]}`) });
+  expect(entryBytes(request)).toBeLessThan(100_000);
+  jsonBody(object({})).of(request);
+  expect(entryBytes(request)).toBeGreaterThan(1_500_000);
 });

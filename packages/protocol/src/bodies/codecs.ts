@@ -1,4 +1,5 @@
 import { RemotingError, readJson, writeJson, type BodyCodec } from '@batonmq/remoting';
+import { markDecoded } from '@batonmq/remoting/internals';
 import * as v from 'valibot';
 
 /** No body; one that arrives anyway is ignored. */
@@ -46,6 +47,7 @@ export function jsonBody<S extends v.GenericSchema>(
   return {
     maxMembers,
     of({ body }) {
+      if (body !== undefined) markDecoded(body);
       const json = jsonOf(body) ?? (v.is(schema, undefined) ? undefined : {});
       const result = v.safeParse(schema, json, { abortEarly: true });
       if (result.success) return result.output as Decoded<S>;

@@ -154,7 +154,7 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
     if (unready !== undefined) return unready;
 
     // The reply stays in memory until the requester responds, which it may never do.
-    const bytes = entryBytes(reply) + (request.body?.length ?? 0);
+    const bytes = entryBytes({ ...request, body: undefined }) + (request.body?.length ?? 0);
     const reservation = core.tenants.payerOf(request, peer).reserve(bytes);
     const problem = await pushSafely(request, peer, reply, reservation.user).finally(() => reservation.release());
     const { regionId, traceOn } = core.config;

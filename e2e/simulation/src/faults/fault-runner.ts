@@ -151,21 +151,24 @@ export class FaultRunner {
     }
   }
 
-  /** The documented remedy if the last member of the set has lost messages that a former member has (docs/durability.md). */
-  electBeyondLastMember(): void {
+  /** The documented remedy if all members of the set have lost messages that a former member has (docs/troubleshooting.md). */
+  electBeyondMembers(): void {
     const { cluster } = this;
     const { masterBrokerId, masterEpoch, syncStateSet = [] } = cluster.groupState() ?? {};
-    if (masterBrokerId !== undefined || syncStateSet.length !== 1 || !this.isIdle()) return;
+    if (masterBrokerId !== undefined || !this.isIdle()) return;
     // All have started and have asked for an election in vain.
     const states = cluster.brokers.map(({ service }) => service?.replication?.state());
     if (!states.every((state) => state?.role === 'none' && state.masterEpoch === masterEpoch)) return;
-    const member = cluster.brokers.find(({ name }) => cluster.brokerIdOf(name) === syncStateSet[0])?.service;
-    if (!member?.core.config.allAckInSyncStateSet) return;
+    const members = syncStateSet.map(
+      (id) => cluster.brokers.find(({ name }) => cluster.brokerIdOf(name) === id)?.service,
+    );
+    if (!members[0]?.core.config.allAckInSyncStateSet) return;
+    const end = Math.max(...members.map((member) => member?.store.log.maxOffset() ?? Infinity));
     const [longest] = cluster.brokers
-      .filter(({ service }) => (service?.store.dispatchedOffset() ?? 0) > member.store.log.maxOffset())
+      .filter(({ service }) => (service?.store.dispatchedOffset() ?? 0) > end)
       .sort((a, b) => Number(b.service?.store.log.maxOffset()) - Number(a.service?.store.log.maxOffset()));
     if (longest === undefined) return;
-    cluster.world.note(`operator: electing ${longest.name}, which has more than the last member`);
+    cluster.world.note(`operator: electing ${longest.name}, which has more than the members`);
     this.elect(longest, { unclean: true });
   }
 

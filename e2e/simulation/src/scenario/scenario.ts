@@ -150,7 +150,7 @@ class Scenario {
     await environment.untilHealthy('the group is complete again', () => {
       runner.restartFailedStarts();
       runner.emptyExpiredReplicas();
-      if (disruptions.isInEffect('crash-all')) runner.electBeyondLastMember();
+      if (disruptions.isInEffect('crash-all')) runner.electBeyondMembers();
       return runner.isIdle();
     });
     stopLoad();

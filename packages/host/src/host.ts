@@ -353,7 +353,7 @@ export interface Connection {
   /** Pushes bytes back, to be delivered first to the next handlers. */
   unread(bytes: Buffer): void;
   /**
-   * Queues `bytes` without copying. Does nothing on a closed connection.
+   * Queues `bytes`, usually without copying. Does nothing on a closed connection.
    * @param taken called when the buffer may be reused; some connections never call it
    */
   write(bytes: Buffer, taken?: () => void): void;

@@ -1,6 +1,10 @@
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import type { Connection } from '@batonmq/host';
 import { hostWithManualClock } from '../test/raw-client';
 import { BufferBudget } from './buffer-budget';
+import { encodeFrame } from './frame';
 import { MemoryBudget } from './memory-budget';
 import { RemotingPeer } from './peer';
 import { commandOf } from './relay';
@@ -70,4 +74,22 @@ it('frees the unfinished frame of a closed connection, which a suspended request
   expect(peer).toHaveProperty('reader.partial.length', 5);
   handlers?.close(undefined);
   expect(peer).toHaveProperty('reader.partial', undefined);
+});
+
+it('is freed if it closes while it waits for the first turn of its user', async () => {
+  const tasks: (() => void)[] = [];
+  const shares = { run: (_user: unknown, task: () => void) => void tasks.push(task), turn: jest.fn(), charge() {} };
+  const router = new RequestRouter();
+  router.identifyWith((_request, peer) => (peer.user = 'hostile'));
+  const receive: Connection['receive'] = (handlers) => {
+    encodeFrame({ code: 1, opaque: 1, flag: 0 }, (part) => handlers.data(part));
+    handlers.close(undefined);
+  };
+  const connection = { receive, pause() {} } as Connection;
+  const peer = new WeakRef(new RemotingPeer(hostWithManualClock().host, connection, router, () => {}, {}, shares));
+  peer.deref()?.open();
+  await setImmediate();
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc()');
+  expect([tasks.length, peer.deref() === undefined]).toEqual([1, true]);
 });

@@ -98,6 +98,8 @@ const SMALL_HEADER_BYTES = 1024;
 const NEW_CONNECTION = Symbol('new connection');
 const LARGE_FIRST_HEADER = Symbol('large first header');
 
+const weakly = (task: WeakRef<() => void>) => (): void => task.deref()?.();
+
 let lastPeerId = 0;
 export const nextPeerId = (): number => (lastPeerId += 1);
 
@@ -339,7 +341,8 @@ export class RemotingPeer implements Peer, FrameHolder {
     this.pauseReading();
     this.awaitsFirstTurn = true;
     this.options.inputBudget?.hold(this, retainedBytes(command));
-    shares.run(this.user, this.onFirstTurn);
+    // The connection limit does not count a closed connection, so the queue must not keep one alive.
+    shares.run(this.user, weakly(new WeakRef(this.onFirstTurn)));
   }
 
   private readonly onFirstTurn = (): void => {

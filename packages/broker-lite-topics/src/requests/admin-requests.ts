@@ -3,7 +3,7 @@ import { queueOfHash } from '@batonmq/cluster-client/internals';
 import { liteQueueName } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
-import { commandOf } from '@batonmq/remoting/internals';
+import { commandOf, inTurn } from '@batonmq/remoting/internals';
 import { committedOf } from '../cursors/cursor';
 import type { LiteService } from '../lite-service';
 import { invalid } from '../topics/catalog';
@@ -72,9 +72,15 @@ function routeTopicRequests(service: LiteService): void {
     );
   });
 
-  requests.handle(Requests.GetLiteTopicInfo, async ({ header: { parentTopic, liteTopic }, reply }) => {
-    const { state } = service.requireMaster();
+  requests.handle(Requests.GetLiteTopicInfo, async ({ header: { parentTopic, liteTopic }, request, peer, reply }) => {
     catalog.requireParent(parentTopic);
+    // First, so that no list of subscribers waits for a name server.
+    const route = await core.tenants.holding({ request, peer }, async () => {
+      const found = await routes.of(parentTopic).catch(() => undefined);
+      await new Promise<void>((resolve) => inTurn(peer, resolve));
+      return found;
+    });
+    const { state } = service.requireMaster();
     const { queue, first, end } = catalog.bounds(parentTopic, liteTopic);
     const subscriber = [...state.sessionsOf(parentTopic)].flatMap((session) => {
       const ids = session.group.isWildcard ? ['*'] : [...session.subscribersOf(liteTopic)].map(({ id }) => id);
@@ -85,7 +91,6 @@ function routeTopicRequests(service: LiteService): void {
       maxOffset: end,
       lastUpdateTimestamp: first < end ? store.timeAt(queue, 0, end - 1) : 0,
     };
-    const route = await routes.of(parentTopic).catch(() => undefined);
     const shardingToBroker = route === undefined || queueOfHash(route, liteTopic)?.brokerName === settings.brokerName;
     return reply({}, { parentTopic, liteTopic, subscriber, topicOffset, shardingToBroker });
   });

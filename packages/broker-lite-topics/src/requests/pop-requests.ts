@@ -176,8 +176,7 @@ export class PopRequests {
     const body = batches.flatMap(({ records }) => records);
     const bytes = body.reduce((sum, { length }) => sum + length, 0);
     try {
-      const held = this.service.core.tenants.holderOf(request, peer).reserve(bytes);
-      await call.state.confirmed().finally(() => held.release());
+      await this.service.core.tenants.holding({ request, peer }, () => call.state.confirmed(), bytes);
     } catch (error) {
       this.popper.withdraw(call, popped);
       return peer.fail(request, error);

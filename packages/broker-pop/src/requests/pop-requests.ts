@@ -139,7 +139,7 @@ export class PopRequests {
     if (popped.rest > 0) suspended.wakeOne(topic, group, queueId);
     if (!call.order) return responseOf(ResponseCode.SUCCESS, call, popped);
     const withdraw = (): void => popped.locked.forEach((id) => ordered.withdraw(topic, group, id, call.popTime));
-    const held = this.deps.tenants.holderOf(request, peer).tryReserve(popped.bytes);
+    const held = this.deps.tenants.holderOf(request, peer).tryReserve(entryBytes(request) + popped.bytes);
     if (held === undefined) {
       withdraw();
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, 'too many popped messages wait for their FIFO locks; retry');

@@ -62,12 +62,10 @@ export class SendBack {
     const payer = tenants.payerOf(request, peer);
     const charges = limits.of(request);
     const { failed, max } = this.find(header, request, charges);
-    const held = tenants
-      .holderOf(request, peer)
-      .reserve(failed.reduce((sum, { length }) => sum + COPY_BYTES + length, 0));
+    const bytes = failed.reduce((sum, { length }) => sum + COPY_BYTES + length, 0);
     const put = async (original: ReceivedMessage) =>
       this.put(this.copy(original, header, max, charges), header.group, payer);
-    return this.inParts(failed, charges.user, put).finally(() => held.release());
+    return tenants.holding({ request, peer }, () => this.inParts(failed, charges.user, put), bytes);
   }
 
   private requireMaster(): void {

@@ -8,6 +8,7 @@ import { transferQueueEnds } from './core/admission/queue-end-transfer';
 import type { BrokerCore } from './core/core';
 import { ReplicatedLocks } from './core/locks/replicated-locks';
 import { brokerMetrics } from './core/metrics/broker-metrics';
+import { WriteWindows } from './core/write-windows';
 import { routeConfigRequests } from './handlers/admin/config-requests';
 import { routeDamageRequests } from './handlers/admin/damage-requests';
 import { routeQueryRequests } from './handlers/admin/query-requests';
@@ -40,6 +41,7 @@ const sending: Basic = {
     const { handle } = new SendProcessor(core);
     for (const type of sendRequests) core.requests.handle(type, handle);
     core.requests.handle(Requests.ConsumerSendMsgBack, new SendBack(core).handle);
+    core.store.onPut(new WriteWindows(core.host, core.acks).written);
     return {};
   },
 };

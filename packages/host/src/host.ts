@@ -404,6 +404,15 @@ export interface TimeShares {
    * @param turns may be a fraction. An owner gets one turn per event-loop tick
    */
   charge(turns: number): void;
+  /** The owner of the running task, if there is one. */
+  readonly owner: TimeOwner | undefined;
+  /** Runs no further task of `owner` until the result is called. Calling that again does nothing. */
+  suspend(): Cancel;
+  /**
+   * For work outside the turns that advances by a fixed amount per tick, such as reading a socket: owners who have used up their
+   * turn skip the next tick. They keep half of the time.
+   */
+  requestTick(): void;
 }
 
 /** How the input of a connection is divided into tasks. `next` is the start of what has not been delivered. */

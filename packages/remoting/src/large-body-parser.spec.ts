@@ -149,7 +149,7 @@ describe('large JSON bodies', () => {
     const after = jest.fn((ms: number, task: () => void) => host.timers.after(ms, task));
     const bodies = new LargeBodyParser({
       timers: { after },
-      network: { timeShares: { run, turn: jest.fn(), charge: jest.fn() } },
+      network: { timeShares: { run } as never },
     });
     const requests = [1, 2].map(() => ({ body: Buffer.from(`[${' '.repeat(1 << 20)}]`) }) as RemotingCommand);
     await Promise.all(requests.map(async (request) => bodies.read(request, () => true, undefined, 'brokers')));

@@ -78,7 +78,7 @@ it('frees the unfinished frame of a closed connection, which a suspended request
 
 it('is freed if it closes while it waits for the first turn of its user', async () => {
   const tasks: (() => void)[] = [];
-  const shares = { run: (_user: unknown, task: () => void) => void tasks.push(task), turn: jest.fn(), charge() {} };
+  const shares = { run: (_user: unknown, task: () => void) => void tasks.push(task) } as never;
   const router = new RequestRouter();
   router.identifyWith((_request, peer) => (peer.user = 'hostile'));
   const receive: Connection['receive'] = (handlers) => {

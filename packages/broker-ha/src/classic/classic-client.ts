@@ -119,6 +119,7 @@ export class ClassicClient {
         data: (bytes) => {
           this.lastReadMs = host.clock.monotonicMs();
           this.begin();
+          host.network.timeShares?.requestTick();
           reader.push(bytes);
         },
         close: (reason) => {

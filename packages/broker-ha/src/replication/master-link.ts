@@ -56,7 +56,7 @@ export class MasterLink {
   private readonly cancels: Cancel[] = [];
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers' | 'log'>,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network'>,
     private readonly connection: Connection,
     private readonly log: ReplicaLog,
     private readonly epochs: EpochFile,
@@ -81,6 +81,8 @@ export class MasterLink {
     this.connection.receive({
       data: (bytes) => {
         this.lastReadMs = this.host.clock.monotonicMs();
+        // Node.js reads a limited amount per tick, so long ticks would slow down replication.
+        this.host.network.timeShares?.requestTick();
         this.reader.push(bytes);
       },
       close: (reason) => this.close(reason),

@@ -12,6 +12,7 @@ import { type BatchInput, type MessageInput, type PutResult, putFailure } from '
 export class PutService {
   /** Notified with the log end once per tick in which the log grew. */
   readonly appended: Listeners<[maxOffset: number]>;
+  readonly puts: Listeners<[bytes: number, endOffset: number]>;
   readonly flusher: LogFlusher;
   putCount = 0;
   putBytes = 0;
@@ -30,6 +31,7 @@ export class PutService {
     const { host, options, commitLog } = deps;
     this.sync = options.flushDiskType === 'SYNC_FLUSH';
     this.appended = new Listeners(host.log);
+    this.puts = new Listeners(host.log);
     this.flusher = new LogFlusher(
       host,
       commitLog,
@@ -51,7 +53,9 @@ export class PutService {
     const unavailable = this.state.notWritableReason(true);
     if (unavailable !== undefined) return putFailure('SERVICE_NOT_AVAILABLE', unavailable);
     if (!this.tickScheduler.pending) this.tickScheduler.schedule();
-    return this.deps.appender.put(message);
+    const result = this.deps.appender.put(message);
+    if (result.status === 'PUT_OK') this.puts.call(result.endOffset - result.physicalOffset, result.endOffset);
+    return result;
   }
 
   putBatch(batch: BatchInput): PutResult {
@@ -72,6 +76,7 @@ export class PutService {
         2 * dispatchTicks(bytes, appender.lastPropertyBytes, appender.lastStartedBatchQueue),
       );
       if (!this.tickScheduler.pending) this.tickScheduler.schedule();
+      this.puts.call(bytes, result.endOffset);
     } else {
       this.putRejected++;
     }

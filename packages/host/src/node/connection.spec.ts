@@ -5,6 +5,15 @@ import { silentLog } from '..';
 import { NodeConnection } from './connection';
 import { WaitingInput } from './waiting-input';
 
+const fakeShares = () => ({
+  owner: undefined,
+  run: jest.fn(),
+  turn: jest.fn(),
+  charge: jest.fn(),
+  suspend: jest.fn(),
+  requestTick: jest.fn(),
+});
+
 function connectWithTurns() {
   const written: number[] = [];
   const socket = new Duplex({
@@ -12,7 +21,7 @@ function connectWithTurns() {
     write: (bytes: Buffer, _encoding, done) => (written.push(bytes.length), done()),
   });
   const connection = new NodeConnection(Object.assign(socket, { setNoDelay() {} }) as unknown as Socket, silentLog);
-  const shares = { run: (_: unknown, task: () => unknown) => void task(), turn: async () => {}, charge: jest.fn() };
+  const shares = { ...fakeShares(), run: (_: unknown, task: () => unknown) => void task() };
   const received = new Promise<Buffer>((data) =>
     connection.receive({
       data,
@@ -60,6 +69,31 @@ it.each(['drain', 'end'])('joins small writes that wait, and sends them in order
   expect(taken).toHaveBeenCalledTimes(parts.length);
 });
 
+it('reads few tiny chunks ahead of their turns, and delivers all in order', async () => {
+  const sent = Buffer.from(Array.from({ length: 2048 }, (_, at) => at));
+  let readBytes = 0;
+  const pushRecords = (): void => {
+    if (readBytes === sent.length) socket.push(null);
+    else for (let count = 0; count < 64; count++) socket.push(sent.subarray(readBytes, ++readBytes));
+  };
+  let isReading = false;
+  const read = (): void => {
+    if (!isReading) setImmediate(() => ((isReading = false), pushRecords()));
+    isReading = true;
+  };
+  const socket = Object.assign(new Duplex({ read }), { setNoDelay() {} });
+  const budget = new WaitingInput(() => 0, jest.fn());
+  const connection = new NodeConnection(socket as unknown as Socket, silentLog, undefined, budget);
+  const run = (owner: unknown, task: () => unknown): void => void setImmediate(() => task() && run(owner, task));
+  const turns = { shares: { ...fakeShares(), run }, ownerOf: () => 'shop', lengthOf: () => 1 };
+  const received: Buffer[] = [];
+  let mostAhead = 0;
+  const data = (bytes: Buffer): void => void (mostAhead = Math.max(mostAhead, readBytes - received.push(bytes)));
+  await new Promise((close) => connection.receive({ data, close, turns }));
+  expect(Buffer.concat(received).equals(sent)).toBe(true);
+  expect(mostAhead).toBeLessThan(256);
+});
+
 describe('input that waits for its turn', () => {
   const HALF = Buffer.alloc(64 << 20);
   let nowMs = 0;
@@ -69,7 +103,7 @@ describe('input that waits for its turn', () => {
   async function send(user: string, bytes = HALF) {
     const socket = Object.assign(new Duplex({ read() {} }), { setNoDelay() {} });
     const connection = new NodeConnection(socket as unknown as Socket, silentLog, undefined, budget);
-    const shares = { run: jest.fn(), turn: jest.fn(), charge: jest.fn() };
+    const shares = fakeShares();
     const turns = { shares, ownerOf: () => user, lengthOf: () => bytes.length };
     const closed = new Promise((close) => connection.receive({ data() {}, close, turns }));
     socket.push(bytes);

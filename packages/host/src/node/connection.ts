@@ -3,6 +3,7 @@ import { HostError, textOf } from '../errors';
 import type { Connection, ConnectionHandlers, InputTurns, Logger, TimeOwner } from '../host';
 import { scheduleFlush } from './end-of-tick';
 import { SmallWrites } from './small-writes';
+import { SocketReader } from './socket-reader';
 import type { WaitingInput } from './waiting-input';
 
 const LARGE_OUTPUT_BYTES = 64 << 10;
@@ -24,6 +25,7 @@ const NO_ROOM = new HostError('CONNECTION_CLOSED', "too much input waits for thi
 export class NodeConnection implements Connection {
   readonly remote: string;
   readonly local: string;
+  private readonly reader: SocketReader;
   private handlers: ConnectionHandlers | undefined;
   /** The current handlers have received nothing yet, so `unread` bytes go to them. */
   private fresh = false;
@@ -65,7 +67,7 @@ export class NodeConnection implements Connection {
       // After a TLS error, Node.js leaves the socket open and buffers all further input.
       socket.destroy();
     });
-    socket.on('data', (bytes: Buffer) => this.arrived(bytes));
+    this.reader = new SocketReader(socket, (bytes) => this.arrived(bytes));
     socket.on('end', () => {
       this.peerEnded = true;
       this.handlePeerEnd();
@@ -117,7 +119,7 @@ export class NodeConnection implements Connection {
 
   pause(): void {
     this.paused = true;
-    this.socket.pause();
+    this.pauseSocket();
   }
 
   resume(): void {
@@ -150,6 +152,15 @@ export class NodeConnection implements Connection {
   /** For `WaitingInput`. */
   evict(): void {
     this.destroy(NO_ROOM);
+  }
+
+  private pauseSocket(): void {
+    if (this.isFromUser) this.reader.pause();
+    else this.socket.pause();
+  }
+
+  private get isFromUser(): boolean {
+    return this.budget !== undefined && this.handlers?.turns !== undefined;
   }
 
   private send(bytes: Uint8Array, taken?: () => void): void {
@@ -189,7 +200,8 @@ export class NodeConnection implements Connection {
 
   private arrived(bytes: Buffer): void {
     if (this.handlers?.turns !== undefined) {
-      if (this.pending.push(bytes) > 1) this.socket.pause();
+      // Takes all that the socket has buffered, because each resume can add many TLS records.
+      if (this.pending.push(bytes) > 1 && this.socket.readableLength === 0) this.pauseSocket();
       if (this.deliverable) this.schedulePump();
       this.chargeInput();
     } else if (this.handlers !== undefined && this.deliverable && this.pending.length === 0)
@@ -264,7 +276,7 @@ export class NodeConnection implements Connection {
     // Frees the unread input: a suspended request can keep the socket alive.
     this.socket.removeAllListeners('data').read();
     // Nothing could answer such input, and the connection limit would not count it while it waits.
-    const isUnwanted = this.ending && this.budget !== undefined && this.handlers?.turns !== undefined;
+    const isUnwanted = this.ending && this.isFromUser;
     if (this.reason !== undefined || !this.peerEnded || isUnwanted) this.pending = [];
     this.chargeInput();
     this.report();

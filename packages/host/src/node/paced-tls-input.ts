@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import type { TimeShares } from '../host';
+import { SocketReader } from './socket-reader';
 
 const { Duplex } = process.getBuiltinModule('node:stream');
 
@@ -31,6 +32,7 @@ export interface TlsTurns {
 export class PacedTlsInput extends Duplex {
   /** The stream whose input is being decrypted. A TLS server's events have no other link to it. */
   static current: PacedTlsInput | undefined;
+  private readonly reader: SocketReader;
   private secure: Socket | undefined;
   private waiting: Buffer | undefined;
   private hasTask = false;
@@ -48,7 +50,8 @@ export class PacedTlsInput extends Duplex {
     super();
     socket.allowHalfOpen = true;
     socket.on('error', (error) => this.destroy(error)).on('close', () => this.destroy());
-    socket.on('end', this.proceed).on('data', (bytes: Buffer) => {
+    socket.on('end', this.proceed);
+    this.reader = new SocketReader(socket, (bytes) => {
       this.waiting = bytes;
       if (this.secure !== undefined) this.feed(FREE_RECORDS);
       this.proceed();
@@ -88,7 +91,7 @@ export class PacedTlsInput extends Duplex {
     const { socket, turns } = this;
     if (this.destroyed) return;
     if (this.waiting === undefined) return void (socket.readableEnded ? this.push(null) : socket.resume());
-    socket.pause();
+    this.reader.pause();
     if (this.hasTask || this.isPaused()) return;
     this.hasTask = true;
     turns.shares.run(this.secure === undefined ? HANDSHAKES : (turns.user() ?? ANONYMOUS), () => {

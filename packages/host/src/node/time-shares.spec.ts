@@ -12,10 +12,11 @@ function setUp() {
     done.push(name);
   };
   /** Runs until no tick is scheduled. */
-  const workByTick = async (): Promise<string[]> => {
+  const workByTick = async (inEachTick = () => {}): Promise<string[]> => {
     const byTick: string[] = [];
-    for (const tick of ticks) {
+    for (let tick = ticks.shift(); tick !== undefined; tick = ticks.shift()) {
       await new Promise(setImmediate);
+      inEachTick();
       byTick.push(done.splice(0).join(''));
       nowMs += 1;
       tick();
@@ -96,4 +97,25 @@ it('pauses a user who is alone after a task of over 200 ms', async () => {
   const { shares, work, workByTick } = setUp();
   for (const name of 'ab') shares.run('user', () => work(name, 210));
   expect((await workByTick()).indexOf('b')).toBe(50);
+});
+
+it('serves only others while a user is suspended, and lets the event loop idle', async () => {
+  const { shares, work, workByTick } = setUp();
+  const resumes: (() => void)[] = [];
+  shares.run('writer', () => (work('a', 1), resumes.push(shares.suspend(), shares.suspend()) === 2));
+  shares.run('other', () => work('X', 1));
+  expect(await workByTick()).toEqual(['aX']);
+  for (const resume of [resumes[0], resumes[0]]) resume?.();
+  expect((await workByTick()).join('')).toBe('');
+  resumes[1]?.();
+  expect((await workByTick()).join('')).toBe('a');
+  shares.run('writer', () => work('b', 1));
+  expect((await workByTick()).join('')).toBe('');
+});
+
+it('leaves work outside the turns as much time as the turns took, if it asks for it', async () => {
+  const { shares, work, workByTick } = setUp();
+  for (const name of 'abc') shares.run('busy', () => work(name, 10));
+  const byTick = await workByTick(() => (work('-', 4), shares.requestTick()));
+  expect(byTick.join('')).toBe('a--b--c--');
 });

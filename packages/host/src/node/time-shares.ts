@@ -1,4 +1,4 @@
-import type { Clock, Scheduler, TimeShares, TimeOwner } from '../host';
+import type { Cancel, Clock, Scheduler, TimeShares, TimeOwner } from '../host';
 
 /** After this much of one event-loop tick, an owner's further tasks wait for the next. */
 const SHARE_MS = 10;
@@ -21,8 +21,11 @@ interface Account {
   usedMs: number;
   /** It was charged for long work that runs later, so its pause begins after the turns that it skips. */
   owesPause: boolean;
+  suspensions: number;
   readonly tasks: (() => boolean | void)[];
 }
+
+const hasTime = ({ usedMs, suspensions }: Account): boolean => usedMs < SHARE_MS && suspensions === 0;
 
 /**
  * Deficit round robin over the time of the event loop. One task runs at a time, and is measured until the microtask queue is
@@ -35,6 +38,10 @@ export class NodeTimeShares implements TimeShares {
   private running: Account | undefined;
   private beganMs = 0;
   private hasMoreWork = false;
+  private isRefillScheduled = false;
+  private isTickRequested = false;
+  /** When the first task since the last refill began, and how long all of them took. */
+  private readonly round = { beganMs: 0, busyMs: 0 };
   /** The last task of a user, and when the last one of any other user ended. */
   private readonly last = { user: '', endMs: -Infinity, otherEndMs: -Infinity };
 
@@ -43,11 +50,18 @@ export class NodeTimeShares implements TimeShares {
     private readonly scheduler: Scheduler,
   ) {}
 
+  get owner(): TimeOwner | undefined {
+    return this.running?.owner;
+  }
+
   run(owner: TimeOwner, task: () => boolean | void): void {
-    if (this.accounts.size === 0) this.scheduler.nextIteration(this.refill);
+    this.scheduleRefill();
     let account = this.accounts.get(owner);
     if (account === undefined)
-      this.accounts.set(owner, (account = { owner, resumesMs: 0, usedMs: 0, owesPause: false, tasks: [] }));
+      this.accounts.set(
+        owner,
+        (account = { owner, resumesMs: 0, usedMs: 0, owesPause: false, suspensions: 0, tasks: [] }),
+      );
     if (account.tasks.push(task) === 1) this.offer(account);
   }
 
@@ -61,8 +75,27 @@ export class NodeTimeShares implements TimeShares {
     this.running.owesPause ||= turns * SHARE_MS > LONG_TASK_MS;
   }
 
+  suspend(): Cancel {
+    let account = this.running;
+    if (account !== undefined) account.suspensions += 1;
+    return () => {
+      if (account !== undefined) account.suspensions -= 1;
+      account = undefined;
+      this.scheduleRefill();
+    };
+  }
+
+  requestTick(): void {
+    this.isTickRequested = true;
+  }
+
+  private scheduleRefill(): void {
+    if (!this.isRefillScheduled) this.scheduler.nextIteration(this.refill);
+    this.isRefillScheduled = true;
+  }
+
   private offer(account: Account): void {
-    if (account.usedMs < SHARE_MS && this.ready.push(account) === 1)
+    if (hasTime(account) && this.ready.push(account) === 1)
       this.scheduler.afterMicrotasks(() => this.beginTask(this.clock.monotonicMs()));
   }
 
@@ -82,9 +115,12 @@ export class NodeTimeShares implements TimeShares {
     this.running = undefined;
     const { tasks } = account;
     const nowMs = this.clock.monotonicMs();
-    account.usedMs += Math.min(nowMs - this.beganMs, MAX_CHARGE_MS);
+    const tookMs = Math.min(nowMs - this.beganMs, MAX_CHARGE_MS);
+    account.usedMs += tookMs;
+    if (this.round.busyMs === 0) this.round.beganMs = this.beganMs;
+    this.round.busyMs += tookMs;
     account.resumesMs = nowMs + this.pauseAfterTask(account.owner, nowMs);
-    const isExhausted = account.usedMs >= SHARE_MS;
+    const isExhausted = !hasTime(account);
     if (!this.hasMoreWork) tasks.shift();
     else if (isExhausted) tasks.push(...tasks.splice(0, 1));
     if (isExhausted || tasks.length === 0) this.ready.shift();
@@ -107,7 +143,12 @@ export class NodeTimeShares implements TimeShares {
   /** No account is ready here: the tasks of one run without returning to the event loop. */
   private readonly refill = (): void => {
     const nowMs = this.clock.monotonicMs();
+    const isDeferred = this.isTickRequested && nowMs < this.round.beganMs + 2 * this.round.busyMs;
+    this.isRefillScheduled = this.isTickRequested = false;
+    if (isDeferred) return this.scheduleRefill();
+    this.round.busyMs = 0;
     for (const [owner, account] of this.accounts) {
+      if (account.suspensions > 0) continue;
       if (account.owesPause && account.usedMs < 2 * SHARE_MS) {
         account.owesPause = false;
         account.resumesMs = nowMs + PAUSE_MS;
@@ -115,8 +156,8 @@ export class NodeTimeShares implements TimeShares {
       // The turns that pass during a pause count as skipped.
       account.usedMs = Math.max(nowMs < account.resumesMs ? SHARE_MS : 0, account.usedMs - SHARE_MS);
       if (account.tasks.length > 0) this.offer(account);
-      else if (account.usedMs === 0) this.accounts.delete(owner);
+      if (account.tasks.length > 0 || account.usedMs > 0) this.scheduleRefill();
+      else this.accounts.delete(owner);
     }
-    if (this.accounts.size > 0) this.scheduler.nextIteration(this.refill);
   };
 }

@@ -5,6 +5,7 @@ import { RequestCode, writeJson } from '@batonmq/remoting';
 import { operators } from '../src/capabilities/operators/operators';
 import { dropExpired } from '../src/capabilities/static-topics/expired-items';
 import { staticTopics } from '../src/capabilities/static-topics/static-topics';
+import { AckWaiter } from '../src/core/ack-waiter';
 import { AuthBrokerFixture } from './auth-broker-fixture';
 import { clientBatch } from './broker-fixture';
 
@@ -40,6 +41,22 @@ describe('a request lets other users take turns', () => {
     expect(await turnsOf(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, { topic: 'ts', queueId: '0', timestamp: '1' })).toBe(
       5,
     );
+  });
+
+  it('while too many of its records are not replicated', async () => {
+    const suspend = jest.spyOn(broker.host.network.timeShares as TimeShares, 'suspend');
+    const held: (() => void)[] = [];
+ const whenSafe = jest.spyOn(AckWaiter.prototype, 'whenSafe').mockImplementation((_end, awaitsReplicas, done) => {
+const settle = (): void => done({ code: 0, stored: true });
+if (awaitsReplicas) held.push(settle);
+else settle();
+});
+    broker.as('tenant');
+    for (let count = 0; count < 5; count++)
+      await broker.send('t', 'x'.repeat(4e6), { queueId: 4, properties: pair('WAIT', 'false') });
+    for (const settle of held) settle();
+    whenSafe.mockRestore();
+    expect(suspend).toHaveBeenCalledTimes(1);
   });
 
   it('between the queues of an offset reset', async () => {

@@ -8,7 +8,7 @@ import { ClassicReportReader, encodeClassicHeader, MAX_CLASSIC_BODY } from './pa
 
 /** What one slave's connection needs from its master. */
 export interface ClassicContext {
-  readonly host: Pick<Host, 'clock' | 'timers' | 'log'>;
+  readonly host: Pick<Host, 'network' | 'clock' | 'timers' | 'log'>;
   readonly log: ReplicaLog;
   readonly batchBytes: number;
   readonly flowControl: FlowControlOptions;

@@ -4,12 +4,12 @@ import { LogPump } from './log-pump';
 const KIB = 1024;
 
 it.each([
-  ['that sends depend on gets 4 MiB per tick', true, [4096, 4096]],
-  ['that catches up gets the new writes and 128 KiB per tick', false, [128, 1128]],
+  ['that sends depend on gets 4 MiB per tick', true, [4096, 4096, 4096, 4096, 4096]],
+  ['that catches up gets the new writes and 128 KiB per tick', false, [128, 1128, 4096, 1032, 128]],
 ])('a slave %s, however often the pump is started', (_, isNeeded, expected) => {
-  const { clock, timers } = new World({ seed: 1 }).machine('master').boot();
+  const { clock, timers, network } = new World({ seed: 1 }).machine('master').boot();
   const due: (() => void)[] = [];
-  const host = { clock, timers: { ...timers, endOfTick: (task: () => void) => void due.push(task) } };
+  const host = { clock, network, timers: { ...timers, endOfTick: (task: () => void) => void due.push(task) } };
   const flowControl = { haFlowControlEnable: false, maxHaTransferByteInSecond: 1 };
   let [next, written] = [0, 1 << 30];
   const sendChunk = (end: number): number => {
@@ -28,5 +28,5 @@ it.each([
     pump.run();
     return (next - before) / KIB;
   };
-  expect([0, 1000].map(sentInTick)).toEqual(expected);
+  expect([0, 1000, 5000, 0, 0].map(sentInTick)).toEqual(expected);
 });

@@ -7,9 +7,11 @@ const HIGH_WATER_BYTES = 2 * 1024 * 1024;
 const MAX_BYTES_PER_TICK = 4 * 1024 * 1024;
 /** What a slave that sends do not depend on gets at a time, besides new writes. Every request waits while it is read and verified. */
 const BACKLOG_STEP_BYTES = 128 * 1024;
+/** Further unsent writes, as after a stall of the slave, count as backlog. */
+const MAX_NEW_BYTES = 64 * 1024 * 1024;
 
 interface Source {
-  readonly host: Pick<Host, 'clock' | 'timers'>;
+  readonly host: Pick<Host, 'clock' | 'timers' | 'network'>;
   readonly flowControl: FlowControlOptions;
   /** End of the written log. */
   written(): number;
@@ -27,7 +29,8 @@ interface Target {
 /** Paces the transfer of the log to one slave: backpressure, flow control, and a share of each event-loop tick. */
 export class LogPump {
   private readonly limit: CatchUpLimit;
-  private lastWritten = 0;
+  /** The smallest distance from the log end so far. What exceeds it are new writes. */
+  private leastBacklog = Infinity;
   /** The budget of this tick is used up. */
   private isYielding = false;
 
@@ -49,10 +52,11 @@ export class LogPump {
     const { source, connection, target } = this;
     if (this.isYielding || connection.closed) return;
     const end = this.limit.sendableEnd(target.next(), source.written());
-    const pause = target.next() + this.takeBudget();
+    const pause = target.next() + this.budget();
     while (target.next() < end && connection.bufferedBytes < HIGH_WATER_BYTES) {
       if (target.next() >= pause) return this.runLater();
       if (target.sendChunk(Math.min(end, pause)) === 0) return;
+      this.leastBacklog = Math.min(this.leastBacklog, this.backlog());
     }
   }
 
@@ -61,14 +65,19 @@ export class LogPump {
     this.limit.stop();
   }
 
-  private takeBudget(): number {
-    const newBytes = Math.max(0, this.source.written() - this.lastWritten);
-    this.lastWritten += newBytes;
+  private backlog(): number {
+    return this.source.written() - this.target.next();
+  }
+
+  private budget(): number {
+    this.leastBacklog = Math.max(this.leastBacklog, this.backlog() - MAX_NEW_BYTES);
+    const newBytes = Math.max(0, this.backlog() - this.leastBacklog);
     return this.target.isNeeded() ? MAX_BYTES_PER_TICK : Math.min(MAX_BYTES_PER_TICK, newBytes + BACKLOG_STEP_BYTES);
   }
 
   private runLater(): void {
     this.isYielding = true;
+    this.source.host.network.timeShares?.requestTick();
     this.source.host.timers.endOfTick(() => {
       this.isYielding = false;
       this.run();

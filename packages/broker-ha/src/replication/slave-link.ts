@@ -17,7 +17,7 @@ import { Rate } from './rate';
 
 /** What a link needs from the mastership it serves. */
 export interface LinkContext {
-  readonly host: Pick<Host, 'clock' | 'timers'>;
+  readonly host: Pick<Host, 'network' | 'clock' | 'timers'>;
   readonly log: ReplicaLog;
   readonly batchBytes: number;
   readonly flowControl: FlowControlOptions;

@@ -46,11 +46,11 @@ describe('a request lets other users take turns', () => {
   it('while too many of its records are not replicated', async () => {
     const suspend = jest.spyOn(broker.host.network.timeShares as TimeShares, 'suspend');
     const held: (() => void)[] = [];
- const whenSafe = jest.spyOn(AckWaiter.prototype, 'whenSafe').mockImplementation((_end, awaitsReplicas, done) => {
-const settle = (): void => done({ code: 0, stored: true });
-if (awaitsReplicas) held.push(settle);
-else settle();
-});
+    const whenSafe = jest.spyOn(AckWaiter.prototype, 'whenSafe').mockImplementation((_end, awaitsReplicas, done) => {
+      const settle = (): void => done({ code: 0, stored: true });
+      if (awaitsReplicas) held.push(settle);
+      else settle();
+    });
     broker.as('tenant');
     for (let count = 0; count < 5; count++)
       await broker.send('t', 'x'.repeat(4e6), { queueId: 4, properties: pair('WAIT', 'false') });

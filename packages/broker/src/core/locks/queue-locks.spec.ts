@@ -91,3 +91,16 @@ it('ends all locks of a deleted topic at once, but removes them in parts', () =>
   locks.expire();
   expect(onChange).toHaveBeenCalledTimes(1500);
 });
+
+it('changes few locks with long names per request, but renews and ends all', () => {
+  const locks = new QueueLocks({ monotonicMs: () => 0 } as never);
+  const payer = new MemoryBudget(Infinity).payer('tenant', 1);
+  const clientId = 'c'.repeat(2000);
+  const queues = Array.from({ length: 300 }, (_, queueId) => ({ topic: 'T', brokerName: 'b', queueId }));
+  expect([1, 2, 3].map(() => locks.lock('g', clientId, queues, payer).length)).toEqual([128, 256, 300]);
+  const onChange = (locks.onChange = jest.fn());
+  locks.unlock('g', clientId, queues);
+  expect([locks.anyHeld('g'), onChange.mock.calls.length]).toEqual([false, 128]);
+  locks.expire(160);
+  expect(onChange).toHaveBeenCalledTimes(138);
+});

@@ -8,7 +8,8 @@ const LOCK_LIVES_MS = 60_000;
 
 /** Limit across all groups. */
 const MAX_LOCKS = 500_000;
-/** Each removal writes a record, and all locks of a user can expire together. */
+/** Each grant and removal writes a record, and all locks of a user can expire together. These limits count weights. */
+const CHANGES_PER_REQUEST = 2048;
 const REMOVALS_PER_REQUEST = 1000;
 const REMOVALS_PER_ROUND = 25_000;
 /** Snapshots have the names of all locks, so a user's lock counts once more for each so many bytes of them. */
@@ -51,7 +52,7 @@ export class QueueLocks {
 
   /**
    * @param payer is charged for new locks, never for renewals
-   * @returns those of `queues` that the client holds now
+   * @returns those of `queues` that the client holds now. A user gets a limited number of new locks per call
    */
   lock(group: string, clientId: string, queues: readonly MessageQueue[], payer?: Payer): MessageQueue[] {
     if (!this.count.allows(payer?.user, MAX_LOCKS)) this.expire(REMOVALS_PER_REQUEST);
@@ -59,14 +60,16 @@ export class QueueLocks {
     const nowMs = this.clock.monotonicMs();
     const expiresMs = nowMs + LOCK_LIVES_MS;
     const newLock = lockFactory(group, { clientId, user: payer?.user }, expiresMs);
+    let left = payer?.user === undefined ? Infinity : CHANGES_PER_REQUEST;
     const granted = queues.filter((queue) => {
       const key = keyOf(queue);
-      if (isExpired(locks.get(key), nowMs)) this.drop(locks, key);
       const held = locks.get(key);
-      if (held !== undefined) {
+      if (held !== undefined && !isExpired(held, nowMs)) {
         if (held.clientId === clientId) held.expiresMs = expiresMs;
         return held.clientId === clientId;
       }
+      if (left <= 0) return false;
+      left -= this.drop(locks, key);
       const lock = newLock(queue);
       if (!this.count.allows(lock.user, MAX_LOCKS, lock.weight)) return false;
       lock.reservation = payer?.tryReserve(retainedBytes([key, group, queue, clientId]));
@@ -74,6 +77,7 @@ export class QueueLocks {
       locks.set(key, lock);
       this.count.add(lock.user, lock.weight);
       this.onChange(group, queue, lock);
+      left -= lock.weight;
       return true;
     });
     if (locks.size === 0) this.groups.delete(group);
@@ -87,10 +91,17 @@ export class QueueLocks {
     this.count.add(lock.user, lock.weight);
   }
 
+  /** Ends the client's locks. If a user has many, `expire` removes the rest. */
   unlock(group: string, clientId: string, queues: readonly MessageQueue[]): void {
     const locks = this.groups.get(group);
     if (locks === undefined) return;
-    for (const queue of queues) if (locks.get(keyOf(queue))?.clientId === clientId) this.drop(locks, keyOf(queue));
+    let left = CHANGES_PER_REQUEST;
+    for (const key of queues.map(keyOf)) {
+      const lock = locks.get(key);
+      if (lock?.clientId !== clientId) continue;
+      lock.expiresMs = -Infinity;
+      if (left > 0 || lock.user === undefined) left -= this.drop(locks, key);
+    }
     if (locks.size === 0) this.groups.delete(group);
   }
 
@@ -105,7 +116,7 @@ export class QueueLocks {
   expire(left = REMOVALS_PER_ROUND): void {
     const nowMs = this.clock.monotonicMs();
     for (const [group, locks] of this.groups) {
-      for (const [key, lock] of locks) if (isExpired(lock, nowMs) && left-- > 0) this.drop(locks, key);
+      for (const [key, lock] of locks) if (isExpired(lock, nowMs) && left > 0) left -= this.drop(locks, key);
       if (locks.size === 0) this.groups.delete(group);
     }
   }
@@ -117,7 +128,7 @@ export class QueueLocks {
       for (const [key, lock] of locks) {
         if (lock.queue.topic !== topic) continue;
         lock.expiresMs = -Infinity;
-        if (left-- > 0) this.drop(locks, key);
+        if (left > 0) left -= this.drop(locks, key);
       }
   }
 
@@ -127,13 +138,15 @@ export class QueueLocks {
     this.count = new SharedCount();
   }
 
-  private drop(locks: GroupLocks, key: string): void {
+  /** @returns the weight that was removed */
+  private drop(locks: GroupLocks, key: string): number {
     const lock = locks.get(key);
-    if (lock === undefined) return;
+    if (lock === undefined) return 0;
     locks.delete(key);
     lock.reservation?.release();
     this.count.add(lock.user, -lock.weight);
     this.onChange(lock.group, lock.queue, undefined);
+    return lock.weight;
   }
 
   private locksOf(group: string): GroupLocks {
@@ -154,6 +167,6 @@ function lockFactory(group: string, { clientId, user }: LockHolder, expiresMs: n
   };
 }
 
-const isExpired = (lock: Lock | undefined, nowMs: number): boolean => lock !== undefined && nowMs > lock.expiresMs;
+const isExpired = (lock: Lock, nowMs: number): boolean => nowMs > lock.expiresMs;
 
 const keyOf = (queue: MessageQueue): string => `${queue.topic}@${queue.brokerName}@${queue.queueId}`;

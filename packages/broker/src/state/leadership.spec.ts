@@ -4,7 +4,7 @@ import type { LogApplier } from './log-applier';
 
 const MIB = 1 << 20;
 
-it('pauses a leader whose outputs wait for a dispatcher that is behind', () => {
+it('pauses a leader whose outputs wait for a dispatcher that is behind, or for the replicas', () => {
   const log = { end: 0, dispatched: 0, isBehind: true };
   const store = {
     log: { maxOffset: () => log.end },
@@ -27,4 +27,7 @@ it('pauses a leader whose outputs wait for a dispatcher that is behind', () => {
   expect(endAfterSteps()).toBe(4);
   log.isBehind = false;
   expect(endAfterSteps()).toBe(9);
+  expect([endAfterSteps(), endAfterSteps(), endAfterSteps()]).toEqual([14, 18, 18]);
+  log.dispatched += MIB;
+  expect(endAfterSteps()).toBe(19);
 });

@@ -8,6 +8,7 @@ import type { LogApplier } from './log-applier';
 import { readQueue } from './log-reader';
 import type { Leader, LeaderLog, Now, PutOutcome, StateMachine } from './state-machine';
 import { systemRecord } from './system-record';
+import { WriteBacklog } from './write-backlog';
 
 const OUTPUTS_PER_STEP = 256;
 const BYTES_PER_STEP = 2 << 20;
@@ -38,8 +39,7 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
   private readonly lmqOutputs: LmqOutputs;
   private outputs = 0;
   private bytes = 0;
-  /** What the steps have appended since the dispatcher last caught up with them. */
-  private readonly backlog = { bytes: 0, end: 0 };
+  private readonly backlog: WriteBacklog;
 
   constructor(
     private readonly deps: LeadershipDeps,
@@ -48,6 +48,7 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
     readonly scope: Scope,
   ) {
     this.inheritedEnd = deps.store.log.maxOffset();
+    this.backlog = new WriteBacklog(deps.store);
     this.lmqOutputs = new LmqOutputs(deps.store, this.inheritedEnd);
   }
 
@@ -84,7 +85,7 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
   step(): number {
     const { leader } = this;
     if (leader === undefined) return Infinity;
-    if (this.isAheadOfDispatch()) return 1;
+    if (this.backlog.isFull()) return 1;
     const { backlog, end } = this;
     this.outputs = this.bytes = 0;
     let waitMs: number;
@@ -93,8 +94,7 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
     } finally {
       const { progress } = leader;
       if (progress !== this.logged && this.append(progress)) this.logged = progress;
-      backlog.bytes += this.end - end;
-      backlog.end = this.end;
+      backlog.add(end, this.end);
     }
     if (typeof waitMs !== 'number' || Number.isNaN(waitMs))
       throw new TypeError(`expected step to return the milliseconds until the next one, found ${waitMs}`);
@@ -122,13 +122,6 @@ export class Leadership<Progress, Snapshot, L extends Leader<Progress>> implemen
       this.marks.set(key, (marks = this.readMarks(topic, queueId)));
     }
     return marks.has(mark);
-  }
-
-  /** Copies with many keys are written much faster than they are indexed, and all consumers would wait behind them. */
-  private isAheadOfDispatch(): boolean {
-    const { store } = this.deps;
-    if (!store.isDispatchBehind() || store.dispatchedOffset() >= this.backlog.end) this.backlog.bytes = 0;
-    return this.backlog.bytes >= BYTES_PER_STEP;
   }
 
   private readMarks(topic: string, queueId: number): ReadonlySet<number> {

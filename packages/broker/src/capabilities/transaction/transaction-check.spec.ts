@@ -1,6 +1,17 @@
+import { silentLog } from '@batonmq/host';
 import { pair } from '@batonmq/message';
 import { HALF_TOPIC, MAGIC_V1 } from '@batonmq/message/internals';
 import { TransactionCheck } from './transaction-check';
+
+function recordOf(bodyBytes: number, id: string): Buffer {
+  const properties = pair('UNIQ_KEY', id);
+  const record = Buffer.concat([Buffer.alloc(88 + bodyBytes), Buffer.from(`\u0001T\0\0${properties}`)]);
+  record.writeInt16BE(properties.length, 90 + bodyBytes);
+  record.writeInt32BE(record.length, 0);
+  record.writeInt32BE(MAGIC_V1, 4);
+  record.writeInt32BE(bodyBytes, 84);
+  return record;
+}
 
 it.each<[string, number, number[][], string]>([
   [
@@ -56,12 +67,7 @@ it.each([
   ['with their headers', 0, '\u0003'.repeat(16_000), 0, 81],
   ['without those that were not sent', 4 << 20, 'id', 20, 4],
 ])("limits the bytes of each user's checks to one producer, %s", (_what, bodyBytes, id, refused, perUser) => {
-  const properties = pair('UNIQ_KEY', id);
-  const record = Buffer.concat([Buffer.alloc(88 + bodyBytes), Buffer.from(`\u0001T\0\0${properties}`)]);
-  record.writeInt16BE(properties.length, 90 + bodyBytes);
-  record.writeInt32BE(record.length, 0);
-  record.writeInt32BE(MAGIC_V1, 4);
-  record.writeInt32BE(bodyBytes, 84);
+  const record = recordOf(bodyBytes, id);
   const due: (() => void)[] = [];
   const halves = Array.from({ length: 200 }, (_, offset) => ({
     offset,
@@ -97,4 +103,38 @@ it.each([
   } as never);
   for (const task of due) task();
   expect(attempts - refused).toBe(2 * perUser);
+});
+
+it('discards transactions no faster than the copies are confirmed', () => {
+  const record = recordOf(4 << 20, 'id');
+  const due = new Set<() => void>();
+  const timers = { after: (_: number, task: () => void) => (due.add(task), () => due.delete(task)) };
+  const leader = {
+    log: { scope: { timers }, now: () => ({ monotonicMs: 0 }) },
+    open: () => Array.from({ length: 10 }, (_, offset) => ({ offset, realTopic: 'T' })),
+    hasEnded: () => false,
+    checksOf: () => ({ count: 15, countdown: { remainingMs: () => 0 } }),
+  };
+  const log = { end: 0, dispatched: 0 };
+  const deps = {
+    host: { log: silentLog },
+    topics: { get: () => ({}), deletedAt() {} },
+    acks: { rejection() {} },
+    store: {
+      recordAtTrustedOffset: () => record,
+      put: () => ({ status: 'PUT_OK', physicalOffset: log.end, endOffset: (log.end += record.length) }),
+      dispatchedOffset: () => log.dispatched,
+      isDispatchBehind: () => false,
+    },
+  };
+  const service = { leader, ended: jest.fn() };
+  new TransactionCheck(deps as never, service as never, { transactionCheckMax: 15 } as never).lead({
+    timers: { after: jest.fn().mockImplementationOnce(timers.after) },
+  } as never);
+  const endedAfterConfirm = (): number => {
+    log.dispatched = log.end;
+    for (let tick = 0; tick < 20; tick++) for (const task of [...due]) if (due.delete(task)) task();
+    return service.ended.mock.calls.length;
+  };
+  expect(Array.from({ length: 3 }, endedAfterConfirm)).toEqual([4, 8, 10]);
 });

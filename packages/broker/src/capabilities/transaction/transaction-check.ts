@@ -8,6 +8,7 @@ import type { ClientConnection } from '../../core/clients/client-registry';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';
 import type { Now } from '../../state/state-machine';
+import { WriteBacklog } from '../../state/write-backlog';
 import { CheckQueue } from './check-queue';
 import { toDiscarded, type Half } from './half-message';
 import { ProducerSearch } from './producer-search';
@@ -55,7 +56,8 @@ export class TransactionCheck {
   /** The same for checks that found no room, since the last resend. They were read from the log all the same. */
   private readonly refusedBytes = new Map<string, number>();
   private readonly producers: ProducerSearch;
-  /** Due in this round, but not sent. */
+  private discards: WriteBacklog;
+  /** Due in this round, but not sent or discarded. */
   private unsent: Half[] = [];
 
   constructor(
@@ -65,6 +67,7 @@ export class TransactionCheck {
     private readonly transactions: TransactionService,
     private readonly options: TransactionCheckOptions,
   ) {
+    this.discards = new WriteBacklog(deps.store);
     this.producers = new ProducerSearch(deps, (checks) => (this.tickBytes += checks * PRODUCER_COST));
   }
 
@@ -79,7 +82,7 @@ export class TransactionCheck {
   private round(): void {
     const { leader } = this.transactions;
     if (leader === undefined || this.deps.acks.rejection() !== undefined) return;
-    if (this.scanning !== leader) this.queue = new CheckQueue();
+    if (this.scanning !== leader) [this.queue, this.discards] = [new CheckQueue(), new WriteBacklog(this.deps.store)];
     this.scanning = leader;
     this.cancelResend?.();
     this.cancelResend = undefined;
@@ -148,7 +151,7 @@ export class TransactionCheck {
     const sentBytes = this.sentBytes.get(account) ?? 0;
     if (producer !== undefined && sentBytes >= BYTES_PER_ROUND) return 1;
     const refusedBytes = this.refusedBytes.get(account) ?? 0;
-    if (producer !== undefined && sentBytes + refusedBytes >= BYTES_PER_ROUND) {
+    if (producer === undefined ? this.discards.isFull() : sentBytes + refusedBytes >= BYTES_PER_ROUND) {
       this.unsent.push(half);
       return 1;
     }
@@ -185,10 +188,11 @@ export class TransactionCheck {
   private discard(half: Half, message: StoredMessage): void {
     const { store, topics, host } = this.deps;
     ensureTopic(topics, TRANS_CHECK_MAX_TIME_TOPIC, 1);
-    const { status } = store.put(toDiscarded(message));
+    const { status, physicalOffset, endOffset } = store.put(toDiscarded(message));
     if (status === 'MESSAGE_ILLEGAL' || status === 'PROPERTIES_SIZE_EXCEEDED')
       host.log.error({ offset: half.offset, status }, 'dropping illegal half message');
-    else if (status !== 'PUT_OK') return;
+    else if (status === 'PUT_OK') this.discards.add(physicalOffset, endOffset);
+    else return;
     this.transactions.ended(half.offset);
     const transactionId = propertyOf(message.properties, '__transactionId__');
     host.log.warn({ transactionId, producerGroup: half.producerGroup }, 'discarding unresolved transaction');

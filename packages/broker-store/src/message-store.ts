@@ -194,7 +194,7 @@ export class MessageStore extends StoreReader implements Lifecycle {
   }
 
   /** Subscribes to successful puts, which call `listener` before they return. @returns a function that unsubscribes */
-  onPut(listener: (bytes: number, endOffset: number) => void): () => void {
+  onPut(listener: (bytes: number, endOffset: number, isReserved: boolean) => void): () => void {
     return this.services.putService.puts.add(listener);
   }
 

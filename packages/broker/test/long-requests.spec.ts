@@ -59,6 +59,12 @@ describe('a request lets other users take turns', () => {
     expect(suspend).toHaveBeenCalledTimes(1);
   });
 
+  it('or is rejected, if it is a list of groups with too many settings', async () => {
+    const body = writeJson({ groupConfigList: Array(300).fill({ groupName: 'large', other: 'x'.repeat(7000) }) });
+    const { remark } = await broker.invoke(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, {}, body);
+    expect(remark).toContain('split the list');
+  });
+
   it('between the queues of an offset reset', async () => {
     const header = { topic: 't', group: 'readers', timestamp: '1', isForce: 'true' };
     expect(await turnsOf(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, header)).toBe(4);

@@ -12,7 +12,7 @@ import { type BatchInput, type MessageInput, type PutResult, putFailure } from '
 export class PutService {
   /** Notified with the log end once per tick in which the log grew. */
   readonly appended: Listeners<[maxOffset: number]>;
-  readonly puts: Listeners<[bytes: number, endOffset: number]>;
+  readonly puts: Listeners<[bytes: number, endOffset: number, isReserved: boolean]>;
   readonly flusher: LogFlusher;
   putCount = 0;
   putBytes = 0;
@@ -54,7 +54,7 @@ export class PutService {
     if (unavailable !== undefined) return putFailure('SERVICE_NOT_AVAILABLE', unavailable);
     if (!this.tickScheduler.pending) this.tickScheduler.schedule();
     const result = this.deps.appender.put(message);
-    if (result.status === 'PUT_OK') this.puts.call(result.endOffset - result.physicalOffset, result.endOffset);
+    if (result.status === 'PUT_OK') this.puts.call(result.endOffset - result.physicalOffset, result.endOffset, true);
     return result;
   }
 
@@ -76,7 +76,7 @@ export class PutService {
         2 * dispatchTicks(bytes, appender.lastPropertyBytes, appender.lastStartedBatchQueue),
       );
       if (!this.tickScheduler.pending) this.tickScheduler.schedule();
-      this.puts.call(bytes, result.endOffset);
+      this.puts.call(bytes, result.endOffset, false);
     } else {
       this.putRejected++;
     }

@@ -18,9 +18,9 @@ function setUp() {
   const windows = new WriteWindows(host, {
     whenSafe: (_end, _replicas, done) => void waiting.push(() => done({ code: 0, stored: true })),
   });
-  const write = (owner: unknown, mebibytes: number): void => {
+  const write = (owner: unknown, mebibytes: number, isReserved = false): void => {
     shares.owner = owner;
-    for (let count = 0; count < mebibytes; count++) windows.written(1 << 20, 0);
+    for (let count = 0; count < mebibytes; count++) windows.written(1 << 20, 0, isReserved);
   };
   return { world, suspended, write, replicate: () => waiting.shift()?.() };
 }
@@ -44,6 +44,12 @@ it('suspends nobody while the replicas keep up', () => {
     expect([...suspended]).toEqual([]);
     replicate();
   }
+});
+
+it('allows fewer bytes of table changes', () => {
+  const { suspended, write } = setUp();
+  write('configuring', 2, true);
+  expect([...suspended]).toEqual(['configuring']);
 });
 
 it('resumes a user although the disk hangs', async () => {

@@ -3,6 +3,8 @@ import type { AckWaiter } from './ack-waiter';
 
 /** A user's window is two of these: enough for about 250 MiB/s at a round trip of 30 ms. */
 const STEP_BYTES = 8 << 20;
+/** Records of `putReserved` change tables, which takes a replica much longer than storing a message. */
+const RESERVED_WEIGHT = 16;
 /** A hung disk never answers, and a suspended user cannot read either. */
 const MAX_SUSPENSION_MS = 3000;
 
@@ -31,13 +33,13 @@ export class WriteWindows {
   ) {}
 
   /** Counts a record for the user whose turn it is, if any. */
-  readonly written = (bytes: number, endOffset: number): void => {
+  readonly written = (bytes: number, endOffset: number, isReserved: boolean): void => {
     const shares = this.host.network.timeShares;
     const user = shares?.owner;
     if (shares === undefined || typeof user !== 'string') return;
     let window = this.windows.get(user);
     if (window === undefined) this.windows.set(user, (window = { bytes: 0 }));
-    window.bytes += bytes;
+    window.bytes += isReserved ? RESERVED_WEIGHT * bytes : bytes;
     if (window.bytes < STEP_BYTES) return;
 
     if (window.last?.isSettled === false) {

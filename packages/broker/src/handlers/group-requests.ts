@@ -23,6 +23,8 @@ export type GroupRequestDeps = Pick<
 
 /** As JSON. A page of 2,000 groups must fit in a frame. */
 const MAX_GROUP_BYTES = 8000;
+/** Every replica applies a list between two messages. It has room for 2,000 groups with usual settings. */
+const MAX_LIST_BYTES = 1_500_000;
 /** RocketMQ's settings have four levels. */
 const MAX_GROUP_DEPTH = 8;
 
@@ -40,7 +42,7 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     const problem = groups.get(name) === undefined ? groupNameProblem(name) : undefined;
     if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
   };
-  const parse = (value: unknown): SubscriptionGroup => {
+  const parse = (value: unknown, list: { bytes: number }): SubscriptionGroup => {
     const wanted = value as Partial<SubscriptionGroup>;
     const problem = groupNameProblem(wanted.groupName ?? '');
     if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
@@ -51,15 +53,21 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
       const remark = `the settings of a group may have at most ${MAX_GROUP_DEPTH} levels, and no member named $ref`;
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
     }
-    if (group.retryQueueNums > MAX_RETRY_QUEUES || Buffer.byteLength(JSON.stringify(group)) > MAX_GROUP_BYTES) {
+    const bytes = Buffer.byteLength(JSON.stringify(group));
+    if (group.retryQueueNums > MAX_RETRY_QUEUES || bytes > MAX_GROUP_BYTES) {
       const remark = `a group may have at most ${MAX_RETRY_QUEUES} retry queues and ${MAX_GROUP_BYTES} B of settings`;
+      throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
+    }
+    if ((list.bytes += bytes) > MAX_LIST_BYTES) {
+      const remark = `the groups of one request may have at most ${MAX_LIST_BYTES} B of settings; split the list`;
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, remark);
     }
     return group;
   };
   const update = async (values: readonly unknown[], request: RemotingCommand): Promise<Response> => {
     masterOnly(role);
-    const wanted = values.map(parse);
+    const list = { bytes: 0 };
+    const wanted = values.map((value) => parse(value, list));
     limits.of(request).groups(wanted);
     await metadataLog.commit(wanted.map((group) => groups.update(group)));
     return { code: ResponseCode.SUCCESS };

@@ -6,6 +6,7 @@ import { operators } from '../src/capabilities/operators/operators';
 import { dropExpired } from '../src/capabilities/static-topics/expired-items';
 import { staticTopics } from '../src/capabilities/static-topics/static-topics';
 import { AckWaiter } from '../src/core/ack-waiter';
+import { MetadataLog } from '../src/core/metadata/metadata-log';
 import { AuthBrokerFixture } from './auth-broker-fixture';
 import { clientBatch } from './broker-fixture';
 
@@ -57,6 +58,13 @@ describe('a request lets other users take turns', () => {
     for (const settle of held) settle();
     whenSafe.mockRestore();
     expect(suspend).toHaveBeenCalledTimes(1);
+  });
+
+  it('between the parts of a list of groups', async () => {
+    const commit = jest.spyOn(MetadataLog.prototype, 'commit');
+    const groupConfigList = Array.from({ length: 40 }, (_, at) => ({ groupName: `g${at}`, other: 'x'.repeat(7000) }));
+    await turnsOf(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, {}, writeJson({ groupConfigList }));
+    expect(commit.mock.calls.map(([changes]) => changes.length)).toEqual([18, 18, 4]);
   });
 
   it('or is rejected, if it is a list of groups with too many settings', async () => {

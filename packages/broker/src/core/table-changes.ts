@@ -59,11 +59,7 @@ export class TableChanges {
   }
 
   /** Like `run`, for a change with one record per slice. */
-  runEach(
-    sender: Sender,
-    slices: Iterable<readonly string[]>,
-    commit: (names: readonly string[]) => Promise<void>,
-  ): Promise<void> {
+  runEach<Slice>(sender: Sender, slices: Iterable<Slice>, commit: (slice: Slice) => Promise<void>): Promise<void> {
     return this.run(sender, async (pause) => {
       let count = 0;
       for (const slice of slices) {

@@ -1,12 +1,6 @@
 import { groupNameProblem, topicNameProblem } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
-import {
-  RequestRejected,
-  ResponseCode,
-  type RemotingCommand,
-  type RequestRouter,
-  type Response,
-} from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
 import type { BrokerCore } from '../core/core';
 import { subscriptionGroup, type SubscriptionGroup } from '../core/groups/subscription-groups';
 import { MAX_RETRY_QUEUES } from '../core/topics/topic-config';
@@ -23,8 +17,10 @@ export type GroupRequestDeps = Pick<
 
 /** As JSON. A page of 2,000 groups must fit in a frame. */
 const MAX_GROUP_BYTES = 8000;
-/** Every replica applies a list between two messages. It has room for 2,000 groups with usual settings. */
+/** A list is validated in one piece. It has room for 2,000 groups with usual settings. */
 const MAX_LIST_BYTES = 1_500_000;
+/** Every replica applies so much of a user's list between two messages. */
+const PART_BYTES = 128 << 10;
 /** RocketMQ's settings have four levels. */
 const MAX_GROUP_DEPTH = 8;
 
@@ -64,17 +60,25 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     }
     return group;
   };
-  const update = async (values: readonly unknown[], request: RemotingCommand): Promise<Response> => {
+  const update = async (values: readonly unknown[], sender: Sender): Promise<Response> => {
     masterOnly(role);
     const list = { bytes: 0 };
-    const wanted = values.map((value) => parse(value, list));
-    limits.of(request).groups(wanted);
-    await metadataLog.commit(wanted.map((group) => groups.update(group)));
+    const charges = limits.of(sender.request);
+    const parts: SubscriptionGroup[][] = [];
+    for (const value of values) (parts[Math.floor(list.bytes / PART_BYTES)] ??= []).push(parse(value, list));
+    const commit = (wanted: readonly SubscriptionGroup[]): Promise<void> => {
+      charges.groups(wanted);
+      return metadataLog.commit(wanted.map((group) => groups.update(group)));
+    };
+    if (parts.length > 1 && charges.user !== undefined) await limits.changes.runEach(sender, parts, commit);
+    else await commit(parts.flat());
     return { code: ResponseCode.SUCCESS };
   };
-  router.handle(Requests.UpdateAndCreateSubscriptionGroup, ({ body, request }) => update([body], request));
-  router.handle(Requests.UpdateAndCreateSubscriptionGroupList, ({ body, request }) =>
-    update(body.groupConfigList, request),
+  router.handle(Requests.UpdateAndCreateSubscriptionGroup, ({ body, request, peer }) =>
+    update([body], { request, peer }),
+  );
+  router.handle(Requests.UpdateAndCreateSubscriptionGroupList, ({ body, request, peer }) =>
+    update(body.groupConfigList, { request, peer }),
   );
 
   const remove = async (sender: Sender, names: readonly string[], cleanOffset: boolean): Promise<Response> => {

@@ -1,17 +1,7 @@
 /** `short` or `long` selects spec files; by default all run. BATONMQ_DEPTH multiplies the number of simulation seeds. */
 const specs = process.env.BATONMQ_SPECS;
-const long = [
-  '\\.long\\.spec\\.ts$',
-  '/test/simulation',
-  '/test/stale-routes/',
-  '/test/mutant',
-  '/test/proxied/',
-  '/test/seeds/',
-  '/test/timer/',
-  '/test/transactions/',
-  '/test/maintenance/',
-];
-const ignored = { short: long, long: [`^(?!.*(${long.join('|')}))`] };
+const long = '\\.long\\.spec\\.ts$';
+const ignored = { short: [long], long: [`^(?!.*${long})`] };
 
 /** Tests run from source: the `@batonmq/source` condition of each package's exports points at src/index.ts. */
 module.exports = {

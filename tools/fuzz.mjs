@@ -19,8 +19,8 @@ const specs = {
   'packages/config/test/fuzz': 30,
   'packages/broker-sql/test/fuzz': 15,
   'packages/proxy/test/fuzz': 3,
-  'e2e/simulation/test/fuzz/requests': 1,
-  'e2e/simulation/test/fuzz/openings': 1,
+  'e2e/integration/broker/fuzz/requests': 1,
+  'e2e/integration/broker/fuzz/openings': 1,
 };
 
 const [total = '10000000', ...only] = process.argv.slice(2);

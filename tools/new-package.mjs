@@ -86,7 +86,7 @@ export const ${name} = capability(keys, ({ host }) => ({
     `to the dependencies in its package.json and tsconfig.lib.json. An example of all a capability can do is in`,
   );
   console.log(
-    `packages/capabilities/README.md; e2e/simulation/test/custom-capability.spec.ts takes it through a failover.`,
+    `packages/capabilities/README.md; e2e/integration/capabilities/custom-capability.spec.ts takes it through a failover.`,
   );
 } else {
   write('src/index.ts', `export {};\n`);

@@ -9,7 +9,7 @@ const POSIX_ONLY = /(^|&& )(\w+=|(rm|cp|mv|mkdir|export) )|[$'*]/;
 
 test('npm scripts also run on Windows', () => {
   const packages = readdirSync(join(ROOT, 'packages')).map((name) => `packages/${name}`);
-  const found = ['.', 'e2e', 'e2e/simulation', ...packages].flatMap((directory) => {
+  const found = ['.', 'e2e', 'e2e/integration', 'e2e/simulation', ...packages].flatMap((directory) => {
     const { scripts = {} } = JSON.parse(readFileSync(join(ROOT, directory, 'package.json'), 'utf8'));
     return Object.values(scripts).flatMap((script) => (POSIX_ONLY.test(script) ? [`${directory}: ${script}`] : []));
   });

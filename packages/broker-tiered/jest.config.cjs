@@ -1,1 +1,1 @@
-module.exports = { ...require('../../jest.preset.cjs'), displayName: 'broker-tiered', rootDir: __dirname };
+module.exports = require('../../e2e/integration/with-integration.cjs')(__dirname);

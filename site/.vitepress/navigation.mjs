@@ -115,6 +115,7 @@ export const english = {
         contributing: 'Contributing',
         releasing: 'Releasing',
         'e2e/index': 'End-to-end tests',
+        'e2e/integration/index': 'Integration tests',
         'e2e/simulation/index': 'Simulation',
         security: 'Security policy',
         changelog: 'Changelog',

@@ -1,6 +1,6 @@
 import { firstFew } from '../../src/checks/check';
 import type { ReplicaState } from '../../src';
-import type { Sent } from './stale-route-sender';
+import type { Sent } from '../../src/clients/stale-route-sender';
 
 /** A request forwarded from one replica to another. */
 export interface ForwardedRequest {

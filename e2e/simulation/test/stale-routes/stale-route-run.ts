@@ -9,7 +9,7 @@ import { FaultRunner } from '../../src/faults/fault-runner';
 import { History, numberOf } from '../../src/history';
 import { observeBrokerAcks } from '../../src/checks/observe-broker-acks';
 import { checkStaleRoutes, type ForwardedRequest } from './stale-route-checks';
-import { StaleRouteSender } from './stale-route-sender';
+import { StaleRouteSender } from '../../src/clients/stale-route-sender';
 
 const TOPIC = 'orders';
 const QUEUES = 4;

@@ -1,0 +1,43 @@
+import { runGroup, runOneBroker, verdict } from '../../support/timed-runs';
+import { Group } from '../../support/replica-group';
+import { seeds } from '../../support/depth';
+
+const delaying = 'level' as const;
+
+describe('messages delayed by a level', () => {
+  it('are delivered once each by a broker that stops and starts', async () => {
+    for (const seed of seeds(1, 4)) {
+      const run = await runOneBroker(seed, 'stop', { delaying });
+      expect([seed, verdict(run)]).toEqual([seed, { lost: [], twice: [] }]);
+    }
+  });
+
+  // Offsets of delivered messages must not be on the disk before the messages are.
+  it.each([
+    ['kill', false],
+    ['kill', true],
+    ['crash', false],
+    ['crash', true],
+  ] as const)('are all delivered in spite of a %s (ASYNC_FLUSH: %s)', async (end, async) => {
+    for (const seed of seeds(3, 6)) {
+      const { lost } = verdict(await runOneBroker(seed, end, { delaying, async }));
+      expect([seed, lost]).toEqual([seed, []]);
+    }
+  });
+
+  it.each(['kill', 'crash'] as const)('are all delivered when masters are lost (%s)', async (end) => {
+    for (const seed of seeds(1, 2)) {
+      expect([seed, verdict(await runGroup(seed, end, delaying)).lost]).toEqual([seed, []]);
+    }
+  });
+});
+
+it('a new master does not deliver again what the previous one has just delivered', async () => {
+  const group = await Group.start({ messageDelayLevel: '1s' });
+  await group.send('Orders', 5, { DELAY: '1', UNIQ_KEY: 'reused' });
+  await group.cluster.until('the deliveries', 5000, () => group.count('Orders') === 5);
+  await group.send('Orders', 2, { DELAY: '1', UNIQ_KEY: 'reused' });
+  await group.failOver();
+  await group.cluster.world.run(5000);
+  expect(group.count('Orders')).toBe(7);
+});

@@ -1,0 +1,39 @@
+import { Admin } from '@batonmq/admin';
+import { Consumer, Producer, type ConsumerOptions, type Delivery, type MessageHandler } from '@batonmq/client';
+import { SimulatedCluster, type SimulatedClusterOptions } from '@batonmq/testing';
+import { settle } from './traffic';
+
+export const text = ({ body }: Delivery): string => String(body);
+
+/** A simulated cluster with the topic `orders`, and shortcuts for the group `billing`. */
+export async function clientFixture(options: Partial<SimulatedClusterOptions> = {}, queues = 1) {
+  const cluster = new SimulatedCluster({ seed: 1, brokers: 1, controllers: 1, ...options });
+  await cluster.start();
+  await cluster.createTopic('orders', queues);
+  const client = { host: cluster.client('application'), nameServers: cluster.namesrvAddress };
+  const member = { ...client, group: 'billing', topic: 'orders' };
+  const producer = new Producer(client);
+  const admin = new Admin(client);
+  const run = <T>(work: Promise<T>): Promise<T> => settle(cluster, work);
+  return {
+    cluster,
+    client,
+    member,
+    producer,
+    admin,
+    run,
+    until: (condition: () => boolean) => cluster.until(String(condition), 120_000, condition),
+    sleep: (ms: number) => new Promise<void>((resolve) => client.host.timers.after(ms, resolve)),
+    send: (...bodies: string[]) => run(producer.sendBatch(bodies.map((body) => ({ topic: 'orders', body })))),
+    committed: (queueId = 0) => cluster.master?.service?.core.offsets.query('orders', 'billing', queueId),
+    async deadLetters() {
+      await cluster.world.run(3000);
+      return run(admin.messages.all('%DLQ%billing'));
+    },
+    async consume<T = undefined>(more: Partial<ConsumerOptions<T>>, handler: MessageHandler<T>) {
+      const consumer = new Consumer<T>({ ...member, ...more }, handler);
+      await run(consumer.start());
+      return consumer;
+    },
+  };
+}

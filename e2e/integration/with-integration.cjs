@@ -1,0 +1,13 @@
+const { basename } = require('node:path');
+const { testTimeout, ...preset } = require('../../jest.preset.cjs');
+const { displayName, rootDir, testMatch, setupFilesAfterEnv } = require('./jest.config.cjs');
+
+/** Returns the Jest configuration for the package in `directory`: its own specs, and those in `e2e/integration/<package>`. */
+module.exports = function withIntegration(directory) {
+  const name = basename(directory);
+  const own = { ...preset, displayName: name, rootDir: directory };
+  // Nx runs the integration tests as a project of their own, because a change to any package can affect them.
+  if (process.env.NX_TASK_TARGET_PROJECT !== undefined) return { ...own, testTimeout };
+  const integration = { ...preset, displayName, rootDir, testMatch, setupFilesAfterEnv, roots: [`<rootDir>/${name}`] };
+  return { testTimeout, projects: [own, integration] };
+};

@@ -1,0 +1,9 @@
+/** `npm run test:deep` looks at more seeds than `npm test` (CONTRIBUTING.md). */
+const isDeep = Number(process.env['BATONMQ_DEPTH'] ?? 1) > 1;
+
+/** 1, 2, ...: `few` of them, or `many`. */
+export const seeds = (few: number, many: number): number[] =>
+  Array.from({ length: isDeep ? many : few }, (_, index) => index + 1);
+
+/** The first kinds of faults, or all. */
+export const kinds = <T>(few: number, all: readonly T[]): readonly T[] => (isDeep ? all : all.slice(0, few));

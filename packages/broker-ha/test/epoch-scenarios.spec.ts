@@ -222,6 +222,28 @@ describe('epoch scenarios', () => {
     expect(group.byId(2).log.truncations).toEqual([]);
   });
 
+  it('unaligned-upgrade: the others join a master that was elected again before its first write', async () => {
+    const group = upgraded([['a', 'b', 'c'], ['a', 'b', 'c'], []]);
+    const electAgain = async (): Promise<void> => {
+      const before = epochs(group.byId(1));
+      group.controller.crown(1);
+      await group.until('the empty epoch is replaced', () => epochs(group.byId(1)) !== before, 5000);
+    };
+    void group.byId(1).boot();
+    await group.until('1 is master', () => group.master()?.name === 'b1', 5000);
+    await electAgain();
+    for (const id of [2, 3]) void group.byId(id).boot();
+    await group.until('all are in the set', inSet(group, 3), 5000);
+
+    // This slave returns with an epoch that the master has replaced in the meantime.
+    group.byId(2).machine.kill();
+    await electAgain();
+    void group.byId(2).boot();
+    await group.until('all are in the set again', inSet(group, 3), 5000);
+    await sendAndAck(group, 1);
+    for (const { log } of group.replicas) expect(log.texts().slice(0, 3)).toEqual(['a', 'b', 'c']);
+  });
+
   it('unaligned-upgrade: if the shorter log is elected, the longer one is kept and a warning logged', async () => {
     const group = upgraded([
       ['a', 'b'],

@@ -33,6 +33,7 @@ describe('findConsistentPoint', () => {
   it.each([
     ['the slave of a classic pair led first, then its master', '(1,400)', 0, '(2,700)', 400],
     ['the master of a classic pair led first, then its slave', '(1,700)', 0, '(2,400)', 400],
+    ['the first leader was restarted before it wrote', '(2,400)', 0, '(1,700)(2,700)(3,700)', 400],
     ['the log begins with that epoch: what was before is gone', '(1,400)', 400, '(2,700)', undefined],
     ['a master with a history from 0', '(1,400)', 0, '(2,0)', undefined],
     ['an old group', '(5,400)', 0, '(7,700)', undefined],

@@ -11,7 +11,7 @@ export interface Consistency {
  * smaller end of their newest common (epoch, start offset) entry.
  *
  * A log without entries is empty or predates controller mode. In the latter case it is assumed to share a prefix with
- * the master's log only if the master's epoch 1 starts above offset 0.
+ * the master's log only if the master's epoch 1 starts above offset 0 (see `advertisedEpochs`).
  *
  * @param ownMin first offset of the local log; older files and their epochs may have been deleted
  * @returns undefined when nothing is known to be common
@@ -57,7 +57,8 @@ function preControllerConsistency(
   ownMin: number,
 ): Consistency | undefined {
   const [mine, theirs] = [own[0], master[0]];
-  if (mine?.epoch !== 1 || mine.startOffset <= ownMin || !theirs?.startOffset) return undefined;
+  if (mine === undefined || mine.startOffset <= ownMin || !theirs?.startOffset) return undefined;
+  if (mine.epoch !== 1 && theirs.epoch !== 1) return undefined;
   return { point: Math.min(mine.startOffset, theirs.startOffset), epoch: -1 };
 }
 

@@ -154,7 +154,7 @@ export class SlaveLink {
     this.advertised = this.context.advertisedMaxOffset(this.slaveId);
     const epochs = this.context.epochs();
     const lastEpoch = epochs.at(-1)?.epoch ?? -1;
-    const advertised = advertisedEpochs(epochs, MAX_EPOCHS_SENT);
+    const advertised = advertisedEpochs(epochs, this.context.log.minOffset(), MAX_EPOCHS_SENT);
     this.write(encodeHandshakeResponse({ maxOffset: this.advertised, lastEpoch, epochs: advertised }));
     this.context.handshakeReceived(this);
   }

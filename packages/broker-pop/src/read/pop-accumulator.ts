@@ -30,6 +30,8 @@ export interface PopCall {
 export class PopAccumulator {
   /** The filter has used up the budget that all queues of a pop share. */
   isSpent = false;
+  /** A read has skipped messages and stopped before the end of its queue, so the next read may find a match. */
+  hasUnscanned = false;
   /** One or several whole records each. */
   readonly messages: Buffer[] = [];
   count = 0;

@@ -69,7 +69,10 @@ export class QueuePopper {
     const { result, start } = this.read(call, topic, queueId, from, popped);
     popped.skippedBytes += result.skippedBytes ?? 0;
     if (result.count > 0) this.deliver(call, topic, queueId, start, result, popped);
-    else if (result.nextBeginOffset > start) this.advance(call, topic, queueId, result.nextBeginOffset);
+    else if (result.nextBeginOffset > start) {
+      this.advance(call, topic, queueId, result.nextBeginOffset);
+      popped.hasUnscanned ||= result.nextBeginOffset < result.maxOffset;
+    }
     popped.rest += Math.max(0, result.maxOffset - result.nextBeginOffset);
   }
 

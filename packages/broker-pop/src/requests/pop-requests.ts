@@ -132,7 +132,8 @@ export class PopRequests {
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, popped.rejection);
     if (popped.count === 0) {
       // A pop that ended early continues in a later tick, without waiting for a new message.
-      const code = this.suspend(request, peer, header, filter, deadlineMs, popped.isSpent ? 0 : popped.blockedUntil);
+      const resumeAt = popped.isSpent || popped.hasUnscanned ? 0 : popped.blockedUntil;
+      const code = this.suspend(request, peer, header, filter, deadlineMs, resumeAt);
       return code === undefined ? undefined : responseOf(code, call, popped);
     }
     this.deps.traffic.out(topic, group, popped.count, popped.bytes);

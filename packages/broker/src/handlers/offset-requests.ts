@@ -46,9 +46,9 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
     const { consumerGroup, topic, queueId, setZeroIfNotFound } = header;
     const known = offsets.query(topic, consumerGroup, queueId);
     if (known !== undefined) return offsetResponse(known);
-    // A queue that still has its first message is consumed from 0, regardless of consumeFromWhere.
-    const young = store.minOffsetInQueue(topic, queueId) <= 0 && setZeroIfNotFound !== false;
-    if (young) return offsetResponse(0);
+    // A queue whose first message is still in memory is consumed from 0, regardless of consumeFromWhere.
+    const isYoung = (): boolean => store.minOffsetInQueue(topic, queueId) <= 0 && !store.isCold(topic, queueId, 0);
+    if (setZeroIfNotFound !== false && isYoung()) return offsetResponse(0);
     throw new RequestRejected(
       ResponseCode.QUERY_NOT_FOUND,
       `the group ${consumerGroup} has no offset for queue ${queueId} of ${topic}`,

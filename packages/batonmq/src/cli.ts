@@ -10,6 +10,7 @@ import { version } from '@batonmq/launcher/internals';
 import { Demo, isSuccessful } from './demo/demo';
 import { printTable } from './demo/view';
 import { LocalCluster, NAMESRV_PORT } from './local-cluster';
+import { RestartPrompt } from './restart-prompt';
 
 interface CommonOptions {
   readonly dir?: string;
@@ -70,7 +71,7 @@ async function runUntilSignal(
   return code;
 }
 
-function demo(options: CommonOptions & { readonly failovers: number }): Promise<number> {
+async function demo(options: CommonOptions & { readonly failovers: number }): Promise<number> {
   const { directory, cleanUp } = prepareDirectory(options);
   const { namesrvs: nameServers, brokers, failovers } = options;
   const run = new Demo({ directory, nameServers, brokers, failovers });
@@ -81,7 +82,11 @@ function demo(options: CommonOptions & { readonly failovers: number }): Promise<
     else printTable(result);
     return isSuccessful(result, failovers) ? 0 : 1;
   };
-  return runUntilSignal(work, () => run.stop(), cleanUp);
+  const code = await runUntilSignal(work, () => run.stop(), cleanUp);
+  const command = process.env['npm_lifecycle_event'] === 'demo' ? 'npm start' : 'batonmq up';
+  if (code === 0 && !options.json)
+    process.stdout.write(`\nNext: "${command}" keeps a cluster running, with a web console, for your own clients.\n`);
+  return code;
 }
 
 /** Shifts the console's port like all others, and takes a free one if that is in use. */
@@ -97,6 +102,7 @@ function up(options: CommonOptions & { readonly port: number; readonly console: 
   const { namesrvs: nameServers, brokers } = options;
   const cluster = new LocalCluster({ directory, nameServers, brokers, proxy: true, port: options.port || undefined });
   let webConsole: RunningConsole | undefined;
+  let prompt: RestartPrompt | undefined;
   const work = async (): Promise<number> => {
     const startMs = performance.now();
     process.stderr.write(
@@ -120,10 +126,15 @@ function up(options: CommonOptions & { readonly port: number; readonly console: 
       process.stdout.write(`  controllers (for operators):   ${addresses.controllerAddr}\n`);
       for (const node of nodes)
         process.stdout.write(`  ${node.name.padEnd(14)} ${node.address.padEnd(20)} pid ${node.pid}\n`);
+      const look = webConsole ? `open ${webConsole.url}` : 'connect a client';
+      process.stdout.write(`\nNext: ${look}${brokers > 1 ? ', and kill the master to see a failover' : ''}.\n`);
     }
+    prompt = new RestartPrompt(cluster.nodes);
+    prompt.start();
     return new Promise(() => {});
   };
   const stop = async (): Promise<void> => {
+    prompt?.stop();
     await webConsole?.stop();
     await cluster.stop();
   };

@@ -45,6 +45,8 @@ export interface GroupState {
 
 /** Name of the cluster's only replica group. */
 export const BROKER_NAME = 'broker-a';
+/** The name of the broker node that has this id at the controller. */
+export const replicaName = (brokerId: number): string => `${BROKER_NAME}/${brokerId}`;
 const LOOPBACK: Machine = { address: '127.0.0.1', command: [] };
 /** RocketMQ's default. Brokers on separate machines all use it, so that one can take over another's address. */
 const LISTEN_PORT = 10911;
@@ -52,7 +54,11 @@ export const NAMESRV_PORT = 9876;
 const CONTROLLER_PORT = 9878;
 const GRPC_PORT = 8081;
 const UP_LIMIT_MS = 60_000;
+/** Includes the start of the processes, which takes minutes under emulation. */
+const BOOT_LIMIT_MS = 600_000;
 const POLL_MS = 20;
+/** A developer's disk is mostly filled by other data, so its usage in percent says little. */
+const SUFFICIENT_DISK_BYTES = 2 * 1024 ** 3;
 
 const programOf = (name: string): string =>
   join(dirname(require.resolve(`@batonmq/${name}/package.json`)), 'dist', 'cli.js');
@@ -118,7 +124,8 @@ export class LocalCluster {
       ...(this.options.credentials === undefined ? {} : { credentials: this.options.credentials }),
     });
     try {
-      await Promise.all(this.nodes.map((node) => node.start()));
+      const others = [...this.nameServerNodes, ...this.proxyNodes];
+      await Promise.all([...others.map((node) => node.start()), this.startBrokers(this.brokerNodes)]);
       const full = this.options.brokers ?? 3;
       await this.until(
         'every replica is in the SyncStateSet',
@@ -230,6 +237,20 @@ export class LocalCluster {
     throw new ClusterError('NOT_RUNNING', `the cluster was stopped before ${what}`);
   }
 
+  /**
+   * Starts each broker once the one before it has registered. The controller assigns ids in that order, so the node
+   * `broker-a/2` is also replica 2 in the logs, the console and `mqadmin`.
+   */
+  private async startBrokers([first, ...rest]: readonly NodeProcess[]): Promise<void> {
+    if (first === undefined) return;
+    if (this.stopping) throw new ClusterError('NOT_RUNNING', `the cluster was stopped before ${first.name} started`);
+    const hasId = this.until(`${first.name} has registered`, BOOT_LIMIT_MS, async () => {
+      const { inSync = [], notInSync = [] } = (await this.replicaGroup()) ?? {};
+      return [...inSync, ...notInSync].length > this.brokerNodes.indexOf(first);
+    });
+    await Promise.all([first.start(), hasId.then(() => this.startBrokers(rest))]);
+  }
+
   private async masterIsRouted(): Promise<boolean> {
     const { masterAddress } = await this.groupState();
     const { brokers } = await this.admin.clusterInfo();
@@ -286,7 +307,7 @@ export class LocalCluster {
       const { address: own, command, floatingAddress: host = own } = machines?.brokers[index] ?? LOOPBACK;
       return new NodeProcess({
         command,
-        name: `${BROKER_NAME}/${index + 1}`,
+        name: replicaName(index + 1),
         kind: 'broker',
         address: `${host}:${port}`,
         directory: home,
@@ -305,6 +326,7 @@ export class LocalCluster {
           brokerIP1: host,
           brokerIP2: own,
           storePathRootDir: join(home, 'store'),
+          diskSpaceSufficientBytes: String(SUFFICIENT_DISK_BYTES),
           ...brokerProperties,
         },
       });

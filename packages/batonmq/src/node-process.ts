@@ -36,7 +36,7 @@ const STOP_MS = 12_000;
 /** One process of a local cluster: a name server with controller, a broker or a proxy. */
 export class NodeProcess {
   private child: ChildProcess | undefined;
-  private exited: Promise<void> = Promise.resolve();
+  private exited = Promise.resolve('was not started');
 
   constructor(private readonly setup: NodeSetup) {
     mkdirSync(setup.directory, { recursive: true });
@@ -102,11 +102,13 @@ export class NodeProcess {
     });
     closeSync(log);
     this.child = child;
-    this.exited = new Promise((resolve) => child.once('exit', () => resolve()));
+    this.exited = new Promise((resolve) =>
+      child.once('exit', (code, signal) => resolve(`ended with ${signal ?? `code ${code}`}`)),
+    );
     const outcome = await new Promise<string>((resolve) => {
       child.once('message', () => resolve('ready'));
       child.once('error', (error) => resolve(error.message));
-      child.once('exit', (code, signal) => resolve(`it ended with ${signal ?? `code ${code}`}`));
+      void this.exited.then((how) => resolve(`it ${how}`));
     });
     if (outcome !== 'ready') {
       throw new ClusterError(
@@ -114,6 +116,14 @@ export class NodeProcess {
         `${this.name} did not start: ${outcome}; the end of ${this.logFile}:\n${this.logTail()}`,
       );
     }
+  }
+
+  /**
+   * Resolves when the current process has exited, with a text such as `ended with SIGKILL`.
+   * @internal
+   */
+  whenExited(): Promise<string> {
+    return this.exited;
   }
 
   /** Sends the signal. For SIGKILL and SIGTERM, waits for the process to exit. */

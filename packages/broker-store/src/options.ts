@@ -42,6 +42,8 @@ export interface StoreOptions {
   readonly diskMaxUsedSpaceRatio?: number;
   readonly diskSpaceCleanForciblyRatio?: number;
   readonly diskSpaceWarningLevelRatio?: number;
+  /** The three ratios do not apply while this many bytes are free. Default 0: they always apply. */
+  readonly diskSpaceSufficientBytes?: number;
   readonly cleanFileForciblyEnable?: boolean;
   readonly cleanResourceInterval?: number;
   readonly deleteFileBatchMax?: number;
@@ -94,6 +96,7 @@ const DEFAULTS = {
   diskMaxUsedSpaceRatio: 75,
   diskSpaceCleanForciblyRatio: 85,
   diskSpaceWarningLevelRatio: 90,
+  diskSpaceSufficientBytes: 0,
   cleanFileForciblyEnable: true,
   cleanResourceInterval: 10_000,
   deleteFileBatchMax: 10,
@@ -124,6 +127,7 @@ export const DYNAMIC_STORE_OPTIONS = [
   'deleteWhen',
   'diskMaxUsedSpaceRatio',
   'diskSpaceCleanForciblyRatio',
+  'diskSpaceSufficientBytes',
   'diskSpaceWarningLevelRatio',
   'fileReservedTime',
   'flushCommitLogThoroughInterval',

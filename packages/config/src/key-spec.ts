@@ -93,6 +93,21 @@ export function long(fallback: Fallback<number>, options: NumberOptions): KeySpe
   };
 }
 
+/** Reads a value outside `low` to `high` as the nearest of the two, as RocketMQ does for this key, but with a warning. */
+export function clamped(spec: KeySpec<number>, low: number, high: number): KeySpec<number> {
+  return {
+    ...spec,
+    doc: `${spec.doc}; clamped to between ${low} and ${high}`,
+    read(text) {
+      const result = spec.read(text);
+      if (!result.ok) return result;
+      const value = Math.min(Math.max(result.value, low), high);
+      if (value === result.value) return result;
+      return { ok: true, value, warning: `${text} is read as ${value}; expected a number ${range(low, high)}` };
+    },
+  };
+}
+
 /** Defines a Java double key. Infinity and NaN are rejected. */
 export function ratio(fallback: Fallback<number>, options: NumberOptions): KeySpec<number> {
   const { min = -Number.MAX_VALUE, max = Number.MAX_VALUE } = options;

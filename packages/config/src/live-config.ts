@@ -96,11 +96,14 @@ export class LiveConfig<T extends object> {
     const texts = new Map<string, string>();
     const values: Record<string, unknown> = {};
     const unknown: string[] = [];
+    const warnings: string[] = [];
     for (const [key, value] of properties) {
       const spec = this.keys[key];
       if (spec === undefined) unknown.push(key);
       else {
-        values[key] = readValue(key, spec, value, 'the request').value;
+        const read = readValue(key, spec, value, 'the request');
+        if (read.warning !== undefined) warnings.push(`${key}: ${read.warning}`);
+        values[key] = read.value;
         texts.set(key, value);
       }
     }
@@ -110,7 +113,8 @@ export class LiveConfig<T extends object> {
     if (texts.size > 0) this.store(texts);
     for (const key of changed) (this.options.values as Record<string, unknown>)[key] = values[key];
     this.host.log.info({ changed, afterRestart, unknown }, 'configuration updated by request');
-    return { changed, afterRestart, unknown, remark: this.remarkOf(afterRestart, unknown) };
+    if (warnings.length > 0) this.host.log.warn({ warnings }, 'updated values are probably not what was intended');
+    return { changed, afterRestart, unknown, remark: this.remarkOf(afterRestart, unknown, warnings) };
   }
 
   private store(changes: ReadonlyMap<string, string>): void {
@@ -125,13 +129,18 @@ export class LiveConfig<T extends object> {
     files.replace(file, replaceProperties(old?.toString('utf8') ?? '', changes), { secret: old === undefined });
   }
 
-  private remarkOf(afterRestart: readonly string[], unknown: readonly string[]): string | undefined {
+  private remarkOf(
+    afterRestart: readonly string[],
+    unknown: readonly string[],
+    warnings: readonly string[],
+  ): string | undefined {
     const remarks = unknown.slice(0, MAX_UNKNOWN_KEYS_SHOWN).map((key) => {
       const nearest = nearestKey(key, Object.keys(this.keys));
       return `unknown key ${key} is ignored${nearest === undefined ? '' : `; did you mean ${nearest}?`}`;
     });
     if (unknown.length > MAX_UNKNOWN_KEYS_SHOWN)
       remarks.push(`${unknown.length - MAX_UNKNOWN_KEYS_SHOWN} more unknown keys are ignored`);
+    remarks.push(...warnings);
     if (afterRestart.length > 0) remarks.unshift(`in effect after a restart: ${afterRestart.join(', ')}`);
     if (this.options.file === undefined)
       remarks.unshift('there is no configuration file: changes will be lost on restart');

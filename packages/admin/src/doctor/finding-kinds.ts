@@ -195,7 +195,7 @@ export const FINDING_KINDS = {
     severity: 'major',
     section: 'full-disk',
     what: 'the disk of {address} is {percent} % full',
-    why: 'messages are deleted early; at 90 % the broker rejects sends',
+    why: 'messages are deleted early; at diskSpaceWarningLevelRatio (default 90 %) the broker rejects sends',
     remedy: 'mqadmin deleteExpiredCommitLog -b {address}; or a larger disk, or a shorter fileReservedTime',
   },
   corruption: {

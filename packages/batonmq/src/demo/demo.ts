@@ -1,4 +1,4 @@
-import { LocalCluster } from '../local-cluster';
+import { LocalCluster, replicaName } from '../local-cluster';
 import { failOver, type Failover } from './failover';
 import { MessageCounts } from './message-counts';
 import { Traffic } from './traffic';
@@ -23,7 +23,7 @@ export interface DemoResult {
   /** Deliveries beyond the first of a message. */
   readonly duplicated: number;
   /** The final SyncStateSet. These replicas have every acknowledged message. */
-  readonly inSync: readonly number[];
+  readonly inSync: readonly string[];
   readonly clusterUpMs: number;
   readonly rssMb: Readonly<Record<string, number>>;
 }
@@ -62,24 +62,24 @@ export class Demo {
     const clusterUpMs = Math.round(performance.now() - startMs);
     await cluster.createTopic(TOPIC, QUEUES);
     const view = (this.view = new LiveView(() => cluster.replicaGroup(), counts));
-    const traffic = (this.traffic = new Traffic(cluster.namesrvAddress, TOPIC, counts));
+    const traffic = (this.traffic = new Traffic(cluster.namesrvAddress, TOPIC, counts, (text) => view.print(text)));
     view.print(`up after ${clusterUpMs} ms`);
     view.start();
     await traffic.start();
     const failovers: Failover[] = [];
     for (let round = 1; round <= this.options.failovers; round += 1) {
       await new Promise((resolve) => setTimeout(resolve, BETWEEN_MS));
-      const one = await failOver(cluster, traffic);
+      const one = await traffic.expectingErrors(() => failOver(cluster, traffic));
       failovers.push(one);
       view.print(
-        `killed ${one.killed}: replica ${one.elected} took over, first acknowledged send after ${one.toFirstAckMs} ms; the old master was back in sync ${one.toBackInSyncMs} ms after its restart`,
+        `killed ${one.killed}: ${one.elected} took over, first acknowledged send after ${one.toFirstAckMs} ms; ${one.killed} was back in sync ${one.toBackInSyncMs} ms after its restart`,
       );
     }
     await new Promise((resolve) => setTimeout(resolve, BETWEEN_MS));
     const rssMb = this.memory();
     await traffic.stopSending();
     await this.consumerCaughtUp();
-    const { syncStateSet: inSync } = await cluster.groupState();
+    const inSync = (await cluster.groupState()).syncStateSet.map(replicaName);
     const { sent, acknowledged, consumed, duplicated } = counts;
     return { failovers, sent, acknowledged, consumed, lost: counts.missing(), duplicated, inSync, clusterUpMs, rssMb };
   }
@@ -87,7 +87,9 @@ export class Demo {
   /** Stops all processes. Safe to call during a run. */
   async stop(): Promise<void> {
     this.view?.stop();
-    await Promise.all([this.traffic?.stop(), this.cluster.stop()]);
+    // The consumer commits its offsets when it stops, so it needs the cluster.
+    await this.traffic?.stop();
+    await this.cluster.stop();
   }
 
   private async consumerCaughtUp(): Promise<void> {

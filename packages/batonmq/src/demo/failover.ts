@@ -4,9 +4,10 @@ import type { Traffic } from './traffic';
 
 /** Measurements of one failover. Times in ms. */
 export interface Failover {
+  /** Node name of the old master. */
   readonly killed: string;
-  /** Controller's id of the new master. */
-  readonly elected: number;
+  /** Node name of the new master. */
+  readonly elected: string;
   readonly epoch: number;
   /** From the kill to the first send acknowledged by another broker. */
   readonly toFirstAckMs: number;
@@ -35,7 +36,8 @@ export async function failOver(cluster: LocalCluster, traffic: Traffic): Promise
     cluster.until('a successor acknowledges', LIMIT_MS, async () => false).then(() => firstAck),
   ]);
   const routeMs = await toRouteMs;
-  const { masterBrokerId, masterEpoch } = await cluster.groupState();
+  const elected = (await cluster.masterNode()).name;
+  const { masterEpoch } = await cluster.groupState();
   const restartedMs = performance.now();
   await cluster.restart(victim.name);
   await cluster.until(`${victim.name} is back in the SyncStateSet`, LIMIT_MS, async () => {
@@ -48,7 +50,7 @@ export async function failOver(cluster: LocalCluster, traffic: Traffic): Promise
   });
   return {
     killed: victim.name,
-    elected: masterBrokerId ?? -1,
+    elected,
     epoch: masterEpoch,
     toFirstAckMs: Math.round(acknowledged.atMs - killedMs),
     toRouteMs: routeMs,

@@ -16,12 +16,14 @@ export class Traffic {
   private readonly consumer: Consumer;
   private readonly listeners = new Set<(acknowledgement: Acknowledgement) => void>();
   private sending = false;
+  private expectsErrors = false;
   private senders: Promise<unknown> = Promise.resolve();
 
   constructor(
     nameServers: string,
     private readonly topic: string,
     private readonly counts: MessageCounts,
+    warn: (text: string) => void,
   ) {
     this.producer = new Producer({
       nameServers,
@@ -32,6 +34,19 @@ export class Traffic {
     this.consumer = new Consumer({ nameServers, group: 'demo-consumer', topic }, (message) => {
       counts.consume(Number(message.body.toString('latin1')), performance.now());
     });
+    const onError = ({ message }: Error): void => {
+      if (!this.expectsErrors) warn(`warning: ${message}`);
+    };
+    this.producer.on('error', onError);
+    this.consumer.on('error', onError);
+  }
+
+  /** Runs a staged failure. The clients retry what fails during it, so their errors are not shown. */
+  async expectingErrors<T>(failure: () => Promise<T>): Promise<T> {
+    this.expectsErrors = true;
+    const result = await failure();
+    this.expectsErrors = false;
+    return result;
   }
 
   async start(): Promise<void> {

@@ -1,4 +1,5 @@
 import type { ReplicaGroup } from '@batonmq/admin';
+import { replicaName } from '../local-cluster';
 import type { DemoResult } from './demo';
 import type { MessageCounts } from './message-counts';
 
@@ -8,7 +9,6 @@ const QUIET_EVERY = 7;
 
 /** The live status line, on standard error. */
 export class LiveView {
-  private phase = '';
   private round = 0;
   private stopped = false;
 
@@ -28,7 +28,6 @@ export class LiveView {
 
   /** Prints a permanent line. */
   print(text: string): void {
-    this.phase = text;
     process.stderr.write(`${process.stderr.isTTY ? '\r\x1b[K' : ''}${text}\n`);
   }
 
@@ -46,22 +45,19 @@ export class LiveView {
 function lineOf(group: ReplicaGroup | undefined, counts: MessageCounts): string {
   const traffic = `sent ${counts.sent}  acknowledged ${counts.acknowledged}  consumed ${counts.consumed}`;
   if (group === undefined) return `no active controller  ${traffic}`;
-  const master = group.masterBrokerId;
-  const roles = [...group.inSync, ...group.notInSync]
-    .sort((a, b) => a.brokerId - b.brokerId)
-    .map(({ brokerId, alive }) => `${brokerId}:${!alive ? 'down' : brokerId === master ? 'MASTER' : 'slave'}`);
-  const set = group.inSync.map((replica) => replica.brokerId).sort((a, b) => a - b);
-  return `epoch ${group.masterEpoch}  ${roles.join(' ')}  in sync {${set.join(',')}}  ${traffic}`;
+  const { masterBrokerId, masterEpoch, inSync, notInSync } = group;
+  const master = masterBrokerId === undefined ? 'no master' : `master ${replicaName(masterBrokerId)}`;
+  return `epoch ${masterEpoch}  ${master}  ${inSync.length} of ${inSync.length + notInSync.length} in sync  ${traffic}`;
 }
 
 export function printTable(result: DemoResult): void {
   const cell = (value: string | number, width: number): string => String(value).padStart(width);
   const out = (line: string): boolean => process.stdout.write(`${line}\n`);
   out('');
-  out('failover  killed        elected  epoch  kill to first ack  kill to route  restart to in sync');
+  out('failover  killed      elected     epoch  kill to first ack  kill to route  restart to in sync');
   result.failovers.forEach((one, index) => {
     const times = `${cell(`${one.toFirstAckMs} ms`, 17)}${cell(`${one.toRouteMs} ms`, 15)}${cell(`${one.toBackInSyncMs} ms`, 20)}`;
-    out(`${cell(index + 1, 8)}  ${one.killed.padEnd(12)}${cell(one.elected, 9)}${cell(one.epoch, 7)}  ${times}`);
+    out(`${cell(index + 1, 8)}  ${one.killed.padEnd(12)}${one.elected.padEnd(12)}${cell(one.epoch, 5)}  ${times}`);
   });
   out('');
   const { sent, acknowledged, consumed, lost, duplicated, clusterUpMs } = result;

@@ -16,6 +16,11 @@ export function usedRatio({ usedBytes, availableBytes }: Pick<DiskUsage, 'usedBy
   return ours <= 0 ? -1 : Math.ceil((100 * usedBytes) / ours) / 100;
 }
 
+/** The usage that is compared with the limits: 0 while `sufficientBytes` are free, unless that is 0 itself. */
+export function effectiveRatio(usage: DiskUsage, sufficientBytes: number): number {
+  return sufficientBytes > 0 && usage.availableBytes >= sufficientBytes ? 0 : usedRatio(usage);
+}
+
 export interface CleanDecision {
   /** Writes are rejected. Keeps its previous value between the forced-cleaning and warning thresholds. */
   readonly diskFull: boolean;
@@ -28,19 +33,14 @@ export interface CleanDecision {
 /** Maps disk usage (a fraction) to a cleaning decision. @source CleanCommitLogService.isSpaceToDelete */
 export function decideByUse(ratio: number, limits: DiskLimits, diskFull: boolean): CleanDecision {
   const percent = ratio * 100;
-  const warning = bounded(limits.diskSpaceWarningLevelRatio, 35, 90);
-  const forcibly = bounded(limits.diskSpaceCleanForciblyRatio, 30, 85);
-  const max = bounded(limits.diskMaxUsedSpaceRatio, 10, 95);
   const above = (limit: number): boolean => percent > limit + 1e-9;
+  const isFull = above(limits.diskSpaceWarningLevelRatio);
+  const immediately = isFull || above(limits.diskSpaceCleanForciblyRatio);
   return {
-    diskFull: above(warning) || (diskFull && above(forcibly)),
-    immediately: above(forcibly),
-    atAnyHour: ratio < 0 || above(max),
+    diskFull: isFull || (diskFull && immediately),
+    immediately,
+    atAnyHour: ratio < 0 || above(limits.diskMaxUsedSpaceRatio),
   };
-}
-
-function bounded(value: number, low: number, high: number): number {
-  return Math.min(Math.max(value, low), high);
 }
 
 /** Whether `deleteWhen` (for example `04;16`) lists this local hour. */

@@ -1,10 +1,11 @@
 import { type Host, textOf } from '@batonmq/host';
+import type { DiskUsage } from '@batonmq/host/internals';
 import type { Checkpoint } from '../checkpoint';
 import type { IndexService } from '../index-file/index-service';
 import type { CommitLog } from '../log/commit-log';
 import { logDirectories, type ResolvedOptions } from '../options';
 import type { QueueTable } from '../queue/queue-table';
-import { type CleanDecision, decideByUse, isDeleteHour, usedRatio } from './clean-policy';
+import { type CleanDecision, decideByUse, effectiveRatio, isDeleteHour, usedRatio } from './clean-policy';
 import { ExpiryClock } from './expiry-clock';
 import { RetentionHolds } from './retention-holds';
 
@@ -57,12 +58,9 @@ export class Cleaner {
   }
 
   private checkDiskUsage(): CleanDecision {
-    try {
-      this.usedRatio = Math.max(this.useOf(this.options.storePathRootDir), this.useOfLog());
-    } catch {
-      this.usedRatio = -1;
-    }
-    const decision = decideByUse(this.usedRatio, this.options, this.diskFull);
+    this.usedRatio = this.measure(usedRatio);
+    const ratio = this.measure((usage) => effectiveRatio(usage, this.options.diskSpaceSufficientBytes));
+    const decision = decideByUse(ratio, this.options, this.diskFull);
     if (decision.diskFull !== this.diskFull) {
       this.host.log.warn(
         { used: this.usedRatio },
@@ -73,15 +71,19 @@ export class Cleaner {
     return decision;
   }
 
-  private useOf(directory: string): number {
-    return usedRatio(this.host.files.diskUsage(directory));
-  }
-
-  /** Usage of the emptiest log directory: the log can grow while any directory has space. */
-  private useOfLog(): number {
+  /**
+   * The higher of two ratios: that of the store's root, and that of the emptiest log directory, because the log can grow
+   * while any directory has space. -1 if unknown.
+   */
+  private measure(ratioOf: (usage: DiskUsage) => number): number {
     const { files } = this.host;
-    const there = logDirectories(this.options.storePathCommitLog).filter((one) => files.stat(one) !== undefined);
-    return there.length === 0 ? -1 : Math.min(...there.map((one) => this.useOf(one)));
+    const useOf = (directory: string): number => ratioOf(files.diskUsage(directory));
+    try {
+      const logs = logDirectories(this.options.storePathCommitLog).filter((one) => files.stat(one) !== undefined);
+      return Math.max(useOf(this.options.storePathRootDir), logs.length === 0 ? -1 : Math.min(...logs.map(useOf)));
+    } catch {
+      return -1;
+    }
   }
 
   /** Deletes files oldest first, stopping at the first one to retain. The newest file is always retained. */

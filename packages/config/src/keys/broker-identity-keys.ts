@@ -1,5 +1,5 @@
 import { asAdvertisedHost } from '../address-keys';
-import { flag, int, long, optionalText, text } from '../key-spec';
+import { clamped, flag, int, long, optionalText, text } from '../key-spec';
 import { noThreads } from './no-effect';
 import { placementKeys } from './placement-keys';
 
@@ -52,10 +52,7 @@ export const registrationKeys = {
   rmqAddressServerSubGroup: text('nsaddr', { doc: 'URL path on the address server' }),
   fetchNamesrvAddrInterval: long(10000, { min: 1, unit: 'ms', doc: 'polling interval of the address server' }),
   updateNameServerAddrPeriod: int(120000, { min: 1, unit: 'ms', doc: 'longest DNS refresh interval for namesrvAddr' }),
-  registerNameServerPeriod: int(30000, {
-    unit: 'ms',
-    doc: 'name server registration interval; clamped to between 10 and 60 s',
-  }),
+  registerNameServerPeriod: clamped(int(30000, { unit: 'ms', doc: 'name server registration interval' }), 10000, 60000),
   registerBrokerTimeoutMills: int(24000, { min: 1, unit: 'ms', doc: 'timeout for registering with a name server' }),
   forceRegister: flag(true, { doc: 'registers even when nothing changed' }),
   compressedRegister: flag(false, { doc: 'compresses registrations' }),

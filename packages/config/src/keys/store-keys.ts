@@ -1,4 +1,4 @@
-import { choice, flag, int, long, optionalText, ratio, text } from '../key-spec';
+import { choice, clamped, flag, int, long, optionalText, ratio, text } from '../key-spec';
 import { haKeys } from './ha-keys';
 import { noFilterBitmaps, noLocks, noMmap, noRocksDb, noThreads, unusedInRocketMq } from './no-effect';
 import { timerKeys } from './timer-keys';
@@ -128,9 +128,26 @@ const cleaningKeys = {
     doc: 'grace period for readers of a file being deleted',
   }),
   redeleteHangedFileInterval: int(120000, { ...noMmap, unit: 'ms', doc: 'retry interval for failed deletions' }),
-  diskMaxUsedSpaceRatio: int(75, { unit: '%', doc: 'disk usage above which expired files are deleted at any hour' }),
-  diskSpaceCleanForciblyRatio: int(85, { unit: '%', doc: 'disk usage above which unexpired files are deleted' }),
-  diskSpaceWarningLevelRatio: int(90, { unit: '%', doc: 'disk usage above which sends are rejected' }),
+  diskMaxUsedSpaceRatio: clamped(
+    int(75, { unit: '%', doc: 'disk usage above which expired files are deleted at any hour' }),
+    10,
+    95,
+  ),
+  diskSpaceCleanForciblyRatio: clamped(
+    int(85, { unit: '%', doc: 'disk usage above which unexpired files are deleted' }),
+    30,
+    100,
+  ),
+  diskSpaceWarningLevelRatio: clamped(
+    int(90, { unit: '%', doc: 'disk usage above which sends are rejected' }),
+    35,
+    100,
+  ),
+  diskSpaceSufficientBytes: long(0, {
+    min: 0,
+    unit: 'B',
+    doc: 'free space above which the three disk ratios do not apply, for disks with other data; 0: they always apply',
+  }),
   cleanFileForciblyEnable: flag(true, { doc: 'allows deletion before expiry' }),
   replicasPerDiskPartition: int(1, { min: 1, unit: 'brokers', doc: 'brokers that share the disk' }),
   logicalDiskSpaceCleanForciblyThreshold: ratio(0.8, { doc: 'threshold for brokers that share a disk' }),

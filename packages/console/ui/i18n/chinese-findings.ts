@@ -134,7 +134,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   ],
   'disk-filling': [
     '{address} 的磁盘已使用 {percent} %',
-    '消息会被提前删除；达到 90 % 时 Broker 拒绝发送',
+    '消息会被提前删除；达到 diskSpaceWarningLevelRatio（默认 90 %）时 Broker 拒绝发送',
     'mqadmin deleteExpiredCommitLog -b {address}；或扩容磁盘，或缩短 fileReservedTime',
   ],
   corruption: [

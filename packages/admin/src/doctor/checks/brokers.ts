@@ -8,22 +8,23 @@ export const reachable: Check = ({ brokers }) =>
       finding('broker-unreachable', `broker ${address}`, { address, name: brokerName, problem: problem ?? '' }),
     );
 
-/** Above diskMaxUsedSpaceRatio (75 %), old logs are deleted early; at 90 %, sends are rejected. */
-const FULL = 0.75;
-const REJECTS = 0.9;
+/** The default of diskMaxUsedSpaceRatio, above which old logs are deleted early. */
+const FILLING_PERCENT = 75;
 
 export const disk: Check = ({ brokers }) =>
-  brokers.flatMap(({ address, status }): Finding[] => {
+  brokers.flatMap(({ address, status, config }): Finding[] => {
+    const setting = (key: string, fallback: number): number => Number(config?.get(key) ?? fallback);
     const logRatio = Number(status?.get('commitLogDiskRatio') ?? 0);
     if (logRatio < 0) return [finding('disk-unreadable', `disk of ${address}`, { address })];
     const used = Math.max(logRatio, Number(status?.get('consumeQueueDiskRatio') ?? 0));
-    if (!(used >= FULL)) return [];
-    return [
-      finding(used >= REJECTS ? 'disk-full' : 'disk-filling', `disk of ${address}`, {
-        address,
-        percent: Math.round(used * 100),
-      }),
-    ];
+    const sufficientBytes = setting('diskSpaceSufficientBytes', 0);
+    if (sufficientBytes > 0 && Number(status?.get('diskAvailableBytes')) >= sufficientBytes) return [];
+    // A Java broker reports no free bytes, and reads a limit above 90 % as 90 %.
+    const highest = status?.has('diskAvailableBytes') === true ? 100 : 90;
+    const percent = Math.round(used * 100);
+    const isFull = percent >= Math.min(setting('diskSpaceWarningLevelRatio', 90), highest);
+    if (!isFull && !(percent >= FILLING_PERCENT)) return [];
+    return [finding(isFull ? 'disk-full' : 'disk-filling', `disk of ${address}`, { address, percent })];
   });
 
 /** Reports corruption that the broker has found and not yet repaired from another replica. */

@@ -112,6 +112,7 @@ function diskInfo(host: Host, { root, commitLogs }: StorePaths, isLogEmpty: bool
     ...Object.fromEntries(directories.map(({ path, ratio }) => [`commitLogDiskRatio_${path}`, ratio.toFixed(2)])),
     commitLogDiskRatio: log?.ratio.toFixed(2) ?? RATIO_UNKNOWN,
     consumeQueueDiskRatio: queues?.ratio.toFixed(2) ?? RATIO_UNKNOWN,
+    diskAvailableBytes: String(Math.min(log?.availableBytes ?? 0, queues?.availableBytes ?? 0)),
     commitLogDirCapacity: `Total : ${gib(log?.totalBytes)}, Free : ${gib(log?.availableBytes)}.`,
   };
 }

@@ -18,6 +18,7 @@ export { isImplicitLmq, isLmqTopic } from './lmq/lmq-name';
 export { OpenFiles } from './open-files';
 export { DYNAMIC_STORE_OPTIONS } from './options';
 export type { QueueEnd } from './queue/queue-ends';
+export { TopicDirectories } from './queue/topic-directories';
 export { KeyQueryBudget, hasKey, keyPrefixHash, type KeyKind, type KeyQueryResult } from './read/query-by-key';
 export { wasLastUsedByJava, wasLastUsedByUs } from './store/directory-lock';
 export { MAX_FILTER_WORK, MAX_SKIPPED_BYTES, filterBudget, skipCost } from './read/filter-budget';

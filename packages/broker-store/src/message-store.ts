@@ -7,6 +7,7 @@ import type { LmqCatalog } from './lmq/lmq-catalog';
 import { type ResolvedOptions, type StoreOptions, resolveOptions, DYNAMIC_STORE_OPTIONS } from './options';
 import type { BatchInput, MessageInput, PutResult } from './put/messages';
 import { type QueueEnd, queueEndsBelow, restoreQueueEnd } from './queue/queue-ends';
+import type { TopicDirectories } from './queue/topic-directories';
 import { loadStore } from './recovery/load-store';
 import type { ReplicaLog } from './replica-log';
 import { type StoreStatus, statusOf } from './store/status';
@@ -299,5 +300,10 @@ export class MessageStore extends StoreReader implements Lifecycle {
   /** A snapshot of the store's offsets and counters; see {@link StoreStatus} for units. */
   status(): StoreStatus {
     return statusOf(this.services.deps, this.bootTimestamp, this.services.putService, this.services.readService);
+  }
+
+  /** @internal */
+  get topicDirectories(): TopicDirectories {
+    return this.services.deps.topicDirectories;
   }
 }

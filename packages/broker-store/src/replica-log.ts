@@ -165,9 +165,9 @@ export class ReplicaLog {
     return this.hooks.wasOurs();
   }
 
-  /** Whether the log has known damage that is not repaired yet. */
+  /** Whether the log has known damage that is not repaired yet, or a topic that the file system cannot store by name. */
   isDamaged(): boolean {
-    return this.deps.damage.ranges.length > 0;
+    return this.deps.damage.ranges.length > 0 || this.deps.topicDirectories.substituted.length > 0;
   }
 
   /** The error that made the log unwritable, if any. */

@@ -144,6 +144,8 @@ export type Fields = Readonly<Record<string, unknown>>;
  * sector) or FILE_IO.
  */
 export interface Files {
+  /** Whether Windows' rules for file names apply, which forbid characters such as `|` and names such as `CON`. */
+  readonly hasWindowsNames?: boolean | undefined;
   /** @throws HostError FILE_NOT_FOUND (`read`, `write`), DISK_FULL, FILE_IO */
   open(path: string, mode: OpenMode): OpenFile;
   /** Returns undefined if `path` does not exist. */
@@ -169,7 +171,7 @@ export interface Files {
   replace(path: string, content: Buffer | string, options?: { readonly secret?: boolean }): void;
   /**
    * Acquires an exclusive POSIX record lock, compatible with Java's FileChannel.tryLock, creating the file if needed.
-   * The lock is released when the process exits.
+   * The lock is released when the process exits. On Windows, it excludes only other callers of this method.
    * @throws HostError FILE_LOCKED if this or another process already holds it
    */
   lock(path: string): Promise<FileLock>;

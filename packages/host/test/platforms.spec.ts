@@ -1,5 +1,5 @@
 // Runs the code paths for macOS and Windows on the current system. This does not replace a run on those systems.
-import { cpSync, lstatSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeHost, silentLog } from '../src';
@@ -21,16 +21,16 @@ it.each([
   ['C:\\broker.conf', 'C:\\'],
 ])('the parent of %s is %s', (path, parent) => expect(parentDirectory(path)).toBe(parent));
 
-it('locks without a symlink on Windows, also in a copied directory', async () => {
+it('locks a file of its own on Windows, where a locked file cannot be opened under any name', async () => {
   const root = mkdtempSync(join(tmpdir(), 'platforms-'));
-  const lock = async (name: string) => (await nodeHost(silentLog).files.lock(join(root, name, 'lock'))).release();
-  const inode = (...names: string[]) => lstatSync(join(root, ...names), { bigint: true }).ino;
-  await lock('loads-the-native-module');
+  const lock = (name: string) => nodeHost(silentLog).files.lock(join(root, name, 'lock'));
+  const inode = (...names: string[]) => statSync(join(root, ...names), { bigint: true }).ino;
+  await (await lock('loads-the-native-module')).release();
   pretend('win32');
-  await lock('a');
-  cpSync(join(root, 'a'), join(root, 'b'), { recursive: true });
-  await lock('b');
-  for (const name of ['a', 'b']) expect(inode(name, '.lock.holder', 'LOCK')).toBe(inode(name, 'lock'));
+  const held = await lock('a');
+  expect(inode('a', '.lock.holder', 'LOCK')).not.toBe(inode('a', 'lock'));
+  await expect(lock('a')).rejects.toMatchObject({ code: 'FILE_LOCKED' });
+  await held.release();
   rmSync(root, { recursive: true });
 });
 

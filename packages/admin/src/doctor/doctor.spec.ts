@@ -246,6 +246,11 @@ const faults: [string, (cluster: Snapshot) => Snapshot, RegExp][] = [
     (cluster) => slave(cluster, { config: new Map([['authenticationEnabled', 'true']]) }),
     /differ in authenticationEnabled/,
   ],
+  [
+    'a topic in a substitute directory',
+    (cluster) => slave(cluster, { status: new Map([['misnamedTopics', 'a|b']]) }),
+    /under their names: a\|b/,
+  ],
   ['a full disk', (cluster) => slave(cluster, { status: new Map([['commitLogDiskRatio', '0.93']]) }), /93 % full/],
   ['a wrong clock', (cluster) => slave(cluster, { clockAheadMs: 61_000 }), /clock of 10\.0\.0\.2:10911 is 61 s ahead/],
   [

@@ -206,6 +206,13 @@ export const FINDING_KINDS = {
     remedy:
       'start the other replicas, from which it repairs itself; if none has the messages, see mqadmin listDamage -b {address}',
   },
+  'misnamed-topics': {
+    severity: 'major',
+    section: 'other-findings',
+    what: 'the file system of {address} cannot store these topics under their names: {topics}',
+    why: 'elections treat the replica as damaged, and a Java broker would not find these topics in its store',
+    remedy: 'replace the topics with others and delete them, or replace the replica with one on Linux',
+  },
   'damaged-queues': {
     severity: 'major',
     section: 'other-findings',

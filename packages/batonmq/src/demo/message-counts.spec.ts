@@ -17,7 +17,7 @@ describe('MessageCounts', () => {
 });
 
 describe('the exit code of the demo', () => {
-  const failover = { killed: 'b/1', elected: 2, epoch: 2, toFirstAckMs: 1, toRouteMs: 1, toBackInSyncMs: 1 };
+  const failover = { killed: 'b/1', elected: 'broker-a/2', epoch: 2, toFirstAckMs: 1, toRouteMs: 1, toBackInSyncMs: 1 };
   const good: DemoResult = {
     failovers: [failover],
     sent: 9,
@@ -25,7 +25,7 @@ describe('the exit code of the demo', () => {
     consumed: 8,
     lost: 0,
     duplicated: 3,
-    inSync: [1, 2, 3],
+    inSync: ['broker-a/1', 'broker-a/2'],
     clusterUpMs: 1,
     rssMb: {},
   };

@@ -29,6 +29,7 @@ export function maskBadSectors(files: Files, log: Logger): Files {
     }
   };
   return {
+    hasWindowsNames: files.hasWindowsNames,
     open,
     readAll,
     stat: (path) => files.stat(path),

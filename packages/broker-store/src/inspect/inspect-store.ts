@@ -6,6 +6,7 @@ import { StoreError } from '../errors';
 import { startOffsetOf } from '../format/file-name';
 import { rejectUnsupportedStores } from '../unsupported-stores';
 import { HEADER_BYTES } from '../index-file/index-file';
+import { TopicDirectories, queueDirectories } from '../queue/topic-directories';
 import { readManifest } from '../recovery/manifest';
 import { readBatchQueueFiles, readQueueFiles } from './queue-reader';
 import type { IndexReport, QueueReport, SegmentReport, StoreProblem, StoreReport } from './report';
@@ -49,7 +50,8 @@ export function inspectStore(host: InspectHost, directory: string, options: Insp
   // Recovery keeps the log up to the mark, so what points behind a damaged record is not wrong.
   const keptEnd = Math.max(maxOffset, marks.durableEnd);
   if (foreign !== undefined) problems.push(foreign);
-  const queues = foreign === undefined ? inspectQueues(files, directory, minOffset, keptEnd, problems) : [];
+  const byTopic = new TopicDirectories({ files, log: silentLog }, directory, queueDirectories(directory)).files;
+  const queues = foreign === undefined ? inspectQueues(byTopic, directory, minOffset, keptEnd, problems) : [];
   if (options.wasOurs === true && foreign === undefined) checkQueueEnds(host, directory, queues, minOffset, problems);
   const epochs = inspectEpochs(host, directory, keptEnd, problems);
   const indexFiles = inspectIndex(files, directory, keptEnd, problems);

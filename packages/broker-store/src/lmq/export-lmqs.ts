@@ -7,6 +7,7 @@ import { resolveOptions } from '../options';
 import { ConsumeQueue } from '../queue/consume-queue';
 import { EXPIRED_UNIT } from '../queue/queue-ends';
 import { UnitView } from '../queue/unit-view';
+import { TopicDirectories } from '../queue/topic-directories';
 import { DirectoryLock } from '../store/directory-lock';
 import { LmqIndex } from './lmq-index';
 import { isLmqName } from './lmq-name';
@@ -45,6 +46,10 @@ export async function exportLmqs(host: LmqExportHost, root: string, queueFileSiz
     const fileSize = Math.ceil((queueFileSize ?? existingFileSize(host, root)) / UNIT_BYTES) * UNIT_BYTES;
     // Units of expired records are exported too, as far as the index has them. They are skipped at startup.
     const index = new LmqIndex(table, { min: 0 });
+    const names = Array.from(index.queues(), ({ topic }) => topic);
+    const problem = new TopicDirectories(host, root, []).problemOf(names, () => files.list(queues));
+    if (problem !== undefined)
+      throw new StoreError('BAD_OPTION', problem, { hint: 'export a copy of the store on Linux' });
     try {
       await writeQueues(host, root, fileSize, index.queues());
     } catch (error) {

@@ -16,6 +16,7 @@ import { Appender } from '../put/appender';
 import { BatchTable } from '../queue/batch-table';
 import { ExtUnits } from '../queue/ext-units';
 import { QueueTable } from '../queue/queue-table';
+import { TopicDirectories, queueDirectories } from '../queue/topic-directories';
 import { Manifest } from '../recovery/manifest';
 import { Trash } from './trash';
 
@@ -33,6 +34,7 @@ export interface StoreComponents {
   readonly checksums: RecordChecksums;
   readonly damage: LogDamage;
   readonly table: QueueTable;
+  readonly topicDirectories: TopicDirectories;
   readonly trash: Trash;
   readonly extUnits: ExtUnits;
   readonly checkpoint: Checkpoint;
@@ -44,10 +46,12 @@ export interface StoreComponents {
   readonly manifest: Manifest;
 }
 
-export function createComponents(host: Host, options: ResolvedOptions): StoreComponents {
-  const { files, log: logger, clock } = host;
+export function createComponents(given: Host, options: ResolvedOptions): StoreComponents {
   const o = options;
   const root = o.storePathRootDir;
+  const topicDirectories = new TopicDirectories(given, root, queueDirectories(root));
+  const host = { ...given, files: topicDirectories.files };
+  const { files, log: logger, clock } = host;
   const commitLog = new CommitLog(files, logger, {
     directories: logDirectories(o.storePathCommitLog),
     fileSize: o.mappedFileSizeCommitLog,
@@ -94,6 +98,7 @@ export function createComponents(host: Host, options: ResolvedOptions): StoreCom
     checksums,
     damage,
     table,
+    topicDirectories,
     trash,
     extUnits,
     checkpoint,

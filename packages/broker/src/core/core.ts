@@ -194,7 +194,7 @@ export class BrokerCore implements Lifecycle {
     this.metadataLog = new MetadataLog(this);
     this.metadataApplier = new MetadataApplier(this);
     this.snapshots = new SnapshotServer(host, this.metadata);
-    this.topics = new TopicTable(this, builtInTopics(this.config), config.enableLmq);
+    this.topics = new TopicTable(this, builtInTopics(this.config), config.enableLmq, this.store.topicDirectories);
     this.groups = new SubscriptionGroups(this, this.config);
     this.offsetChanges = new OffsetChanges(this);
     this.limits = new TableLimits(this);

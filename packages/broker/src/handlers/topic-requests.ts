@@ -204,6 +204,7 @@ export async function commitTopics(
       );
     if (topic.topicName.startsWith(RETRY_PREFIX)) requirePlainRetryTopic(topic);
   }
+  deps.topics.requireStorable(wanted.map(({ topicName }) => topicName));
   deps.limits.of(request).topics(wanted);
   await deps.metadataLog.commit([...related, ...deps.topics.updates(wanted)]);
 }

@@ -142,6 +142,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '无法从该 Broker 读取这些位置的消息',
     '启动其他副本，它会自动从中修复；如果没有副本拥有这些消息，请查看 mqadmin listDamage -b {address}',
   ],
+  'misnamed-topics': [
+    '{address} 的文件系统无法按原名存储这些主题：{topics}',
+    '选主时该副本被视为已损坏，Java Broker 也无法在其存储中找到这些主题',
+    '改用其他名称的主题并删除这些主题，或用 Linux 上的副本替换该副本',
+  ],
   'damaged-queues': [
     '{address} 有损坏的压缩队列：{queues}',
     '无法从该 Broker 读取其中的消息',

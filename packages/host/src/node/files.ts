@@ -153,6 +153,8 @@ function closedError(what: string, path: string): HostError {
 }
 
 export class NodeFiles implements Files {
+  readonly hasWindowsNames = process.platform === 'win32';
+
   open(path: string, mode: OpenMode): OpenFile {
     return new NodeFile(
       path,

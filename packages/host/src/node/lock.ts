@@ -14,6 +14,9 @@ const held = new Set<string>();
  * Acquires a POSIX record lock, as Java brokers do. Node.js has no API for it, but LevelDB takes one on its LOCK file.
  * This opens an empty database whose LOCK is a link to the target (docs/decisions/0005-store-lock.md). The database
  * directory, `.<name>.holder`, is reused.
+ *
+ * On Windows, LevelDB opens LOCK without sharing, so even this process could not read the target through a link.
+ * There LOCK is a file of its own, which excludes other BatonMQ processes but no Java broker.
  */
 export async function lockFile(path: string): Promise<FileLock> {
   const holder = join(dirname(path), `.${basename(path)}.holder`);
@@ -75,11 +78,9 @@ function prepare(path: string, holder: string): string {
     fs.mkdirSync(holder, { recursive: true });
     if (!fs.existsSync(path)) fs.closeSync(fs.openSync(path, 'a', 0o644));
     const link = join(holder, 'LOCK');
-    if (!fs.existsSync(link) || identityOf(link) !== identityOf(path)) {
+    if (process.platform !== 'win32' && (!fs.existsSync(link) || identityOf(link) !== identityOf(path))) {
       fs.rmSync(link, { force: true });
-      // A symlink requires administrator rights on Windows; a hard link does not.
-      if (process.platform === 'win32') fs.linkSync(path, link);
-      else fs.symlinkSync(join('..', basename(path)), link);
+      fs.symlinkSync(join('..', basename(path)), link);
     }
     return identityOf(path);
   } catch (cause) {

@@ -32,7 +32,9 @@ export const corruption: Check = ({ brokers }) =>
   brokers.flatMap(({ address, status }): Finding[] => {
     const ranges = Number(status?.get('damagedCommitLogRanges') ?? 0);
     const queues = status?.get('damagedCompactedQueues') ?? '';
+    const topics = status?.get('misnamedTopics') ?? '';
     return [
+      ...(topics === '' ? [] : [finding('misnamed-topics', `topic names of ${address}`, { address, topics })]),
       ...(ranges > 0 ? [finding('corruption', `commit log of ${address}`, { address, count: ranges })] : []),
       ...(queues === '' ? [] : [finding('damaged-queues', `compacted queues of ${address}`, { address, queues })]),
     ];

@@ -1,5 +1,5 @@
 import { CompactedQueues } from './files/compacted-queues';
-import { Trash } from '@batonmq/broker-store/internals';
+import { TopicDirectories, Trash } from '@batonmq/broker-store/internals';
 import { brokerConfig, part, storePaths } from '@batonmq/config';
 import { ResponseCode } from '@batonmq/remoting';
 import { standardCapability } from '../../capability';
@@ -56,10 +56,12 @@ type Core = Pick<
 export const compaction = standardCapability(keys, (core: Core, settings) => {
   if (!settings.enableCompaction) return {};
   const { host, store, topics, queues, putHooks, checkpointer } = core;
-  const { compaction: directory } = storePaths(core.config);
+  const { root, compaction: directory } = storePaths(core.config);
   const marks = new CompactionCheckpoint(new SealedFile(host, `${directory}/position-checkpoint`));
-  const files = new CompactedQueues(host, directory, settings);
-  const trash = new Trash(host, `${directory}/trash`);
+  const parents = [`${directory}/compactionLog`, `${directory}/compactionCq`];
+  const byTopic = { ...host, files: new TopicDirectories(host, root, parents).files };
+  const files = new CompactedQueues(byTopic, directory, settings);
+  const trash = new Trash(byTopic, `${directory}/trash`);
   const isCompacted = (topic: string): boolean => isCompactedTopic(topics.get(topic));
   const queueIds = compactedQueueIds(topics);
   const copier = new QueueCopier({ ...core, files, trash, marks, onDamage: () => repair.wake() });

@@ -14,7 +14,7 @@ export interface WantedTopic {
 /**
  * Returns the topic for a send, auto-creating it from the producer's template topic if allowed.
  * @returns undefined if it does not exist and cannot be created
- * @throws RequestRejected SYSTEM_BUSY
+ * @throws RequestRejected SYSTEM_BUSY, INVALID_PARAMETER
  * @source TopicConfigManager.createTopicInSendMessageMethod
  */
 export function topicForSend(
@@ -33,6 +33,8 @@ export function topicForSend(
     (template.perm & PERM_INHERIT) !== 0 &&
     (wanted.defaultTopic !== DEFAULT_TOPIC || autoCreate);
   if (inheritable) {
+    // A consumer does not choose the name of its retry topic, and its retries must not fail.
+    if (!wanted.topic.startsWith(RETRY_PREFIX)) table.requireStorable([wanted.topic]);
     const limit = wanted.topic.startsWith(RETRY_PREFIX) ? MAX_RETRY_QUEUES : Infinity;
     const queues = Math.max(0, Math.min(wanted.defaultTopicQueueNums, template.writeQueueNums, limit));
     const made = {

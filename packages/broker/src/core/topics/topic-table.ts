@@ -1,6 +1,6 @@
-import { isImplicitLmq } from '@batonmq/broker-store/internals';
+import { isImplicitLmq, type TopicDirectories } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
-import { RequestCode } from '@batonmq/remoting';
+import { RequestCode, RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { JsonContent } from '@batonmq/remoting/internals';
 import { isSystemTopic } from '@batonmq/message';
 import { type DataVersion, isForbiddenToSend, TRACE_TOPIC } from '@batonmq/message/internals';
@@ -75,6 +75,7 @@ export class TopicTable {
     private readonly builtIn: readonly TopicConfig[],
     /** LMQ topics (`%LMQ%...`) exist implicitly and are not stored. */
     private readonly enableLmq = false,
+    private readonly directories?: Pick<TopicDirectories, 'problemOf'>,
   ) {
     const { host, tables, metadata } = deps;
     this.reserve({ topicName: METADATA_TOPIC, closed: true });
@@ -192,6 +193,14 @@ export class TopicTable {
 
   get dataVersion(): DataVersion {
     return this.version.current;
+  }
+
+  /** @throws RequestRejected if the file system cannot store a topic that is new, or cannot tell it from another */
+  requireStorable(names: readonly string[]): void {
+    const added = names.filter((name) => this.get(name) === undefined);
+    const problem = this.directories?.problemOf(added, () => [...this.reserved.keys(), ...this.table.keys()]);
+    if (problem !== undefined)
+      throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `${problem}; choose another name`);
   }
 
   /** The changes that create or update topics. */

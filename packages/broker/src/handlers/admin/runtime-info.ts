@@ -9,6 +9,7 @@ import { requestTimes } from '../../core/traffic/request-times';
 import { StoreRates } from './store-rates';
 
 const RATIO_UNKNOWN = '-1';
+const MAX_TOPICS_SHOWN = 10;
 
 /**
  * GET_BROKER_RUNTIME_INFO (28), used by mqadmin's clusterList and brokerStatus (broker.md 11.1).
@@ -85,6 +86,7 @@ function storeInfo(store: MessageStore): Record<string, string> {
     remainHowManyDataToFlush: '0',
     putMessageFailedTimes: String(status.putRejected),
     tailCacheBytes: String(status.tailCacheBytes),
+    misnamedTopics: store.topicDirectories.substituted.slice(0, MAX_TOPICS_SHOWN).join(', '),
     damagedCommitLogRanges: String(status.damagedRanges),
     repairedCommitLogRanges: String(status.repairedRanges),
     rebuiltQueueUnits: String(status.rebuiltUnits),

@@ -244,6 +244,16 @@ export default [
     rules: hostOnlyRules,
   },
   {
+    files: ['e2e/*/*.e2e.ts', 'e2e/harness/**/*.ts'],
+    ignores: ['e2e/harness/test-process.ts'],
+    rules: {
+      'no-restricted-imports': [
+        'error',
+        { name: 'node:child_process', importNames: ['spawn', 'fork'], message: 'Use TestProcess of e2e/harness.' },
+      ],
+    },
+  },
+  {
     // The simulation's wire client checks responses independently of the declarations.
     files: ['packages/{remoting,protocol}/src/**/*.ts', 'e2e/simulation/src/clients/wire-client.ts'],
     ignores: ['**/*.spec.ts'],

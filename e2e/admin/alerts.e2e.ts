@@ -1,10 +1,10 @@
-import { spawn, type ChildProcess } from 'node:child_process';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LocalCluster, freePorts } from 'batonmq';
 import { eventually } from '../harness/deadline';
 import { removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
 import { mustRun } from '../harness/run-command';
+import { TestProcess } from '../harness/test-process';
 import { interopSuite } from '../support/interop-suite';
 
 const ALERT = 'BatonMQGroupWithoutMaster';
@@ -13,7 +13,7 @@ const RULES = join(__dirname, '../../docs/monitoring');
 interopSuite('alerts with the real Prometheus', ['prometheus'], () => {
   let directory: string;
   let cluster: LocalCluster;
-  let prometheus: ChildProcess | undefined;
+  let prometheus: TestProcess | undefined;
   let invoke: (path: string) => Promise<{ data: never }>;
 
   beforeAll(async () => {
@@ -36,12 +36,12 @@ scrape_configs: ${targets}
       '--storage.tsdb.path=data',
       `--web.listen-address=127.0.0.1:${port}`,
     ];
-    prometheus = spawn('prometheus', flags, { cwd: directory, stdio: 'ignore' });
+    prometheus = new TestProcess(['prometheus', ...flags], { cwd: directory });
     invoke = async (path) => (await (await fetch(`http://127.0.0.1:${port}/api/v1/${path}`)).json()) as never;
   });
 
   afterAll(async () => {
-    prometheus?.kill('SIGKILL');
+    await prometheus?.kill();
     await cluster?.stop();
     await removeTemporaryDirectory(directory);
   });

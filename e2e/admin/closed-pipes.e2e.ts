@@ -1,8 +1,7 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { E2E_ROOT } from '../harness/paths';
+import { TestProcess } from '../harness/test-process';
 
 const PACKAGES = join(E2E_ROOT, '../packages');
 const programs = new Map(
@@ -14,16 +13,13 @@ const programs = new Map(
   }),
 );
 
-it.each([...[...programs.keys()].map((name) => `${name} --help`), 'mqnamesrv -p'])(
+it.each([...[...programs.keys()].map((name) => `${name} --help`), 'mqnamesrv -p', 'mqadmin help'])(
   '%s exits cleanly when its output pipe is closed',
   async (command) => {
     const [name = '', ...args] = command.split(' ');
-    const child = spawn(process.execPath, [programs.get(name)!, ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
+    const program = new TestProcess([process.execPath, programs.get(name)!, ...args]);
     // Close the pipe before the first write.
-    child.stdout.destroy();
-    let error = '';
-    child.stderr.on('data', (bytes: Buffer) => (error += String(bytes)));
-    const [code] = (await once(child, 'close')) as [number];
-    expect([code, error]).toEqual([0, '']);
+    program.child.stdout?.destroy();
+    expect([await program.closed, program.stderr]).toEqual([0, '']);
   },
 );

@@ -1,5 +1,5 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { COMMANDS, NOT_RUN, exceptions, type AdminCommand } from '../harness/admin/commands';
 import { differences, normalizeOutput, withRelativeOffsets } from '../harness/admin/normalize-output';
 import { AdminShell } from '../harness/admin/shell';
@@ -10,11 +10,12 @@ import { eventually } from '../harness/deadline';
 import { openCluster } from '../harness/open-cluster';
 import { E2E_ROOT, cacheDirectory, removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
 import { runCommand } from '../harness/run-command';
+import { cliOf } from '../harness/test-process';
 import { interopSuite } from '../support/interop-suite';
 
 const MAKES = ['java', 'batonmq'] as const;
 type Make = (typeof MAKES)[number];
-const MQADMIN = join(dirname(require.resolve('@batonmq/mqadmin/package.json')), 'dist', 'cli.js');
+const MQADMIN = cliOf('mqadmin');
 
 /** Without these RocketMQ keeps no users, no policies and no traces. */
 const PROPERTIES = {

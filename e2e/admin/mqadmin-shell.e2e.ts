@@ -1,9 +1,8 @@
-import { spawn } from 'node:child_process';
-import { dirname, join } from 'node:path';
 import { mustRun } from '../harness/run-command';
+import { cliOf } from '../harness/test-process';
 import { interopSuite } from '../support/interop-suite';
 
-const CLI = join(dirname(require.resolve('@batonmq/mqadmin/package.json')), 'dist', 'cli.js');
+const CLI = cliOf('mqadmin');
 
 const COMPLETIONS = [
   ['topicSta', 'topicStatus'],
@@ -15,16 +14,6 @@ const COMPLETIONS = [
 const MQADMIN = `mqadmin() { '${process.execPath}' '${CLI}' "$@"; }`;
 
 describe('mqadmin in a shell', () => {
-  it('exits cleanly when its output pipe is closed', async () => {
-    const child = spawn(process.execPath, [CLI, 'help'], { stdio: ['ignore', 'pipe', 'pipe'] });
-    // Close the pipe before the first write.
-    child.stdout.destroy();
-    let error = '';
-    child.stderr.on('data', (bytes: Buffer) => (error += String(bytes)));
-    const code = await new Promise((resolve) => child.once('close', resolve));
-    expect([code, error]).toEqual([0, '']);
-  });
-
   it.each(COMPLETIONS)('bash completes "mqadmin %s" to %s', async (begun, offered) => {
     const script = `
       ${MQADMIN}

@@ -99,7 +99,7 @@ class KindTracker extends DeliveryTracker {
 }
 
 describe.each(CLIENTS)('$name', ({ needs, kinds, failover, start }) => {
-  interopSuite('each kind of producer and consumer', needs, () => {
+  interopSuite('G19: each kind of producer and consumer', needs, () => {
     const courses = new Map<string, KindTracker>(kinds.map((kind) => [kind, new KindTracker()]));
     const wanted = (kind: string): number => (kind === 'FILTERED' ? COUNT / 2 : COUNT);
     let directory: string;

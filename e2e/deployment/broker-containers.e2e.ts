@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { freePorts } from 'batonmq';
 import type { Admin } from '@batonmq/admin';
 import { isRunning, pidsOf } from '../harness/child-processes';
@@ -10,6 +10,7 @@ import { Deployment, bodyOf, groupWhen, inSync, startAll, type ServerProcess } f
 import { MqAdmin } from '../harness/mqadmin';
 import { removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
 import { runCommand } from '../harness/run-command';
+import { cliOf } from '../harness/test-process';
 import { allowErrorLogs } from '../support/error-logs';
 import { interopSuite } from '../support/interop-suite';
 
@@ -17,7 +18,7 @@ type Keys = Record<string, string | number | boolean>;
 type BrokerFile = Awaited<ReturnType<typeof brokerFile>>;
 
 const LIMIT_MS = 30_000;
-const MQADMIN = join(dirname(require.resolve('@batonmq/mqadmin/package.json')), 'dist', 'cli.js');
+const MQADMIN = cliOf('mqadmin');
 
 let directory: string;
 let deployment: Deployment;

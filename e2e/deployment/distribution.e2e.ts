@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '../harness/deadline';
@@ -77,12 +76,11 @@ interopSuite('the unpacked distribution', ['namespaces', 'script'], () => {
   it.each(['Quick start', 'Embedded controllers', 'Standalone controllers'])(
     '%s: survives closing the terminal, fails over and stops',
     async (heading) => {
-      const terminal = sandbox.spawn('exec script -qc "bash --norc -i" /dev/null');
-      terminal.stdout.resume();
-      terminal.stdin.write(commandsOf(heading));
+      const terminal = sandbox.start('exec script -qc "bash --norc -i" /dev/null');
+      terminal.child.stdin?.write(commandsOf(heading));
       await until('grep -c "The broker.*boot success" logs/rocketmqlogs/broker.log', /^2/);
       const [, master] = await until(commandsOf('Check'), /MasterAddr\s+\S+:(\d+)[^]*SyncStateSetNums\s+2/);
-      await Promise.all([once(terminal, 'exit'), sandbox.run('pkill -9 -x script')]);
+      await Promise.all([terminal.exited, sandbox.run('pkill -9 -x script')]);
       await until('pgrep -c -x bash', /^0/);
       await until(`${SEND} before`, /SEND_OK/);
 
@@ -146,12 +144,12 @@ interopSuite('the unpacked distribution', ['namespaces', 'script'], () => {
       [`${SEND} kept`, /SEND_OK/],
       [READ, /kept/],
     ] as const) {
-      const up = sandbox.spawn(
+      const up = sandbox.start(
         `echo $$ >up.pid; exec node '${ROOT}/packages/batonmq/dist/cli.js' up --dir up --namesrvs 1 --brokers 2 >nohup.out 2>&1`,
       );
       await until('cat nohup.out', /:9876[^]*:8081[^]*:9878[^]*:10911/);
       await until(command, expected);
-      await Promise.all([once(up, 'exit'), sandbox.run('kill -INT $(cat up.pid); rm nohup.out')]);
+      await Promise.all([up.exited, sandbox.run('kill -INT $(cat up.pid); rm nohup.out')]);
     }
   });
 });

@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -8,16 +7,13 @@ import { failover } from '../examples/local-cluster';
 import { eventually, within } from '../harness/deadline';
 import { nodeProgram } from '../harness/grpc-clients';
 import { typedTopics } from '../harness/proxied-cluster';
+import { TestProcess, cliOf } from '../harness/test-process';
 
-const CLI = join(dirname(require.resolve('batonmq/package.json')), 'dist', 'cli.js');
+const CLI = cliOf('batonmq');
 
 function launch(args: readonly string[], temporary: string) {
-  const child = spawn(process.execPath, [CLI, ...args], { env: { ...process.env, TMPDIR: temporary } });
-  const out = { stdout: '', stderr: '' };
-  child.stdout.on('data', (bytes: Buffer) => (out.stdout += bytes.toString()));
-  child.stderr.on('data', (bytes: Buffer) => (out.stderr += bytes.toString()));
-  const exit = new Promise<number | null>((resolve) => child.once('close', (code) => resolve(code)));
-  return { child, out, exit };
+  const out = TestProcess.ours('batonmq', args, { env: { ...process.env, TMPDIR: temporary } });
+  return { child: out.child, out, exit: out.closed };
 }
 
 const isAlive = (pid: number): boolean => {

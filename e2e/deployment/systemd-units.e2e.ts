@@ -1,9 +1,9 @@
-import { spawn } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { freePorts } from 'batonmq';
 import { E2E_ROOT, withTemporaryDirectory } from '../harness/paths';
 import { runCommand } from '../harness/run-command';
+import { TestProcess, cliOf } from '../harness/test-process';
 import { interopSuite } from '../support/interop-suite';
 
 const UNITS = join(E2E_ROOT, '../deploy/systemd');
@@ -14,7 +14,7 @@ function installed(directory: string): string[] {
   mkdirSync(bin);
   return readdirSync(UNITS).map((unit) => {
     const program = unit.replace(/^batonmq-(.*)\.service$/, 'mq$1');
-    const cli = join(dirname(require.resolve(`@batonmq/${program}/package.json`)), 'dist/cli.js');
+    const cli = cliOf(program);
     writeFileSync(join(bin, program), `#!/bin/sh\nexec ${process.execPath} ${cli} "$@"\n`);
     chmodSync(join(bin, program), 0o755);
     const text = readFileSync(join(UNITS, unit), 'utf8');
@@ -48,13 +48,8 @@ interopSuite('systemd units', ['systemd'], () => {
       const [command = '', ...args] = /^ExecStart=(.*)$/m.exec(unit)?.[1]?.split(' ') ?? [];
       const [port] = await freePorts(1);
       writeFileSync(join(directory, 'namesrv.conf'), `listenPort=${port}\nbindAddress=127.0.0.1\n`);
-      const child = spawn(command, args, { env: { PATH: process.env['PATH'], HOME: directory } });
-      const ended = new Promise((resolve) => child.once('exit', resolve));
-      await new Promise<void>((resolve, reject) => {
-        child.stdout.on('data', (bytes) => String(bytes).includes('boot success') && resolve());
-        void ended.then((code) => reject(new Error(`it ended with ${code}`)));
-      });
-      child.kill('SIGTERM');
-      expect(await ended).toBe(0);
+      const server = new TestProcess([command, ...args], { env: { PATH: process.env['PATH'], HOME: directory } });
+      await server.prints('boot success');
+      expect(await server.kill('SIGTERM')).toBe(0);
     }));
 });

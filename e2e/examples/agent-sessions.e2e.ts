@@ -1,10 +1,9 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { launchChromium } from '../harness/chromium';
-import { eventually, within } from '../harness/deadline';
+import { eventually } from '../harness/deadline';
 import { E2E_ROOT, withTemporaryDirectory } from '../harness/paths';
+import { TestProcess } from '../harness/test-process';
 import { interopSuite } from '../support/interop-suite';
 
 const LIMIT_MS = 120_000;
@@ -60,26 +59,17 @@ interopSuite('examples/agent-sessions in Chromium', ['chromium'], () => {
   it('continues a reply after a reload, a killed worker and a killed master', () =>
     withTemporaryDirectory('agent-sessions', async (directory) => {
       const browser = await launchChromium();
-      const example = spawn(process.execPath, [MAIN, directory], {
-        env: { ...process.env, PORT: '0' },
-        stdio: ['ignore', 'pipe', 'inherit'],
-      });
-      const exited = once(example, 'exit');
+      const example = new TestProcess([process.execPath, MAIN, directory], { env: { ...process.env, PORT: '0' } });
       try {
-        const [line] = await within(
-          LIMIT_MS,
-          'the start of the example',
-          Promise.race([once(example.stdout, 'data'), exited]),
-        );
+        await example.prints(/^Open \S+\n/m);
         const page = await browser.newPage();
         page.setDefaultTimeout(LIMIT_MS);
-        await page.goto(String(line).replace('Open ', '').trim());
+        await page.goto(/^Open (\S+)/.exec(example.stdout)?.[1] ?? '');
         await interruptReplies(page);
       } finally {
         await browser.close();
-        example.kill('SIGTERM');
-        await within(LIMIT_MS, 'the end of the example', exited);
+        await example.kill('SIGTERM');
       }
-      expect(example.exitCode).toBe(0);
+      expect(await example.exited).toBe(0);
     }));
 });

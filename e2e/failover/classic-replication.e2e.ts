@@ -8,7 +8,7 @@ import { eventually } from '../harness/deadline';
 import { freePorts } from '../harness/free-ports';
 import { javaClassPath, type JavaArtifacts } from '../harness/java-programs';
 import { JavaServer } from '../harness/java-server';
-import { OurProcess } from '../harness/our-process';
+import { ServerProcess } from '../harness/deployment';
 import { removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
 import { interopSuite } from '../support/interop-suite';
 
@@ -51,9 +51,9 @@ interopSuite('G21: master and slave without a controller, one of them Java', ['j
     directory = await temporaryDirectory('classic');
     const port = await freePorts();
     namesrv = `127.0.0.1:${port}`;
-    const server = new OurProcess('mqnamesrv', join(directory, 'namesrv'), { listenPort: String(port) });
+    const server = ServerProcess.withKeys('mqnamesrv', join(directory, 'namesrv'), { listenPort: String(port) });
     running.push(server);
-    server.start();
+    await server.start();
   });
   afterEach(async () => {
     for (const one of running.splice(0)) await one.kill();
@@ -83,7 +83,7 @@ interopSuite('G21: master and slave without a controller, one of them Java', ['j
     };
     const process =
       kind === 'ours'
-        ? new OurProcess('mqbroker', home, properties)
+        ? ServerProcess.withKeys('mqbroker', home, properties)
         : new JavaServer({
             name: kind,
             kind: 'broker',
@@ -93,7 +93,7 @@ interopSuite('G21: master and slave without a controller, one of them Java', ['j
             properties,
           });
     running.push(process);
-    process.start();
+    await process.start();
     return { address: `127.0.0.1:${port}`, store, process };
   };
 

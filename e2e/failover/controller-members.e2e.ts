@@ -1,12 +1,13 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { eventually } from '../harness/deadline';
 import { Deployment, GROUP, bodyOf, groupWhen, inSync, masterOf, startAll } from '../harness/deployment';
 import { withTemporaryDirectory } from '../harness/paths';
+import { cliOf } from '../harness/test-process';
 
 const TOPIC = 'Orders';
-const MQADMIN = join(dirname(require.resolve('@batonmq/mqadmin/package.json')), 'dist', 'cli.js');
+const MQADMIN = cliOf('mqadmin');
 
 test('a controller is replaced online, and controller state is backed up and restored', () =>
   withTemporaryDirectory('members', async (directory) => {

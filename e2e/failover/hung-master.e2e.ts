@@ -1,4 +1,3 @@
-import { fork, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { Producer } from '@batonmq/client';
@@ -8,6 +7,7 @@ import { LocalCluster } from 'batonmq';
 import { eventually } from '../harness/deadline';
 import { reportMeasurements } from '../harness/measurements';
 import { withTemporaryDirectory } from '../harness/paths';
+import { TestProcess } from '../harness/test-process';
 
 const TOPICS = 10_000;
 const TOPICS_AT_ONCE = 500;
@@ -42,7 +42,10 @@ async function createManyTopics(address: string): Promise<void> {
 /** Keeps brokers and processors busy until the time is over. @returns messages acknowledged */
 async function saturate(cluster: LocalCluster): Promise<number> {
   const producer = new Producer({ nameServers: cluster.namesrvAddress });
-  const hogs: ChildProcess[] = Array.from({ length: HOGS }, () => fork(join(__dirname, '../node/cpu-hog.mjs')));
+  const hogs = Array.from(
+    { length: HOGS },
+    () => new TestProcess([process.execPath, join(__dirname, '../node/cpu-hog.mjs')], { ipc: true }),
+  );
   const endMs = performance.now() + BUSY_MS;
   let acknowledged = 0;
   const send = async (): Promise<void> => {
@@ -57,7 +60,7 @@ async function saturate(cluster: LocalCluster): Promise<number> {
   try {
     await Promise.all(Array.from({ length: 256 }, send));
   } finally {
-    for (const hog of hogs) hog.kill('SIGKILL');
+    for (const hog of hogs) hog.signal('SIGKILL');
     await producer.stop();
   }
   return acknowledged;

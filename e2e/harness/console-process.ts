@@ -1,7 +1,5 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { dirname, join } from 'node:path';
-import { within } from './deadline';
+import { eventually } from './deadline';
+import { TestProcess } from './test-process';
 
 /** `mqconsole` on a free port. */
 export interface ConsoleProcess {
@@ -13,18 +11,12 @@ export interface ConsoleProcess {
 
 /** @throws Error with its standard error if it exits before it listens */
 export async function startMqconsole(nameServers: string, ...flags: string[]): Promise<ConsoleProcess> {
-  const program = join(dirname(require.resolve('@batonmq/console/package.json')), 'dist/cli.js');
-  const child = spawn(process.execPath, [program, '-n', nameServers, '--port', '0', ...flags]);
-  const exited = once(child, 'close');
-  let log = '';
-  child.stderr.on('data', (text: Buffer) => (log += text.toString()));
-  const listening = new Promise<string>((resolve, reject) => {
-    child.stdout.once('data', (text: Buffer) => resolve(/https?:\S+/.exec(text.toString())?.[0] ?? ''));
-    void exited.then(([code]) => reject(new Error(`mqconsole exited with ${code}: ${log}`)));
-  });
+  const program = TestProcess.ours('console', ['-n', nameServers, '--port', '0', ...flags]);
+  await eventually(30_000, 'mqconsole listens', () => program.stdout.includes('\n') || !program.running);
+  if (!program.running) throw new Error(`mqconsole exited with ${await program.closed}: ${program.stderr}`);
   return {
-    url: await within(30_000, 'mqconsole listens', listening),
-    log: () => log,
-    stop: async () => void (child.kill(), await exited),
+    url: /https?:\S+/.exec(program.stdout)?.[0] ?? '',
+    log: () => program.stderr,
+    stop: async () => void (await program.kill('SIGTERM')),
   };
 }

@@ -1,11 +1,11 @@
-import { spawn, type ChildProcess } from 'node:child_process';
 import type { Socket } from 'node:dgram';
-import { createWriteStream, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ContainerImage } from './container-image';
 import { eventually } from './deadline';
 import { serveDns } from './dns-server';
 import { mustRun, runCommand, type CommandResult } from './run-command';
+import { TestProcess } from './test-process';
 
 const LIMIT_MS = 60_000;
 
@@ -21,11 +21,6 @@ export interface ContainerSpec {
   readonly mounts: readonly { readonly from: string; readonly to: string; readonly writable: boolean }[];
 }
 
-interface Running {
-  readonly child: ChildProcess;
-  readonly ended: Promise<unknown>;
-}
-
 /** Keeps device names (at most 15 characters) unique: an earlier host's devices are removed asynchronously. */
 let hosts = 0;
 
@@ -35,7 +30,7 @@ export class ContainerHost {
   private readonly subnet = `10.78.${process.pid % 250}`;
   private readonly addresses = new Map<string, string>();
   private readonly names = new Map<string, readonly string[]>();
-  private readonly running = new Map<string, Running>();
+  private readonly running = new Map<string, TestProcess>();
   private last = 0;
   private dns: Socket | undefined;
 
@@ -86,11 +81,8 @@ export class ContainerHost {
       'sh',
       '-c',
     ];
-    const child = spawn('ip', [...args, script, 'sh', ...inside], { stdio: ['ignore', 'pipe', 'pipe'] });
-    const log = createWriteStream(join(this.directory, `${name}.log`), { flags: 'a' });
-    for (const stream of [child.stdout, child.stderr]) stream.pipe(log, { end: false });
-    child.once('close', () => log.end());
-    this.running.set(name, { child, ended: new Promise((resolve) => child.once('exit', resolve)) });
+    const logFile = join(this.directory, `${name}.log`);
+    this.running.set(name, new TestProcess(['ip', ...args, script, 'sh', ...inside], { logFile }));
   }
 
   addressOf(name: string): string {
@@ -108,9 +100,9 @@ export class ContainerHost {
   /** Signals PID 1 and waits for it to exit, like `docker stop` without a grace period limit. */
   async stop(name: string, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     const running = this.running.get(name);
-    if (running === undefined || running.child.exitCode !== null || running.child.signalCode !== null) return;
+    if (running?.running !== true) return;
     process.kill(this.firstProcess(name), signal);
-    await running.ended;
+    await running.exited;
   }
 
   async close(): Promise<void> {
@@ -158,7 +150,7 @@ export class ContainerHost {
   }
 
   private firstProcess(name: string): number {
-    const pid = this.running.get(name)?.child.pid as number;
+    const pid = this.running.get(name)?.pid as number;
     return Number(readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8'));
   }
 }

@@ -1,11 +1,11 @@
-import type { ChildProcess } from 'node:child_process';
 import { createWriteStream, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import { freePorts } from 'batonmq';
 import { Admin, type AdminOptions, type ReplicaGroup } from '@batonmq/admin';
 import { Consumer, Producer, type SendReceipt } from '@batonmq/client';
-import { eventually, within } from './deadline';
+import { eventually } from './deadline';
 import { LOOPBACK } from './network-location';
+import { cliOf, tailOf, type TestProcess } from './test-process';
 
 export type Program = 'mqnamesrv' | 'mqcontroller' | 'mqbroker' | 'mqbrokercontainer' | 'mqproxy';
 type Keys = Readonly<Record<string, string | number | boolean>>;
@@ -27,8 +27,7 @@ export class ServerProcess {
   build: string | undefined;
   /** Additional environment variables. */
   readonly env: NodeJS.ProcessEnv = {};
-  private child: ChildProcess | undefined;
-  private exit: Promise<void> = Promise.resolve();
+  private child: TestProcess | undefined;
 
   constructor(
     readonly name: string,
@@ -39,6 +38,13 @@ export class ServerProcess {
     private readonly place = LOOPBACK,
   ) {
     mkdirSync(directory, { recursive: true });
+  }
+
+  /** A server with exactly these keys, outside a {@link Deployment}. Its default paths are in `directory`. */
+  static withKeys(program: Program, directory: string, keys: Keys): ServerProcess {
+    const server = new ServerProcess(basename(directory), program, Number(keys['listenPort']), directory, keys);
+    server.env['HOME'] = directory;
+    return server;
   }
 
   get address(): string {
@@ -59,43 +65,39 @@ export class ServerProcess {
     const file = join(this.directory, 'conf');
     const lines = Object.entries(this.keys).map(([key, value]) => `${key} = ${String(value)}\n`);
     writeFileSync(file, lines.join(''));
-    const own = dirname(require.resolve(`@batonmq/${this.program}/package.json`));
-    const home = this.build === undefined ? own : join(this.build, 'packages', this.program);
-    return { bin: join(home, 'dist', 'cli.js'), file };
+    const { build, program } = this;
+    return { bin: build === undefined ? cliOf(program) : join(build, 'packages', program, 'dist', 'cli.js'), file };
   }
 
   /** Resolves when the process reports that it is ready. */
   async start(): Promise<void> {
     const { bin, file } = this.prepare();
     const env = { ...process.env, ...this.env };
-    const stdio = ['ignore', 'pipe', 'pipe', 'ipc'] as const;
-    const child = this.place.spawn(process.execPath, [bin, '-c', file], { env, stdio: [...stdio] });
-    this.child = child;
     const log = createWriteStream(join(this.directory, 'log'), { flags: 'a' });
-    for (const stream of [child.stdout, child.stderr])
-      stream?.on('data', (bytes: Buffer) => {
-        this.output += bytes.toString();
-        log.write(bytes);
-      });
-    this.exit = new Promise((resolve) => child.once('exit', () => resolve()));
-    const ready = new Promise<boolean>((resolve) => {
-      child.once('message', () => resolve(true));
-      child.once('exit', () => resolve(false));
-    });
-    if (!(await within(LIMIT_MS, `${this.name} is up`, ready))) throw new Error(`${this.name} ended: ${this.output}`);
+    const onOutput = (text: string): void => {
+      this.output += text;
+      log.write(text);
+    };
+    this.child = this.place.start([process.execPath, bin, '-c', file], { env, ipc: true, onOutput });
+    void this.child.closed.then(() => log.end());
+    if (!(await this.child.becomesReady())) throw new Error(`${this.name} ended: ${this.output}`);
   }
 
   async kill(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
-    this.child?.kill(signal);
-    await this.exit;
+    await this.child?.kill(signal);
+  }
+
+  /** The last lines it printed, for an error message. */
+  outputTail(): string {
+    return tailOf(this.output);
   }
 
   freeze(): void {
-    this.child?.kill('SIGSTOP');
+    this.child?.signal('SIGSTOP');
   }
 
   thaw(): void {
-    this.child?.kill('SIGCONT');
+    this.child?.signal('SIGCONT');
   }
 }
 

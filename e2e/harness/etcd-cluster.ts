@@ -1,17 +1,16 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
-import { closeSync, mkdirSync, openSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { freePorts } from 'batonmq';
 import { createCertificate } from './certificates';
 import { eventually } from './deadline';
 import { mustRun } from './run-command';
+import { TestProcess } from './test-process';
 
 const LIMIT_MS = 30_000;
 
 /** One etcd process. It keeps its data across restarts. */
 export class EtcdMember {
-  private child: ChildProcess | undefined;
+  private child: TestProcess | undefined;
 
   constructor(
     readonly url: string,
@@ -24,17 +23,15 @@ export class EtcdMember {
   }
 
   start(): void {
-    const log = openSync(this.logFile, 'a');
-    this.child = spawn('etcd', this.flags, { stdio: ['ignore', log, log] });
-    closeSync(log);
+    this.child = new TestProcess(['etcd', ...this.flags], { logFile: this.logFile });
   }
 
   signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
-    this.child?.kill(signal);
+    this.child?.signal(signal);
   }
 
   async kill(): Promise<void> {
-    if (this.child?.kill('SIGKILL')) await once(this.child, 'exit');
+    await this.child?.kill();
   }
 }
 

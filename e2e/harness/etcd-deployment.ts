@@ -1,4 +1,4 @@
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import type { Admin, ReplicaGroup } from '@batonmq/admin';
 import { eventually } from './deadline';
 import { groupWhen, inSync, masterOf, startAll, type Deployment, type ServerProcess } from './deployment';
@@ -6,8 +6,9 @@ import { EtcdCluster, type EtcdClusterOptions } from './etcd-cluster';
 import { TOPIC, addresses, createTopic, inDeployment } from './ready-deployment';
 import { runCommand } from './run-command';
 import { SteadyTraffic } from './steady-traffic';
+import { cliOf } from './test-process';
 
-const MQADMIN = join(dirname(require.resolve('@batonmq/mqadmin/package.json')), 'dist', 'cli.js');
+const MQADMIN = cliOf('mqadmin');
 const LIMIT_MS = 60_000;
 
 /** Wraps a test with a fresh deployment and a three-member etcd. */

@@ -1,8 +1,8 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Machines } from './machines';
 import { E2E_ROOT } from './paths';
+import { TestProcess } from './test-process';
 
 /** The keepalived configuration that we ship. */
 export const DEPLOYED_FILE = join(E2E_ROOT, '../deploy/keepalived/keepalived.conf');
@@ -14,7 +14,7 @@ const ABOVE = 100;
 
 /** Runs keepalived on each machine, so a broker's address moves when its machine fails. */
 export class FloatingAddresses implements Machines {
-  private readonly daemons = new Map<number, ChildProcess>();
+  private readonly daemons = new Map<number, TestProcess>();
   private readonly file: string;
   private starts = 0;
 
@@ -50,7 +50,7 @@ export class FloatingAddresses implements Machines {
   /** Disconnects the machine and stops its keepalived. */
   cut(index: number): void {
     this.machines.cut(index);
-    this.daemons.get(index)?.kill();
+    this.daemons.get(index)?.signal('SIGTERM');
   }
 
   heal(index: number): void {
@@ -65,7 +65,7 @@ export class FloatingAddresses implements Machines {
   }
 
   private readonly end = (): void => {
-    for (const daemon of this.daemons.values()) daemon.kill();
+    for (const daemon of this.daemons.values()) daemon.signal('SIGTERM');
   };
 
   private startDaemon(index: number): void {
@@ -76,8 +76,6 @@ export class FloatingAddresses implements Machines {
     const flags = ['--vrrp', '--dont-fork', '--log-console', '--log-detail', '--no-syslog'];
     const files = ['--use-file', this.file, '--pid', at('pid'), '--vrrp_pid', at('vrrp.pid')];
     const [command, args] = this.commandOf(index, ['keepalived', ...flags, ...files, '--config-id', name]);
-    const log = openSync(at('log'), 'a');
-    this.daemons.set(index, spawn(command, args, { stdio: ['ignore', log, log] }));
-    closeSync(log);
+    this.daemons.set(index, new TestProcess([command, ...args], { logFile: at('log') }));
   }
 }

@@ -1,9 +1,9 @@
-import type { ChildProcess } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { within } from './deadline';
 import { javaFlags } from './java-programs';
 import { LOOPBACK, type NetworkLocation } from './network-location';
+import { tailOf, type TestProcess } from './test-process';
 
 /** A main class of RocketMQ's own servers. */
 const MAIN = {
@@ -30,13 +30,12 @@ export interface JavaServerOptions {
 
 /** One of RocketMQ's own server processes, with its configuration, log and home directory in one folder. */
 export class JavaServer {
-  private child: ChildProcess | undefined;
-  private ended: Promise<void> = Promise.resolve();
+  private child: TestProcess | undefined;
 
   constructor(private readonly options: JavaServerOptions) {}
 
   get running(): boolean {
-    return this.child !== undefined && this.child.exitCode === null && this.child.signalCode === null;
+    return this.child?.running === true;
   }
 
   get pid(): number | undefined {
@@ -53,29 +52,20 @@ export class JavaServer {
     const file = join(directory, isJson ? 'rmq-proxy.json' : `${kind}.conf`);
     const lines = Object.entries(properties).map(([key, value]) => `${key}=${value}\n`);
     writeFileSync(file, isJson ? JSON.stringify(properties) : lines.join(''));
-    const out = openSync(this.outputFile, 'a');
     const flags = [...javaFlags(directory, heap ?? '512m'), '-Drocketmq.broker.diskSpaceWarningLevelRatio=0.99'];
     flags.push(...(this.options.jvmFlags ?? []));
     for (const [key, value] of Object.entries(system)) flags.push(`-D${key}=${value}`);
-    const child = place.spawn('java', [...flags, '-cp', classPath, MAIN[kind], isJson ? '-pc' : '-c', file, ...args], {
+    this.child = place.start(['java', ...flags, '-cp', classPath, MAIN[kind], isJson ? '-pc' : '-c', file, ...args], {
       cwd: directory,
       env: { ...process.env, ROCKETMQ_HOME: directory },
-      stdio: ['ignore', out, out],
+      logFile: join(directory, 'output.txt'),
     });
-    closeSync(out);
-    this.ended = new Promise((resolve) => {
-      child.once('error', () => resolve());
-      child.once('exit', () => resolve());
-    });
-    this.child = child;
   }
 
   /** Sends a signal and waits for the process to exit, except for SIGSTOP and SIGCONT. */
   async kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
-    if (!this.running) return;
-    this.child?.kill(signal);
-    if (!['SIGSTOP', 'SIGCONT'].includes(signal))
-      await within(30_000, `end of ${this.options.name} after ${signal}`, this.ended);
+    if (signal === 'SIGSTOP' || signal === 'SIGCONT') this.child?.signal(signal);
+    else if (this.child !== undefined) await within(30_000, `end of ${this.options.name}`, this.child.kill(signal));
   }
 
   /** Sends SIGTERM, then SIGKILL on timeout. */
@@ -85,10 +75,6 @@ export class JavaServer {
 
   /** The last lines it printed, for an error message. */
   outputTail(): string {
-    return readFileSync(this.outputFile, 'utf8').trim().split('\n').slice(-15).join('\n');
-  }
-
-  private get outputFile(): string {
-    return join(this.options.directory, 'output.txt');
+    return tailOf(this.child?.output ?? '');
   }
 }

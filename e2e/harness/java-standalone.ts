@@ -1,13 +1,14 @@
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { AdminQueries } from './admin-queries';
 import { eventually } from './deadline';
 import { freePorts } from './free-ports';
 import { javaClassPath, type JavaArtifacts } from './java-programs';
 import { JavaServer } from './java-server';
 import { runCommand } from './run-command';
+import { cliOf } from './test-process';
 
 const START_LIMIT_MS = 180_000;
-const MQBROKER = join(dirname(require.resolve('@batonmq/mqbroker/package.json')), 'dist', 'cli.js');
+const MQBROKER = cliOf('mqbroker');
 
 /** Checkpoints the metadata, which is required before a Java broker opens the store of a killed BatonMQ broker. */
 async function checkpointMetadata(store: string): Promise<void> {

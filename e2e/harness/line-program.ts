@@ -1,6 +1,6 @@
-import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { within } from './deadline';
+import { TestProcess } from './test-process';
 
 /** One line of a program's standard output. */
 export interface ProgramEvent {
@@ -24,31 +24,26 @@ const ERROR_TAIL_CHARS = 4000;
  * A child process that writes JSON lines and exits when its standard input closes, so it cannot outlive this process.
  */
 export class LineProgram {
-  private readonly child: ChildProcessWithoutNullStreams;
+  private readonly program: TestProcess;
   private readonly waiting = new Map<string, (event: ProgramEvent) => void>();
   private readonly seen = new Map<string, ProgramEvent>();
   private readonly ended: Promise<string>;
   private errorTail = '';
 
   constructor(private readonly options: LineProgramOptions) {
-    this.child = spawn(options.command, options.args, {
-      cwd: options.cwd,
-      env: options.env ?? process.env,
-      stdio: ['pipe', 'pipe', 'pipe'],
-    });
-    this.child.stdin.on('error', () => {}); // the child has already exited
-    this.child.stderr.on('data', (bytes: Buffer) => {
-      this.errorTail = (this.errorTail + bytes.toString()).slice(-ERROR_TAIL_CHARS);
-    });
-    createInterface({ input: this.child.stdout }).on('line', (line) => this.onLine(line));
-    this.ended = new Promise((resolve) => {
-      this.child.on('error', (error) => resolve(error.message));
-      this.child.on('close', (code, signal) => resolve(signal ?? `exit code ${code}`));
-    });
+    const { command, args, cwd, env } = options;
+    const onOutput = (text: string, stream: string): void => {
+      if (stream === 'stderr') this.errorTail = (this.errorTail + text).slice(-ERROR_TAIL_CHARS);
+    };
+    const program = (this.program = new TestProcess([command, ...args], { cwd, env, hasInput: true, onOutput }));
+    createInterface({ input: program.child.stdout! }).on('line', (line) => this.onLine(line));
+    this.ended = program.closed.then(
+      (code) => program.startError?.message ?? program.child.signalCode ?? `exit code ${code}`,
+    );
   }
 
   get pid(): number | undefined {
-    return this.child.pid;
+    return this.program.pid;
   }
 
   /** Returns the first event with this name, past or future. Rejects on timeout or if the program exits first. */
@@ -75,13 +70,13 @@ export class LineProgram {
   /** Writes a line to its standard input, and resolves with the next event of that name. */
   async invoke(line: string, name: string, limitMs: number): Promise<ProgramEvent> {
     this.seen.delete(name);
-    this.child.stdin.write(`${line}\n`);
+    this.program.child.stdin?.write(`${line}\n`);
     return this.first(name, limitMs);
   }
 
   /** Closes standard input and waits for a clean exit. On timeout, kills the program and throws. */
   async stop(limitMs = 20_000): Promise<void> {
-    this.child.stdin.end();
+    this.program.child.stdin?.end();
     try {
       const how = await within(limitMs, `end of ${this.options.name}`, this.ended);
       if (how !== 'exit code 0') throw new Error(`${this.options.name} ended with ${how}:\n${this.errorTail}`);
@@ -97,7 +92,7 @@ export class LineProgram {
 
   /** Kills the program if it is running. */
   kill(): void {
-    if (this.child.exitCode === null && this.child.signalCode === null) this.child.kill('SIGKILL');
+    this.program.signal('SIGKILL');
   }
 
   private onLine(line: string): void {

@@ -1,4 +1,4 @@
-import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process';
+import { TestProcess, type TestProcessOptions } from './test-process';
 
 /** The network a local process runs in: loopback or a network namespace. */
 export class NetworkLocation {
@@ -8,9 +8,8 @@ export class NetworkLocation {
     private readonly within: readonly string[] = [],
   ) {}
 
-  spawn(command: string, args: readonly string[], options: SpawnOptions): ChildProcess {
-    const [first = command, ...more] = [...this.within, command, ...args];
-    return spawn(first, more, options);
+  start(command: readonly string[], options: TestProcessOptions): TestProcess {
+    return new TestProcess([...this.within, ...command], options);
   }
 }
 

@@ -1,5 +1,5 @@
-import { spawn } from 'node:child_process';
 import { TIMEOUT_FACTOR } from './deadline';
+import { TestProcess } from './test-process';
 
 export interface CommandOptions {
   readonly limitMs: number;
@@ -14,27 +14,17 @@ export interface CommandResult {
 }
 
 /** Runs a command, killing it after `limitMs` times the timeout factor. Rejects only if it cannot be spawned. */
-export function runCommand(command: string, args: readonly string[], options: CommandOptions): Promise<CommandResult> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, args, {
-      cwd: options.cwd,
-      env: options.env ?? process.env,
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-    const out: Buffer[] = [];
-    const err: Buffer[] = [];
-    child.stdout.on('data', (bytes: Buffer) => out.push(bytes));
-    child.stderr.on('data', (bytes: Buffer) => err.push(bytes));
-    const timer = setTimeout(() => child.kill('SIGKILL'), options.limitMs * TIMEOUT_FACTOR);
-    child.on('error', (error) => {
-      clearTimeout(timer);
-      reject(error);
-    });
-    child.on('close', (code) => {
-      clearTimeout(timer);
-      resolve({ code, stdout: Buffer.concat(out).toString(), stderr: Buffer.concat(err).toString() });
-    });
-  });
+export async function runCommand(
+  command: string,
+  args: readonly string[],
+  options: CommandOptions,
+): Promise<CommandResult> {
+  const program = new TestProcess([command, ...args], options);
+  const timer = setTimeout(() => program.signal('SIGKILL'), options.limitMs * TIMEOUT_FACTOR);
+  const code = await program.closed;
+  clearTimeout(timer);
+  if (program.startError !== undefined) throw program.startError;
+  return { code, stdout: program.stdout, stderr: program.stderr };
 }
 
 /** Like runCommand, but throws with the command's output on a non-zero exit code. */

@@ -1,29 +1,23 @@
-import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { runCommand, type CommandResult } from './run-command';
+import { TestProcess } from './test-process';
 
 /** Private network and PID namespaces, where standard ports are free and `mqshutdown` sees only the test's processes. */
 export class Sandbox {
   private constructor(
-    private readonly holder: ChildProcessWithoutNullStreams,
+    private readonly holder: TestProcess,
     private readonly directory: string,
   ) {}
 
   /** @param directory the working and home directory of all commands */
   static async open(directory: string): Promise<Sandbox> {
-    const holder = spawn('unshare', [
-      '--net',
-      '--pid',
-      '--fork',
-      '--mount-proc',
-      'sh',
-      '-c',
-      'ip link set lo up; echo $?; cat; exit',
-    ]);
-    const [status] = (await once(holder.stdout, 'data')) as [Buffer];
-    if (Number(status) === 0) return new Sandbox(holder, directory);
-    holder.stdin.end();
+    const unshare = ['unshare', '--net', '--pid', '--fork', '--mount-proc'];
+    const holder = new TestProcess([...unshare, 'sh', '-c', 'ip link set lo up; echo $?; cat; exit'], {
+      hasInput: true,
+    });
+    await holder.prints(/^\d+\n/m);
+    if (Number(holder.stdout) === 0) return new Sandbox(holder, directory);
+    holder.child.stdin?.end();
     throw new Error('cannot enable the loopback interface: is iproute2 installed?');
   }
 
@@ -31,14 +25,14 @@ export class Sandbox {
     return runCommand('nsenter', this.argumentsFor(command), { limitMs: 30_000 });
   }
 
-  spawn(command: string): ChildProcessWithoutNullStreams {
-    return spawn('nsenter', this.argumentsFor(command));
+  start(command: string): TestProcess {
+    return new TestProcess(['nsenter', ...this.argumentsFor(command)], { hasInput: true });
   }
 
   /** Kills all processes in the sandbox. */
   async close(): Promise<void> {
-    this.holder.stdin.end();
-    await once(this.holder, 'exit');
+    this.holder.child.stdin?.end();
+    await this.holder.exited;
   }
 
   private argumentsFor(command: string): string[] {

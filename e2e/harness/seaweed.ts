@@ -1,10 +1,10 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { closeSync, mkdirSync, openSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { GetObjectCommand, PutObjectCommand, S3Client, paginateListObjectsV2 } from '@aws-sdk/client-s3';
 import { eventually } from './deadline';
 import { freePorts } from './free-ports';
 import { E2E_ROOT } from './paths';
+import { TestProcess } from './test-process';
 
 const HOST = '127.0.0.1';
 const BUCKET = 'batonmq';
@@ -19,8 +19,7 @@ export class Seaweed {
   readonly client: S3Client;
   /** The broker keys that enable tiered storage on this server. */
   readonly brokerKeys: Readonly<Record<string, string>>;
-  private child: ChildProcess | undefined;
-  private exit: Promise<unknown> = Promise.resolve();
+  private child: TestProcess | undefined;
 
   /** @param port the first of two for each service: HTTP and gRPC */
   private constructor(
@@ -65,10 +64,7 @@ export class Seaweed {
       ...['-s3.port.iceberg=0', '-master.telemetry=false', '-master.volumeSizeLimitMB=1024', '-volume.max=20'],
       ...SERVICES.flatMap((name, at) => [`-${name}.port=${port + 2 * at}`, `-${name}.port.grpc=${port + 2 * at + 1}`]),
     ];
-    const log = openSync(join(directory, 'log'), 'a');
-    const child = (this.child = spawn('weed', args, { cwd: directory, stdio: ['ignore', log, log] }));
-    closeSync(log);
-    this.exit = new Promise((resolve) => child.once('exit', resolve));
+    this.child = new TestProcess(['weed', ...args], { cwd: directory, logFile: join(directory, 'log') });
     const isReady = async (): Promise<boolean> => {
       await this.put('ready', Buffer.from('yes'));
       return String(await this.get('ready')) === 'yes';
@@ -77,8 +73,7 @@ export class Seaweed {
   }
 
   async kill(): Promise<void> {
-    this.child?.kill('SIGKILL');
-    await this.exit;
+    await this.child?.kill();
     this.client.destroy();
   }
 

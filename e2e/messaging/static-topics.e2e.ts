@@ -5,7 +5,7 @@ import { eventually } from '../harness/deadline';
 import { freePorts } from '../harness/free-ports';
 import type { LineProgram } from '../harness/line-program';
 import { MqAdmin } from '../harness/mqadmin';
-import { OurProcess } from '../harness/our-process';
+import { ServerProcess } from '../harness/deployment';
 import { removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
 import { interopSuite } from '../support/interop-suite';
 
@@ -18,7 +18,7 @@ interopSuite('static topics with mqadmin and the Java client 5.4.0', ['jdk', 'ma
   let namesrv: string;
   let admin: MqAdmin;
   let start: Awaited<ReturnType<typeof javaProgram>>;
-  const processes: OurProcess[] = [];
+  const processes: ServerProcess[] = [];
 
   beforeAll(async () => {
     directory = await temporaryDirectory('static-topics');
@@ -27,14 +27,14 @@ interopSuite('static topics with mqadmin and the Java client 5.4.0', ['jdk', 'ma
     start = await javaProgram('client-5.4.0', join(directory, 'client'));
     const port = await freePorts(10);
     namesrv = `127.0.0.1:${port}`;
-    const run = (program: 'mqbroker' | 'mqnamesrv', name: string, properties: Record<string, string>): void => {
-      const one = new OurProcess(program, join(directory, name), properties);
-      one.start();
+    const run = (program: 'mqbroker' | 'mqnamesrv', name: string, properties: Record<string, string>) => {
+      const one = ServerProcess.withKeys(program, join(directory, name), properties);
       processes.push(one);
+      return one.start();
     };
-    run('mqnamesrv', 'namesrv', { listenPort: String(port) });
+    await run('mqnamesrv', 'namesrv', { listenPort: String(port) });
     for (const [at, brokerName] of ['broker-a', 'broker-b'].entries())
-      run('mqbroker', brokerName, {
+      await run('mqbroker', brokerName, {
         ...{ brokerName, namesrvAddr: namesrv, brokerIP1: '127.0.0.1', brokerId: '0', brokerRole: 'ASYNC_MASTER' },
         ...{ listenPort: String(port + 3 + 4 * at), storePathRootDir: join(directory, brokerName, 'store') },
       });

@@ -1,11 +1,13 @@
-import { spawn } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { MessageStore } from '@batonmq/broker-store';
 import { nodeHost, silentLog } from '@batonmq/host';
 import { decodeMessage } from '@batonmq/message';
+import { Requests } from '@batonmq/protocol';
+import { RemotingClient } from '@batonmq/remoting';
+import { ServerProcess } from '../harness/deployment';
 import { brokersOf, masterOf, type Cluster } from '../harness/cluster';
-import { eventually, within } from '../harness/deadline';
+import { eventually } from '../harness/deadline';
 import { reportMeasurements } from '../harness/measurements';
 import { freePorts } from '../harness/free-ports';
 import { JavaBrokerOnStore } from '../harness/java-standalone';
@@ -14,7 +16,6 @@ import type { LineProgram, ProgramEvent } from '../harness/line-program';
 import { copyStore } from '../harness/store-copy';
 import { interopSuite } from '../support/interop-suite';
 
-const MQBROKER = join(dirname(require.resolve('@batonmq/mqbroker/package.json')), 'dist', 'cli.js');
 const SIZES = { mappedFileSizeCommitLog: String(4 << 20), maxHashSlotNum: '100000', maxIndexNum: '400000' };
 const PROPERTIES = { ...SIZES, recallMessageEnable: 'true' };
 const COUNT = 600;
@@ -119,8 +120,7 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
     } finally {
       await java.stop();
     }
-    const lastDue = Math.max(...sending.filter(({ event }) => event === 'timed').map(({ due }) => Number(due)));
-    await runOurBroker(store, Math.max(5_000, lastDue + 3_000 - Date.now()));
+    await deliverWithOurBroker(store, 'java-to-ours');
     const stored = await messagesOf(store, 'java-to-ours');
     expect(stored.map(({ n }) => n).sort((a, b) => a - b)).toEqual(Array.from({ length: PENDING }, (_, n) => n));
     for (const { n, storedAt } of stored) {
@@ -144,10 +144,9 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
     }
   }
 
-  /** Runs a standalone broker on the store for `ms`, then stops it cleanly. */
-  async function runOurBroker(store: string, ms: number): Promise<void> {
+  /** Runs a standalone broker on the store until the pending messages are in their topic, then stops it cleanly. */
+  async function deliverWithOurBroker(store: string, topic: string): Promise<void> {
     const port = (await freePorts(4)) + 2;
-    const file = join(directory, 'ours.conf');
     const properties = {
       ...SIZES,
       brokerClusterName: 'DefaultCluster',
@@ -157,21 +156,21 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
       haListenPort: String(port + 1),
       storePathRootDir: store,
     };
-    writeFileSync(
-      file,
-      Object.entries(properties)
-        .map(([key, value]) => `${key}=${value}\n`)
-        .join(''),
-    );
-    const child = spawn(process.execPath, [MQBROKER, '-c', file], { stdio: ['ignore', 'inherit', 'inherit'] });
-    const ended = new Promise<number | null>((resolve) => child.once('exit', resolve));
+    const broker = ServerProcess.withKeys('mqbroker', join(directory, 'ours'), properties);
+    const client = new RemotingClient(nodeHost(silentLog));
+    const countIn = async (queueId: number): Promise<number> => {
+      const response = await client.invoke(broker.address, Requests.GetMaxOffset.request({ topic, queueId }), 10_000);
+      return Requests.GetMaxOffset.response.header.of(response).offset;
+    };
     try {
-      const early = await Promise.race([ended, new Promise((resolve) => setTimeout(resolve, ms, 'time'))]);
-      expect(early).toBe('time');
-      child.kill('SIGTERM');
-      await within(30_000, 'the end of our broker', ended);
+      await broker.start();
+      await eventually(120_000, 'all messages', async () => {
+        const counts = await Promise.all([0, 1, 2, 3].map(countIn));
+        return counts.reduce((sum, count) => sum + count) >= PENDING;
+      });
     } finally {
-      child.kill('SIGKILL');
+      await client.stop();
+      await broker.kill('SIGTERM');
     }
   }
 

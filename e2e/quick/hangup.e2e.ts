@@ -1,11 +1,11 @@
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { freePorts } from 'batonmq';
 import { eventually } from '../harness/deadline';
 import { Deployment, groupWhen, inSync, startAll } from '../harness/deployment';
 import { withTemporaryDirectory } from '../harness/paths';
+import { TestProcess, cliOf } from '../harness/test-process';
 
 const LIMIT_MS = 30_000;
 const hasTerminal = process.platform === 'linux' && spawnSync('script', ['--version']).status === 0;
@@ -44,10 +44,8 @@ it('a name server, a controller and a broker keep serving after SIGHUP', () =>
       ...{ enableControllerMode: true, controllerAddr: controllers, namesrvAddr: nameServers, keepAddress: true },
     };
     const flags = Object.entries(properties).map(([key, value]) => `--property '${key}=${value}'`);
-    const cli = join(dirname(require.resolve('@batonmq/mqbroker/package.json')), 'dist', 'cli.js');
-    const terminal = spawn('script', ['-qc', `exec '${process.execPath}' '${cli}' ${flags.join(' ')}`, '/dev/null']);
-    let output = '';
-    terminal.stdout.on('data', (bytes) => (output += bytes));
+    const command = `exec '${process.execPath}' '${cliOf('mqbroker')}' ${flags.join(' ')}`;
+    const terminal = new TestProcess(['script', '-qc', command, '/dev/null'], { hasInput: true });
     const supervisor = await eventually(LIMIT_MS, 'the supervisor', () => childOf(terminal.pid) || undefined);
     // A new connection per attempt: one opened during the restart stays with the supervisor, which creates no topics.
     const admin = () => deployment.admin(nameServers, controllers);
@@ -58,10 +56,9 @@ it('a name server, a controller and a broker keep serving after SIGHUP', () =>
           .then(() => true),
       );
     try {
-      await eventually(LIMIT_MS, 'the broker is up', () => output.includes('boot success'));
+      await terminal.prints('boot success');
       const broker = childOf(supervisor);
-      terminal.kill('SIGKILL');
-      await once(terminal, 'exit');
+      await terminal.kill();
       process.kill(-supervisor, 'SIGHUP');
       await create('AfterHangup');
       expect(childOf(supervisor)).toBe(broker);

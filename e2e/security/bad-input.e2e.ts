@@ -1,47 +1,20 @@
-import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, connect, type AddressInfo, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { freePorts } from 'batonmq';
-import { eventually, within } from '../harness/deadline';
+import { within } from '../harness/deadline';
+import { TestProcess } from '../harness/test-process';
 
 type Program = 'mqnamesrv' | 'mqcontroller' | 'mqbroker';
 
 const LIMIT_MS = 20_000;
-const binOf = (program: Program): string =>
-  join(dirname(require.resolve(`@batonmq/${program}/package.json`)), 'dist', 'cli.js');
-
-/** A program under test, with everything it printed. */
-class Running {
-  output = '';
-  readonly exit: Promise<number | null>;
-  private readonly child;
-
-  constructor(program: Program, args: readonly string[]) {
-    this.child = spawn(process.execPath, [binOf(program), ...args], {
-      env: { ...process.env, BATONMQ_LOG_LEVEL: 'warn' },
-    });
-    for (const stream of [this.child.stdout, this.child.stderr])
-      stream.on('data', (bytes: Buffer) => (this.output += bytes.toString()));
-    this.exit = new Promise((resolve) => this.child.once('close', (code) => resolve(code)));
-  }
-
-  async prints(text: string): Promise<void> {
-    await eventually(LIMIT_MS, `"${text}" in the output`, () => this.output.includes(text));
-  }
-
-  async stop(): Promise<void> {
-    this.child.kill('SIGKILL');
-    await this.exit;
-  }
-}
 
 describe('bad input produces a one-line error', () => {
   let directory = '';
   let taken: Server;
   let takenPort = 0;
-  const running: Running[] = [];
+  const running: TestProcess[] = [];
 
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'batonmq-bad-'));
@@ -50,13 +23,13 @@ describe('bad input produces a one-line error', () => {
     takenPort = (taken.address() as AddressInfo).port;
   });
   afterAll(async () => {
-    await Promise.all(running.map((one) => one.stop()));
+    await Promise.all(running.map((one) => one.kill()));
     taken.close();
     rmSync(directory, { recursive: true, force: true });
   });
 
-  const start = (program: Program, args: readonly string[]): Running => {
-    const one = new Running(program, args);
+  const start = (program: Program, args: readonly string[]): TestProcess => {
+    const one = TestProcess.ours(program, args, { env: { ...process.env, BATONMQ_LOG_LEVEL: 'warn' } });
     running.push(one);
     return one;
   };
@@ -127,7 +100,7 @@ describe('bad input produces a one-line error', () => {
 
   it.each(rejected)('%s', async (_what, command, expected) => {
     const one = start(...command());
-    const code = await within(LIMIT_MS, 'the program ends', one.exit);
+    const code = await within(LIMIT_MS, 'the program ends', one.closed);
     expect(one.output).toMatch(expected);
     expect(code).toBeGreaterThan(0);
     const complaints = one.output
@@ -159,7 +132,7 @@ describe('bad input produces a one-line error', () => {
       `storePathRootDir=${join(directory, 'locked')}`,
     ]);
     const one = start('mqbroker', ['-c', conf]);
-    expect(await within(LIMIT_MS, 'the program ends', one.exit)).toBeGreaterThan(0);
+    expect(await within(LIMIT_MS, 'the program ends', one.closed)).toBeGreaterThan(0);
     expect(one.output).toMatch(/locked/);
   });
 

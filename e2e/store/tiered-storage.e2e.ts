@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import type { Admin } from '@batonmq/admin';
 import { Consumer, type Producer, type SendReceipt } from '@batonmq/client';
 import { eventually, within } from '../harness/deadline';
@@ -9,6 +9,7 @@ import { E2E_ROOT, withTemporaryDirectory } from '../harness/paths';
 import { RequestGate } from '../harness/request-gate';
 import { mustRun, runCommand } from '../harness/run-command';
 import { Seaweed } from '../harness/seaweed';
+import { cliOf } from '../harness/test-process';
 import { allowErrorLogs } from '../support/error-logs';
 import { interopSuite } from '../support/interop-suite';
 
@@ -134,7 +135,7 @@ const withGroup = (work: (group: TieredGroup) => Promise<void>, keys: Record<str
   });
 
 test('the broker configuration of compose-tiered.yaml is valid', async () => {
-  const bin = join(dirname(require.resolve('@batonmq/mqbroker/package.json')), 'dist', 'cli.js');
+  const bin = cliOf('mqbroker');
   const file = join(E2E_ROOT, '../deploy/compose/conf/broker-tiered.conf');
   const { stdout, stderr } = await runCommand(process.execPath, [bin, '-c', file, '-p'], { limitMs: LIMIT_MS });
   expect(stdout).toContain('tieredStorageLevel=NOT_IN_DISK');

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import type { Admin } from '@batonmq/admin';
 import { AdminQueries } from '../harness/admin-queries';
 import { eventually } from '../harness/deadline';
@@ -7,6 +7,7 @@ import { Deployment, bodyOf, groupWhen, inSync, masterOf, startAll, type ServerP
 import { oldBuild } from '../harness/old-build';
 import { withTemporaryDirectory } from '../harness/paths';
 import { toolsAreRequired } from '../harness/tools';
+import { cliOf } from '../harness/test-process';
 
 /** The tag of the latest release. Until there is one, the suite replaces this build by itself. */
 const RELEASE = undefined as string | undefined;
@@ -78,7 +79,7 @@ class Tables {
 
 /** Checkpoints the metadata of a killed broker. @returns the files written */
 function checkpointMetadata(broker: ServerProcess): string {
-  const bin = join(dirname(require.resolve('@batonmq/mqbroker/package.json')), 'dist', 'cli.js');
+  const bin = cliOf('mqbroker');
   const command = [bin, 'checkpointMetadata', '-c', join(broker.directory, 'conf')];
   const { stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' });
   return stdout + stderr;

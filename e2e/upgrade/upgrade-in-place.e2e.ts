@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
+import { parseProperties } from '@batonmq/config';
 import { LocalCluster } from 'batonmq';
 import { javaProgram, type ProgramArguments } from '../harness/client-programs';
 import { eventually } from '../harness/deadline';
@@ -8,7 +9,7 @@ import { reportMeasurements } from '../harness/measurements';
 import { freePorts } from '../harness/free-ports';
 import { JavaPair } from '../harness/java-pair';
 import type { LineProgram, ProgramEvent } from '../harness/line-program';
-import { OurBroker } from '../harness/our-broker';
+import { ServerProcess } from '../harness/deployment';
 import { removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
 import { interopSuite } from '../support/interop-suite';
 
@@ -224,10 +225,16 @@ interopSuite('a Java master and slave become a group of ours, on the same files'
 
     const first = new LocalCluster({ directory: stores().cluster, brokers: 1, brokerProperties: GUIDE_KEYS });
     await first.start();
-    let second: OurBroker | undefined;
+    let second: ServerProcess | undefined;
     try {
       const master = await first.masterNode();
-      second = await OurBroker.join(join(stores().cluster, 'broker-a', '2'), join(master.directory, 'broker.conf'));
+      const home = join(stores().cluster, 'broker-a', '2');
+      second = ServerProcess.withKeys('mqbroker', home, {
+        ...Object.fromEntries(parseProperties(readFileSync(master.configFile, 'utf8'), master.configFile)),
+        listenPort: (await freePorts(4)) + 2,
+        storePathRootDir: join(home, 'store'),
+      });
+      await second.start();
       await eventually(
         60_000,
         'the slave in the SyncStateSet',

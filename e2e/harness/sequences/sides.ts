@@ -5,7 +5,7 @@ import { freePorts } from '../free-ports';
 import { javaClassPath } from '../java-programs';
 import { JavaProxy } from '../java-proxy';
 import { JavaServer } from '../java-server';
-import { OurProcess } from '../our-process';
+import { ServerProcess } from '../deployment';
 import { startProxy } from '../proxied-cluster';
 
 export const BROKER_NAMES = ['broker-a', 'broker-b'] as const;
@@ -31,17 +31,17 @@ export async function startSide(
   stops: (() => Promise<void>)[],
 ): Promise<Side> {
   const classPath = implementation === 'java' ? await javaClassPath('proxy-5.5.0') : undefined;
-  const start = (kind: 'namesrv' | 'broker', name: string, properties: Record<string, string>): void => {
+  const start = async (kind: 'namesrv' | 'broker', name: string, properties: Record<string, string>) => {
     const server =
       classPath === undefined
-        ? new OurProcess(`mq${kind}`, join(directory, name), properties)
+        ? ServerProcess.withKeys(`mq${kind}`, join(directory, name), properties)
         : new JavaServer({ name, kind, classPath, directory: join(directory, name), properties, jvmFlags });
-    server.start();
     stops.push(() => server.kill());
+    await server.start();
   };
   const namesrvPort = await freePorts();
   const namesrv = `127.0.0.1:${namesrvPort}`;
-  start('namesrv', 'namesrv', { listenPort: String(namesrvPort), bindAddress: '127.0.0.1' });
+  await start('namesrv', 'namesrv', { listenPort: String(namesrvPort), bindAddress: '127.0.0.1' });
   const queries = new AdminQueries();
   stops.push(() => queries.stop());
   // A broker that misses the name server registers only 30 s later.
@@ -50,7 +50,7 @@ export async function startSide(
   for (const brokerName of BROKER_NAMES) {
     const port = (await freePorts(4)) + 2;
     brokers[brokerName] = `127.0.0.1:${port}`;
-    start('broker', brokerName, {
+    await start('broker', brokerName, {
       ...{ brokerName, namesrvAddr: namesrv, brokerIP1: '127.0.0.1', bindAddress: '127.0.0.1' },
       ...{ listenPort: String(port), haListenPort: String(port + 1), enableLmq: 'true', enableMultiDispatch: 'true' },
       ...{ mappedFileSizeCommitLog: String(64 << 20), mappedFileSizeConsumeQueue: '20000' },

@@ -1,10 +1,10 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { closeSync, mkdirSync, openSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '../deadline';
 import { LineProgram } from '../line-program';
 import { E2E_ROOT } from '../paths';
 import { mustRun } from '../run-command';
+import { TestProcess, cliOf } from '../test-process';
 
 export const ZONES = [1, 2, 3];
 const GROUPS = ['broker-a', 'broker-b'];
@@ -17,7 +17,6 @@ const DEPLOY = join(E2E_ROOT, '../deploy');
 /** A name server with a controller, a proxy, and a replica of each group. */
 export const machinesOf = (zone: number): string[] => [1, 2, 3, 4].map((host) => `10.0.${zone}.${host}`);
 export const zoneOf = (address: string): number => Number(address.split('.')[2]);
-const cliOf = (program: string): string[] => [process.execPath, join(E2E_ROOT, '../packages', program, 'dist/cli.js')];
 
 interface Group {
   readonly masterAddress?: string;
@@ -38,7 +37,7 @@ export class ZonedCluster {
     ],
   });
   private namespaces: Readonly<Record<string, string>> = {};
-  private readonly children: ChildProcess[] = [];
+  private readonly children: TestProcess[] = [];
 
   constructor(private readonly directory: string) {}
 
@@ -46,7 +45,13 @@ export class ZonedCluster {
     this.namespaces = (await this.network.first('ready', LIMIT_MS))['namespaces'] as Record<string, string>;
     const server = (machine: string, program: string, ...keys: string[]): void => {
       const file = join(DEPLOY, 'conf/zones', `${program.slice(2)}.conf`);
-      this.spawn(machine, [...cliOf(program), '-c', file, ...keys.flatMap((key) => ['--property', key])]);
+      this.spawn(machine, [
+        process.execPath,
+        cliOf(program),
+        '-c',
+        file,
+        ...keys.flatMap((key) => ['--property', key]),
+      ]);
     };
     for (const zone of ZONES) {
       const [nameServer = '', proxy = '', ...brokers] = machinesOf(zone);
@@ -70,7 +75,14 @@ export class ZonedCluster {
 
   async mqadmin<T>(command: string): Promise<T> {
     const nameServers = ZONES.map((zone) => `${machinesOf(zone)[0]}:9876`).join(';');
-    const args = this.on(BALANCER, [...cliOf('mqadmin'), ...command.split(' '), '-n', nameServers, '--json']);
+    const args = this.on(BALANCER, [
+      process.execPath,
+      cliOf('mqadmin'),
+      ...command.split(' '),
+      '-n',
+      nameServers,
+      '--json',
+    ]);
     return JSON.parse(await mustRun('nsenter', args, { limitMs: LIMIT_MS })) as T;
   }
 
@@ -98,10 +110,7 @@ export class ZonedCluster {
   }
 
   async stop(): Promise<void> {
-    const running = this.children.filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
-    const exits = running.map((child) => new Promise((resolve) => child.once('exit', resolve)));
-    for (const child of running) child.kill('SIGKILL');
-    await Promise.all(exits);
+    await Promise.all(this.children.map((child) => child.kill()));
     await this.network.stop();
   }
 
@@ -109,10 +118,8 @@ export class ZonedCluster {
   private spawn(machine: string, command: readonly string[]): void {
     const home = join(this.directory, machine);
     mkdirSync(home, { recursive: true });
-    const log = openSync(`${home}.log`, 'a');
     const env = { ...process.env, HOME: home, ROCKETMQ_ZONE: `zone-${zoneOf(machine)}` };
     const isolated = ['setpriv', '--pdeathsig', 'KILL', 'unshare', '--pid', '--mount-proc', '--kill-child', ...command];
-    this.children.push(spawn('nsenter', this.on(machine, isolated), { env, stdio: ['ignore', log, log] }));
-    closeSync(log);
+    this.children.push(new TestProcess(['nsenter', ...this.on(machine, isolated)], { env, logFile: `${home}.log` }));
   }
 }

@@ -2,8 +2,15 @@ import { decodeMessages } from '@batonmq/message';
 import { javaHash } from '@batonmq/message/internals';
 import { RequestCode } from '@batonmq/remoting';
 import { Prng } from '@batonmq/simulator';
-import { DAMAGES, DAMAGE_LOGS, FILE_KINDS, damageFile, filesByKind } from '@batonmq/simulation';
-import type { Damage, FileKind } from '@batonmq/simulation';
+import {
+  DAMAGES,
+  DAMAGE_LOGS,
+  FILE_KINDS,
+  damageFile,
+  filesByKind,
+  type Damage,
+  type FileKind,
+} from '@batonmq/simulation';
 import { allowErrorLogs } from '../support/error-logs';
 import { settle } from '../support/raw-client';
 import { COMPACTED, Group, type BrokerNode } from '../support/replica-group';

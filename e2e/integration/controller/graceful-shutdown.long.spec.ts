@@ -1,6 +1,5 @@
 import { SimulatedCluster } from '@batonmq/testing';
-import { History } from '@batonmq/simulation';
-import { StaleRouteSender } from '@batonmq/simulation';
+import { History, StaleRouteSender } from '@batonmq/simulation';
 import { settle } from '../support/traffic';
 
 // Ordered sends are not retried, so a client routed to a stopping broker would fail for 30 s after it exits.

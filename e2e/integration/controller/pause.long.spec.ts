@@ -1,7 +1,6 @@
 import { Admin } from '@batonmq/admin';
 import { SimulatedCluster } from '@batonmq/testing';
-import { History } from '@batonmq/simulation';
-import { StaleRouteSender } from '@batonmq/simulation';
+import { History, StaleRouteSender } from '@batonmq/simulation';
 import { settle } from '../support/traffic';
 
 const SWITCHES = 3;

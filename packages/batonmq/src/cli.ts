@@ -8,7 +8,7 @@ import { textOf } from '@batonmq/host';
 import { ignoreClosedPipes } from '@batonmq/host/internals';
 import { version } from '@batonmq/launcher/internals';
 import { Demo, isSuccessful } from './demo/demo';
-import { printTable } from './demo/view';
+import { printStart, printTable } from './demo/view';
 import { LocalCluster, NAMESRV_PORT } from './local-cluster';
 import { RestartPrompt } from './restart-prompt';
 
@@ -105,9 +105,7 @@ function up(options: CommonOptions & { readonly port: number; readonly console: 
   let prompt: RestartPrompt | undefined;
   const work = async (): Promise<number> => {
     const startMs = performance.now();
-    process.stderr.write(
-      `starting ${nameServers} name servers with controllers and ${brokers} brokers in ${directory}\n`,
-    );
+    printStart({ directory, nameServers, brokers });
     await cluster.start();
     if (options.console) webConsole = await serveConsole(cluster, options.port);
     const nodes = cluster.nodes.map(({ name, kind, address, pid }) => ({ name, kind, address, pid }));
@@ -127,7 +125,7 @@ function up(options: CommonOptions & { readonly port: number; readonly console: 
       for (const node of nodes)
         process.stdout.write(`  ${node.name.padEnd(14)} ${node.address.padEnd(20)} pid ${node.pid}\n`);
       const look = webConsole ? `open ${webConsole.url}` : 'connect a client';
-      process.stdout.write(`\nNext: ${look}${brokers > 1 ? ', and kill the master to see a failover' : ''}.\n`);
+      process.stdout.write(`\nNext: ${look}${brokers > 1 ? ' and kill the master to see a failover' : ''}.\n`);
     }
     prompt = new RestartPrompt(cluster.nodes);
     prompt.start();

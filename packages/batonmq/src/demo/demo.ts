@@ -2,7 +2,7 @@ import { LocalCluster, replicaName } from '../local-cluster';
 import { failOver, type Failover } from './failover';
 import { MessageCounts } from './message-counts';
 import { Traffic } from './traffic';
-import { LiveView } from './view';
+import { LiveView, printStart } from './view';
 
 /** The data directory, the node counts, and the number of masters to kill. */
 export interface DemoOptions {
@@ -55,9 +55,7 @@ export class Demo {
   async run(): Promise<DemoResult> {
     const { cluster, counts } = this;
     const startMs = performance.now();
-    process.stderr.write(
-      `starting ${this.options.nameServers} name servers with controllers and ${this.options.brokers} brokers in ${this.options.directory}\n`,
-    );
+    printStart(this.options);
     await cluster.start();
     const clusterUpMs = Math.round(performance.now() - startMs);
     await cluster.createTopic(TOPIC, QUEUES);

@@ -1,6 +1,6 @@
 import type { ReplicaGroup } from '@batonmq/admin';
 import { replicaName } from '../local-cluster';
-import type { DemoResult } from './demo';
+import type { DemoOptions, DemoResult } from './demo';
 import type { MessageCounts } from './message-counts';
 
 const POLL_MS = 150;
@@ -48,6 +48,13 @@ function lineOf(group: ReplicaGroup | undefined, counts: MessageCounts): string 
   const { masterBrokerId, masterEpoch, inSync, notInSync } = group;
   const master = masterBrokerId === undefined ? 'no master' : `master ${replicaName(masterBrokerId)}`;
   return `epoch ${masterEpoch}  ${master}  ${inSync.length} of ${inSync.length + notInSync.length} in sync  ${traffic}`;
+}
+
+export function printStart({ nameServers, brokers, directory }: Omit<DemoOptions, 'failovers'>): void {
+  const servers = nameServers === 1 ? 'name server with a controller' : 'name servers with controllers';
+  process.stderr.write(
+    `starting ${nameServers} ${servers} and ${brokers} broker${brokers === 1 ? '' : 's'} in ${directory}\n`,
+  );
 }
 
 export function printTable(result: DemoResult): void {

@@ -27,6 +27,28 @@ jobs:
           node-version: ${{ matrix.node }}
       # Network namespaces need root.
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run
+        env:
+          BATONMQ_CI_RUN: ${{ github.run_number }}
+          BATONMQ_CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
+  platforms:
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-2025, macos-15, ubuntu-24.04-arm]
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: npm ci
+      - run: npm run demo
+      # The demo and `npm start`, and then topic names on the real file system.
+      - run: npm run test:interop -- quick/failover quick/topic-names
+        shell: bash
   oldest-node:
     runs-on: ubuntu-24.04
     timeout-minutes: 45

@@ -29,7 +29,7 @@ export class LocalGroup {
       signal: (signal) => node.kill(signal),
     }));
     await this.#cluster.createTopic(TOPIC, 8);
-    this.#traffic = new Traffic(this.#cluster.namesrvAddress, TOPIC, this.#counts);
+    this.#traffic = new Traffic(this.#cluster.namesrvAddress, TOPIC, this.#counts, console.warn);
     await this.#traffic.start();
   }
 

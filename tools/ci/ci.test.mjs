@@ -1,30 +1,53 @@
 import assert from 'node:assert/strict';
 import { execSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
+import { optionalChecks } from './checks.mjs';
+import { SHARDS, selectSteps, shardsOf } from './rotation.mjs';
 import { Runner, countTests, runSteps } from './runner.mjs';
-import { listSuites, orderSuites } from './suites.mjs';
+import { MANDATORY_SUITES, listSuites } from './suites.mjs';
 
-const suites = ['a', 'b', 'c', 'd'].map((name) => ({ name, sources: [`packages/${name}/`] }));
-const order = (changed, rotation) =>
-  orderSuites(suites, changed, rotation)
-    .map(({ name }) => name)
-    .join('');
+const NEEDS_BASH = { skip: process.platform === 'win32' && 'needs bash' };
+const steps = [...optionalChecks, ...listSuites()];
+const selected = (changed, run) => selectSteps(steps, {}, changed, run).map(({ name }) => name);
 
-test('changed suites come first, then suites of changed packages', () => {
-  assert.equal(order(['packages/c/src/index.ts', 'packages/b-other/x.ts', 'e2e/d.e2e.ts'], 0), 'dcab');
+function temporaryFile(t) {
+  const directory = mkdtempSync(join(tmpdir(), 'ci-test-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  return join(directory, 'file');
+}
+
+test('consecutive runs cover every step once', () => {
+  const covered = Array.from({ length: SHARDS }, (_, run) => selected([], 7 + run)).flat();
+  assert.deepEqual(covered.sort(), steps.map(({ name }) => name).sort());
 });
 
-test('suites of the same rank rotate', () => {
+test('shards are balanced by duration', () => {
+  const durations = { a: 10, b: 90, c: 20, d: 80, e: 30, f: 100, g: 70 };
+  const named = Object.keys(durations).map((name) => ({ name }));
   assert.deepEqual(
-    [0, 1, 6].map((rotation) => order([], rotation)),
-    ['abcd', 'bcda', 'cdab'],
+    shardsOf(named, durations).map(({ seconds }) => seconds),
+    [100, 100, 100, 100],
   );
 });
 
-test('every area is an Nx project that names existing packages', () => {
-  for (const { name, sources } of listSuites().filter(({ name }) => !name.startsWith('quick/')))
-    assert.ok(sources.length > 0 && sources.every(existsSync), name);
+test('steps whose inputs changed come first in every run', () => {
+  for (let run = 0; run < SHARDS; run++)
+    assert.deepEqual(selected(['docs/install.md', 'e2e/admin/alerts.e2e.ts'], run).slice(0, 2), [
+      'site',
+      'admin/alerts',
+    ]);
+});
+
+test('the mandatory suites exist', () => {
+  for (const pattern of MANDATORY_SUITES)
+    assert.ok(
+      steps.some(({ name }) => pattern.test(name)),
+      String(pattern),
+    );
 });
 
 test('the command of a suite selects only that suite and exits with 0', () => {
@@ -49,9 +72,28 @@ test('the summaries of both test runners are counted', () => {
   assert.deepEqual(countTests(output), { passed: 42, failed: 3 });
 });
 
-test('a step fails on an exit code or a signal', { skip: process.platform === 'win32' && 'needs bash' }, async (t) => {
+test('a step fails on an exit code or a signal', NEEDS_BASH, async (t) => {
   t.mock.method(console, 'log', () => {});
   const runner = new Runner();
   for (const command of ['true', 'false | cat', 'kill -9 $$']) await runner.run({ name: command, command });
   assert.deepEqual(runner.failedSteps, ['false | cat', 'kill -9 $$']);
+});
+
+test('a step that passes when repeated is flaky, and one that fails twice fails', NEEDS_BASH, async (t) => {
+  t.mock.method(console, 'log', () => {});
+  const [runner, file] = [new Runner(), temporaryFile(t)];
+  await runner.run({ name: 'flaky', command: `test -e '${file}' || ! touch '${file}'` }, { repeat: true });
+  await runner.run({ name: 'broken', command: 'false' }, { repeat: true });
+  assert.deepEqual([runner.flakySteps, runner.failedSteps, runner.failed], [['flaky'], ['broken'], 1]);
+});
+
+test('a step that ignores SIGTERM is stopped at the time limit, and does not fail', NEEDS_BASH, async (t) => {
+  t.mock.method(console, 'log', () => {});
+  const [runner, file, limit] = [new Runner(), temporaryFile(t), new AbortController()];
+  const command = `trap '' TERM; sleep 3600 & touch '${file}'; wait`;
+  const running = runner.run({ name: 'slow', command }, { repeat: true, stop: limit.signal });
+  while (!existsSync(file)) await setTimeout(10);
+  limit.abort();
+  await running;
+  assert.deepEqual([runner.stoppedSteps, runner.failed], [['slow'], 0]);
 });

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { stripVTControlCharacters } from 'node:util';
 
 const env = { ...process.env, CI: 'true', BATONMQ_E2E_REQUIRED: '1', FORCE_COLOR: '0' };
@@ -14,37 +15,111 @@ export function countTests(output) {
   return { passed: sum('pass'), failed: sum('fail') };
 }
 
-/** Runs steps (`{ name, command }`) in bash. Each step counts as one test, in addition to the tests that it reports. */
+/** Each command has its own process group, so that it can be stopped with all its children. */
+const groups = new Set();
+/** How long a stopped command has to clean up. */
+const GRACE_MS = 5000;
+
+function signalGroup(pid, signal) {
+  try {
+    process.kill(-pid, signal);
+  } catch {
+    // All its processes have exited.
+  }
+}
+
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+  process.once(signal, () => {
+    for (const pid of groups) signalGroup(pid, signal);
+    process.kill(process.pid, signal);
+  });
+
+/**
+ * Runs a command in bash until it ends or `stop` aborts. Prints the output at the end, so that concurrent steps do not
+ * interleave.
+ */
+async function attempt({ name, command }, stop) {
+  console.log(`=== ${name}: started`);
+  const startMs = performance.now();
+  const child = spawn('bash', ['-o', 'pipefail', '-c', command], {
+    env,
+    detached: true,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  groups.add(child.pid);
+  const streams = [child.stdout, child.stderr];
+  let output = '';
+  for (const stream of streams) stream.setEncoding('utf8').on('data', (text) => (output += text));
+  const kill = () => {
+    signalGroup(child.pid, 'SIGKILL');
+    // A process that has left the group may still hold the pipes.
+    for (const stream of streams) stream.destroy();
+  };
+  let killTimer;
+  const onStop = () => {
+    signalGroup(child.pid, 'SIGTERM');
+    killTimer = setTimeout(kill, GRACE_MS);
+  };
+  stop?.addEventListener('abort', onStop);
+  const [code] = await once(child, 'close');
+  stop?.removeEventListener('abort', onStop);
+  clearTimeout(killTimer);
+  // Servers that a failed suite left behind must not disturb the next step.
+  kill();
+  groups.delete(child.pid);
+
+  const { passed, failed } = countTests(output);
+  const outcome = stop?.aborted ? 'stopped' : code === 0 && failed === 0 ? 'ok' : 'failed';
+  const seconds = Math.round((performance.now() - startMs) / 1000);
+  console.log(
+    `${output}\n=== ${name}: ${outcome === 'failed' ? `failed with code ${code}` : outcome} after ${seconds} s`,
+  );
+  return { outcome, passed, failed, seconds };
+}
+
+/** Runs steps (`{ name, command }`). Each step counts as one test, in addition to the tests that it reports. */
 export class Runner {
   passed = 0;
   failed = 0;
   failedSteps = [];
+  /** Failed, and passed when repeated. */
+  flakySteps = [];
+  /** Stopped before they had a result. They count as neither passed nor failed. */
+  stoppedSteps = [];
 
-  /** Prints the output when the step ends, so that concurrent steps do not interleave. Resolves to whether it passed. */
-  async run({ name, command }) {
-    console.log(`=== ${name}: started`);
-    const startMs = performance.now();
-    const child = spawn('bash', ['-o', 'pipefail', '-c', command], { env, stdio: ['ignore', 'pipe', 'pipe'] });
-    let output = '';
-    for (const stream of [child.stdout, child.stderr])
-      stream.setEncoding('utf8').on('data', (text) => (output += text));
-    const code = await new Promise((resolve, reject) => child.once('close', resolve).once('error', reject));
-    const { passed, failed } = countTests(output);
-    const ok = code === 0 && failed === 0;
+  /**
+   * @param {{ name: string, command: string }} step
+   * @param {{ repeat?: boolean, stop?: AbortSignal }} options `repeat` runs a failed step once more
+   * @returns the duration in seconds if the step passed
+   */
+  async run(step, { repeat = false, stop } = {}) {
+    const first = await attempt(step, stop);
+    const isRepeated = repeat && first.outcome === 'failed';
+    const { outcome, passed, failed, seconds } = isRepeated ? await attempt(step, stop) : first;
+    if (outcome === 'stopped') {
+      this.stoppedSteps.push(isRepeated ? `${step.name} (after it had failed once)` : step.name);
+      return undefined;
+    }
+    const ok = outcome === 'ok';
     this.passed += passed + (ok ? 1 : 0);
     this.failed += failed + (ok ? 0 : 1);
-    if (!ok) this.failedSteps.push(name);
-    const seconds = Math.round((performance.now() - startMs) / 1000);
-    console.log(`${output}\n=== ${name}: ${ok ? 'ok' : `failed with code ${code}`} after ${seconds} s`);
-    return ok;
+    if (!ok) this.failedSteps.push(step.name);
+    else if (isRepeated) this.flakySteps.push(step.name);
+    return ok ? seconds : undefined;
   }
 
   /** Prints the totals and sets the exit code. */
   finish() {
-    if (this.failedSteps.length > 0) console.log(`\nFailed steps: ${this.failedSteps.join('; ')}`);
+    printList('Stopped at the time limit', this.stoppedSteps);
+    printList('Flaky (failed, then passed alone)', this.flakySteps);
+    printList('Failed steps', this.failedSteps);
     console.log(`\n${this.passed} passed, ${this.failed} failed`);
     process.exitCode = this.failed === 0 ? 0 : 1;
   }
+}
+
+export function printList(title, names) {
+  if (names.length > 0) console.log(`\n${title}: ${names.join('; ')}`);
 }
 
 /** Calls `run` for the steps in order, `jobs` at a time, while `mayStart()` holds. Resolves to the steps that were not started. */

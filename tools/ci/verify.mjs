@@ -2,27 +2,35 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
-import { checks, lintRules } from './checks.mjs';
+import { lintRules, mandatoryChecks, optionalChecks } from './checks.mjs';
+import { recordDuration } from './rotation.mjs';
 import { Runner, runSteps } from './runner.mjs';
 import { listSuites } from './suites.mjs';
 
 const STATE_FILE = 'e2e/.cache/verify.json';
-const USAGE = `usage: npm run verify -- [--resume] [--jobs N] [pattern...]
+const USAGE = `usage: npm run verify -- [--resume] [--record] [--jobs N] [pattern...]
 
 Runs all tests, checks and e2e suites. A missing tool fails its suites; .ci/install installs the tools on Debian.
 
   --resume  skip the steps that have passed (recorded in ${STATE_FILE}), even on an earlier commit
+  --record  write the duration of each passing step to tools/ci/durations.json, which balances CI's shards
   --jobs N  run N steps at a time (default 1; allow two cores for each)
   pattern   run only the steps whose names match one of these regular expressions`;
 
 const { values, positionals: patterns } = parseArgs({
   allowPositionals: true,
-  options: { resume: { type: 'boolean' }, jobs: { type: 'string', default: '1' }, help: { type: 'boolean' } },
+  options: {
+    resume: { type: 'boolean' },
+    record: { type: 'boolean' },
+    jobs: { type: 'string', default: '1' },
+    help: { type: 'boolean' },
+  },
 });
 const concurrent = [
   { name: 'tests', command: 'npm test' },
   { name: 'demo', command: 'npm run demo' },
-  ...checks,
+  ...mandatoryChecks,
+  ...optionalChecks.filter((check) => check !== lintRules),
   ...listSuites(),
 ];
 const all = [...concurrent, lintRules];
@@ -44,7 +52,10 @@ const runner = new Runner();
 async function run(step) {
   if (!isSelected(step)) return;
   if (step.name in passedOn) return console.log(`=== ${step.name}: skipped, passed on ${passedOn[step.name]}`);
-  if (await runner.run(step)) passedOn[step.name] = commit;
+  const seconds = await runner.run(step);
+  if (seconds === undefined) return;
+  if (values.record) recordDuration(step.name, seconds);
+  passedOn[step.name] = commit;
   save();
 }
 await runSteps(concurrent, Number(values.jobs), run);

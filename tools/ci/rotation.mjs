@@ -1,0 +1,40 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+
+/** This many consecutive runs cover all optional steps. */
+export const SHARDS = 4;
+const DURATIONS_FILE = new URL('durations.json', import.meta.url);
+/** Assumed for a step without a recorded duration. */
+const DEFAULT_SECONDS = 60;
+
+/** Seconds by step name, as recorded by `npm run verify -- --record`. */
+export const readDurations = () => JSON.parse(readFileSync(DURATIONS_FILE, 'utf8'));
+
+export function recordDuration(name, seconds) {
+  const entries = Object.entries({ ...readDurations(), [name]: seconds }).sort(([a], [b]) => (a < b ? -1 : 1));
+  writeFileSync(DURATIONS_FILE, `${JSON.stringify(Object.fromEntries(entries), undefined, 2)}\n`);
+}
+
+/** Splits steps into shards of about equal duration: the longest step that is left goes to the shortest shard. */
+export function shardsOf(steps, durations) {
+  const secondsOf = ({ name }) => durations[name] ?? DEFAULT_SECONDS;
+  const shards = Array.from({ length: SHARDS }, () => ({ seconds: 0, steps: [] }));
+  for (const step of [...steps].sort((a, b) => secondsOf(b) - secondsOf(a))) {
+    const shortest = shards.reduce((best, one) => (one.seconds < best.seconds ? one : best));
+    shortest.steps.push(step);
+    shortest.seconds += secondsOf(step);
+  }
+  return shards;
+}
+
+/**
+ * The optional steps of one run, in order: those whose inputs have changed, then the run's shard.
+ * @param changedFiles paths relative to the repository root
+ * @param runNumber selects the shard. Every second turn of a shard is reversed, so that a slow machine does not always
+ * leave out the same steps.
+ */
+export function selectSteps(steps, durations, changedFiles, runNumber) {
+  const changed = steps.filter(({ inputs }) => inputs.some((input) => changedFiles.some((file) => input.test(file))));
+  const shard = shardsOf(steps, durations)[runNumber % SHARDS].steps;
+  if (Math.floor(runNumber / SHARDS) % 2 === 1) shard.reverse();
+  return [...new Set([...changed, ...shard])];
+}

@@ -1,1 +1,1 @@
-module.exports = require('../../e2e/integration/with-integration.cjs')(__dirname);
+module.exports = require('../../jest.with-integration.cjs')(__dirname);

@@ -48,7 +48,7 @@ class Side {
   ) {}
 
   static async open(make: Make, directory: string): Promise<Side> {
-    const options = { directory: join(directory, make), brokers: 2, brokerProperties: PROPERTIES };
+    const options = { directory: join(directory, make), nameServers: 1, brokers: 2, brokerProperties: PROPERTIES };
     const cluster = await openCluster(options, make);
     const shell = await AdminShell.in(join(directory, `${make}-tool`));
     const transcript = join(cacheDirectory('mqadmin'), `${make}.txt`);

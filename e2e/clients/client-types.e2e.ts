@@ -111,7 +111,12 @@ describe.each(CLIENTS)('$name', ({ needs, kinds, failover, start }) => {
       const home = join(directory, 'client');
       mkdirSync(home);
       const begin = await start(home);
-      cluster = await openCluster({ directory: join(directory, 'cluster'), brokerProperties: BROKER });
+      cluster = await openCluster({
+        directory: join(directory, 'cluster'),
+        nameServers: 1,
+        brokers: 2,
+        brokerProperties: BROKER,
+      });
       for (const kind of kinds) await cluster.createTopic(`Every${kind}`, 4);
       if (kinds.includes('POPPED')) await enablePopMode(cluster, 'EveryPOPPED');
       const program = begin(

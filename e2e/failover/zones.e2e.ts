@@ -34,12 +34,7 @@ interopSuite('three zones behind HAProxy', ['namespaces', 'python', 'haproxy', '
       `updateSubGroup -c DefaultCluster -g ${name}-${kind} -o ${kind === 'ordered'}`,
     ]);
     await Promise.all(commands.map((command) => cluster.mqadmin(command)));
-    const flags = [
-      ...javaFlags(join(directory, name)),
-      '-XX:TieredStopAtLevel=1',
-      '-cp',
-      await compiledPrograms(artifacts),
-    ];
+    const flags = [...javaFlags(join(directory, name)), '-cp', await compiledPrograms(artifacts)];
     const command = ['java', ...flags, `batonmq.e2e.${program}`, `address=${BALANCER}:8080`, `prefix=${name}`];
     const onEvent = (event: object): void => {
       const { body = '' } = event as Partial<StreamEvent>;

@@ -129,6 +129,8 @@ export function javaFlags(directory: string, heap = '256m'): string[] {
     `-Xmx${heap}`,
     '-XX:+UseSerialGC',
     '-XX:-UsePerfData',
+    // In a suite, the optimizing compiler costs more time than it gains. Benchmarks do not run in Jest, and keep it.
+    ...(process.env['JEST_WORKER_ID'] === undefined ? [] : ['-XX:TieredStopAtLevel=1']),
     `-Duser.home=${directory}`,
     `-Drocketmq.client.logRoot=${directory}`,
     `-Drocketmq.log.dir=${directory}`,

@@ -23,7 +23,7 @@ export class JavaProxy {
     directory: string,
     namesrvAddr: string,
     broker?: Record<string, string>,
-    more: { readonly keys?: Record<string, string>; readonly jvmFlags?: readonly string[] } = {},
+    more: { readonly keys?: Record<string, string> } = {},
   ): Promise<JavaProxy> {
     mkdirSync(directory, { recursive: true });
     const grpcServerPort = await freePorts();
@@ -45,7 +45,6 @@ export class JavaProxy {
       },
       args: broker === undefined ? ['-pm', 'cluster'] : ['-pm', 'local', '-bc', brokerFile],
       heap: '1g',
-      jvmFlags: more.jvmFlags ?? [],
     });
     server.start();
     try {

@@ -21,7 +21,6 @@ export interface JavaServerOptions {
   /** Arguments appended after the configuration file option. */
   readonly args?: readonly string[];
   readonly heap?: string;
-  readonly jvmFlags?: readonly string[];
   /** System properties, where RocketMQ has its settings for TLS. */
   readonly system?: Readonly<Record<string, string>>;
   /** Default: on loopback. */
@@ -53,7 +52,6 @@ export class JavaServer {
     const lines = Object.entries(properties).map(([key, value]) => `${key}=${value}\n`);
     writeFileSync(file, isJson ? JSON.stringify(properties) : lines.join(''));
     const flags = [...javaFlags(directory, heap ?? '512m'), '-Drocketmq.broker.diskSpaceWarningLevelRatio=0.99'];
-    flags.push(...(this.options.jvmFlags ?? []));
     for (const [key, value] of Object.entries(system)) flags.push(`-D${key}=${value}`);
     this.child = place.start(['java', ...flags, '-cp', classPath, MAIN[kind], isJson ? '-pc' : '-c', file, ...args], {
       cwd: directory,

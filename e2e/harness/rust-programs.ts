@@ -9,6 +9,7 @@ export async function builtRustPrograms(): Promise<string> {
   const output = cacheDirectory('rust');
   await mustRun('cargo', ['build', '--quiet', '--locked', '--target-dir', output], {
     cwd: join(E2E_ROOT, 'rust'),
+    env: { ...process.env, CARGO_PROFILE_DEV_DEBUG: 'false' },
     limitMs: BUILD_LIMIT_MS,
   });
   return join(output, 'debug');

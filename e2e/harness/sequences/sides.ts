@@ -12,8 +12,6 @@ export const BROKER_NAMES = ['broker-a', 'broker-b'] as const;
 export type BrokerName = (typeof BROKER_NAMES)[number];
 
 const START_LIMIT_MS = 60_000;
-/** The optimizing compiler would cost more than it gains in so short a run. */
-const jvmFlags = ['-XX:TieredStopAtLevel=1'];
 /** A receive from an empty queue returns at once. */
 const PROXY_KEYS = { grpcClientConsumerMinLongPollingTimeoutMillis: '0' };
 
@@ -35,7 +33,7 @@ export async function startSide(
     const server =
       classPath === undefined
         ? ServerProcess.withKeys(`mq${kind}`, join(directory, name), properties)
-        : new JavaServer({ name, kind, classPath, directory: join(directory, name), properties, jvmFlags });
+        : new JavaServer({ name, kind, classPath, directory: join(directory, name), properties });
     stops.push(() => server.kill());
     await server.start();
   };
@@ -66,7 +64,7 @@ export async function startSide(
     );
 
   if (implementation === 'java') {
-    const proxy = await JavaProxy.start(join(directory, 'proxy'), namesrv, undefined, { keys: PROXY_KEYS, jvmFlags });
+    const proxy = await JavaProxy.start(join(directory, 'proxy'), namesrv, undefined, { keys: PROXY_KEYS });
     stops.push(() => proxy.kill());
     return { namesrv, brokers, grpc: proxy.endpoint };
   }

@@ -1,5 +1,7 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
+import { main } from '@batonmq/mqadmin';
 import { COMMANDS, NOT_RUN, exceptions, type AdminCommand } from '../harness/admin/commands';
 import { differences, normalizeOutput, withRelativeOffsets } from '../harness/admin/normalize-output';
 import { AdminShell } from '../harness/admin/shell';
@@ -9,13 +11,10 @@ import { MarkedTable } from '../harness/marked-table';
 import { eventually } from '../harness/deadline';
 import { openCluster } from '../harness/open-cluster';
 import { E2E_ROOT, cacheDirectory, removeTemporaryDirectory, temporaryDirectory } from '../harness/paths';
-import { runCommand } from '../harness/run-command';
-import { cliOf } from '../harness/test-process';
 import { interopSuite } from '../support/interop-suite';
 
 const MAKES = ['java', 'batonmq'] as const;
 type Make = (typeof MAKES)[number];
-const MQADMIN = cliOf('mqadmin');
 
 /** Without these RocketMQ keeps no users, no policies and no traces. */
 const PROPERTIES = {
@@ -27,11 +26,13 @@ const PROPERTIES = {
 
 type Tool = 'RocketMQ’s tool' | 'ours';
 
+// In a terminal, our tool would ask for confirmations and fit its tables to the window. Each suite has its own `process`.
+for (const stream of ['stdin', 'stdout']) Object.defineProperty(process, stream, { value: new PassThrough() });
+
 /** What @batonmq/mqadmin prints, and its exit code when it is not 0. */
 async function runOurs(words: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await runCommand(process.execPath, [MQADMIN, ...words], {
-    limitMs: 60_000,
-  });
+  let [stdout, stderr] = ['', ''];
+  const code = await main(words, { out: (text) => void (stdout += text), error: (text) => void (stderr += text) });
   return `${stdout}${stderr}${code === 0 ? '' : `\nerror ${code}\n`}`;
 }
 

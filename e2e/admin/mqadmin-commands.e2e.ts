@@ -117,12 +117,21 @@ interopSuite('every subcommand of mqadmin 5.4.0, at RocketMQ and at BatonMQ', ['
     beforeAll(() => Promise.all(MAKES.map((make) => sides[make].settled())));
 
     it.each(COMMANDS.map((command) => [command.line, command] as const))('%s', async (_, command) => {
-      const run = () => Promise.all([sides.java.factsOf(command, tool), sides.batonmq.factsOf(command, tool)]);
-      if (command.isSampled) {
-        const agree = async () => differences(...(await run())).length === 0;
-        await eventually(15_000, 'the same statistics', agree, 1000).catch(() => undefined); // reported below
+      const run = (line = command.line) =>
+        Promise.all([
+          sides.java.factsOf({ ...command, line }, tool),
+          sides.batonmq.factsOf({ ...command, line }, tool),
+        ]);
+      let [java, ours] = await run();
+      const { traffic } = command;
+      if (traffic !== undefined && differences(java, ours).length > 0) {
+        const agree = async (): Promise<boolean> => {
+          for (const line of traffic) await run(line);
+          [java, ours] = await run();
+          return differences(java, ours).length === 0;
+        };
+        await eventually(30_000, 'the same statistics', agree, 5000).catch(() => undefined); // reported below
       }
-      const [java, ours] = await run();
       if (command.otherwise !== undefined) return expect(ours).not.toEqual([]);
       // Our tool names an alternative.
       if (tool === 'ours' && / here: /.test(java.join('\n'))) return expect(ours).toEqual(java);

@@ -1,22 +1,18 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { DEPLOYED_FILE } from '../harness/floating-addresses';
 import { E2E_ROOT, withTemporaryDirectory } from '../harness/paths';
 import { mustRun, runCommand } from '../harness/run-command';
 import { missingTools } from '../harness/tools';
 
-const [card = 'eth0'] = Object.entries(networkInterfaces())
-  .filter(([, addresses]) => addresses?.every(({ internal }) => !internal))
-  .map(([name]) => name);
-
 /** keepalived's errors for a configuration, on the named machine. */
 const complaints = (text: string, machine: string): Promise<string> =>
   withTemporaryDirectory('keepalived', async (directory) => {
     const file = join(directory, 'keepalived.conf');
-    writeFileSync(file, text.replace(/^\$INTERFACE=.*$/m, `$INTERFACE=${card}`));
+    writeFileSync(file, text);
     const args = ['--config-test', '--use-file', file, '--config-id', machine];
-    const { code, stderr } = await runCommand('keepalived', args, { limitMs: 60_000 });
+    const withInterface = ['--net', 'sh', '-c', 'ip link add eth0 type veth && exec keepalived "$@"', 'sh'];
+    const { code, stderr } = await runCommand('unshare', [...withInterface, ...args], { limitMs: 60_000 });
     // Version 2.2.7 exits with a signal even for a valid script (acassen/keepalived#2587).
     return code === 0 || code === null ? stderr : `${stderr}code ${code}`;
   });

@@ -10,8 +10,8 @@ export interface AdminCommand {
   readonly remember?: string;
   /** RocketMQ rejects it as well. */
   readonly rejected?: boolean;
-  /** It prints statistics that brokers sample every 10 s. */
-  readonly isSampled?: boolean;
+  /** Commands that cause the traffic that it counts. Brokers sample traffic every 10 s, and RocketMQ can forget it after a minute. */
+  readonly traffic?: readonly string[];
   /** The reason for an intended difference in BatonMQ's output. */
   readonly otherwise?: string;
 }
@@ -97,7 +97,9 @@ export const COMMANDS: readonly AdminCommand[] = [
   facts('producerConnection -g writers -t orders'),
   facts('producer -b {master}'),
   shape('statsAll -t orders'),
-  shape('statsAll -a', { isSampled: true }),
+  shape('statsAll -a', {
+    traffic: ['sendMessage -t orders -p counted -b broker-a -i 0 -m true', 'sendMsgStatus -b broker-a -c 1'],
+  }),
   facts('cleanExpiredCQ -b {master}'),
   facts('cleanUnusedTopic -b {master}'),
   facts('deleteExpiredCommitLog -b {master}'),

@@ -46,7 +46,7 @@ const timesView = (results: readonly Attempt[]): View => {
     '#Broker Name': ({ brokerName }) => brokerName || 'Unknown',
     '#QID': ({ queueId }) => queueId,
     '#Send Result': ({ isOk, problem }) => (isOk ? 'true' : `false: ${problem ?? ''}`),
-    '#RT': ({ ms }) => ms,
+    '#RT': ({ ms }) => ms.toFixed(2),
   });
   return {
     json: results,

@@ -90,22 +90,27 @@ class Machines {
   }
 }
 
+/** The directory with the distribution, which the first test builds. */
+let distribution: Promise<string> | undefined;
+afterAll(() => distribution?.then(removeTemporaryDirectory));
+
+async function buildDistribution(): Promise<string> {
+  const directory = await temporaryDirectory('controller-mode');
+  const build = [join(E2E_ROOT, '../tools/distribution/build.mjs'), '--out', directory, '--skip-packages'];
+  await mustRun(process.execPath, build, { limitMs: 60_000 });
+  return directory;
+}
+
 /** Declares the hooks that give each test new machines with the page's configuration files. */
 function useMachines(): () => Machines {
-  let directory: string;
   let machines: Machines;
-  beforeAll(async () => {
-    directory = await temporaryDirectory('controller-mode');
-    const build = [join(E2E_ROOT, '../tools/distribution/build.mjs'), '--out', directory, '--skip-packages'];
-    await mustRun(process.execPath, build, { limitMs: 60_000 });
-  });
   beforeEach(async () => {
+    const directory = await (distribution ??= buildDistribution());
     machines = new Machines(await Sandbox.open(directory), directory);
     expect(await machines.sandbox.run(TOPOLOGY)).toMatchObject({ code: 0, stderr: '' });
     await machines.follow('Write the configuration');
   });
   afterEach(() => machines.sandbox.close());
-  afterAll(() => removeTemporaryDirectory(directory));
   return () => machines;
 }
 

@@ -11,7 +11,8 @@ import { interopSuite } from '../support/interop-suite';
 
 const TOPIC = 'fixed-queues';
 const QUEUES = 4;
-const MESSAGES = 1500;
+/** The tool leaves a gap in the logical offsets, which continue here on the new broker. */
+const MOVED_OFFSET = 10_000;
 
 interopSuite('static topics with mqadmin and the Java client 5.4.0', ['jdk', 'maven'], () => {
   let directory: string;
@@ -61,15 +62,33 @@ interopSuite('static topics with mqadmin and the Java client 5.4.0', ['jdk', 'ma
     let producer: LineProgram | undefined;
     try {
       await consumer.first('ready', 60_000);
-      producer = start('Producer', { ...target, group: 'p', count: MESSAGES, rate: 60, giveUpMs: 60_000 });
+      const acknowledged: number[] = [];
+      const givenUp: number[] = [];
+      // It sends until it is killed, however long the move takes.
+      producer = start(
+        'Producer',
+        { ...target, group: 'p', count: 1e6, rate: 60, giveUpMs: 240_000 },
+        ({ event, n }) => {
+          if (event === 'ack') acknowledged.push(Number(n));
+          if (event === 'gaveUp') givenUp.push(Number(n));
+        },
+      );
       await eventually(60_000, 'some messages', () => seen.size > 200);
+      const movedQueues = (): number =>
+        new Set([...seen.values()].filter(({ offset }) => offset >= MOVED_OFFSET).map(({ queue }) => queue)).size;
+      expect(movedQueues()).toBe(0);
       await admin.run('remappingStaticTopic', '-n', namesrv, '-t', TOPIC, '-b', 'broker-b');
-      expect(await producer.first('done', 120_000)).toMatchObject({ acked: MESSAGES, gaveUp: 0 });
-      await eventually(90_000, 'all messages', () => seen.size === MESSAGES);
-      const places = [...seen.values()];
-      expect(new Set(places.map(({ queue }) => queue)).size).toBe(QUEUES);
-      // The tool leaves a gap in the logical offsets.
-      expect(places.some(({ offset }) => offset >= 10_000) && places.some(({ offset }) => offset < 1000)).toBe(true);
+      await eventually(90_000, 'messages in every moved queue', () => movedQueues() === QUEUES);
+      const lastSent = Math.max(...acknowledged);
+      await eventually(
+        90_000,
+        'the sends of the move',
+        () => acknowledged.filter((n) => n <= lastSent).length + givenUp.length > lastSent,
+      );
+      producer.kill();
+      await producer.end();
+      expect(givenUp).toEqual([]);
+      await eventually(90_000, 'all messages', () => acknowledged.every((n) => seen.has(n)));
       const route = await admin.run('topicRoute', '-n', namesrv, '-t', TOPIC);
       expect(route).toMatch(/"broker-b":\s*{[^]*"currIdMap":\s*{\s*"?0"?:/);
     } finally {

@@ -86,7 +86,13 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
     }
   });
 
-  it('pending in our store are delivered by the Java broker 5.4.0', async () => {
+  // Both directions mostly wait for the messages to become due, so they run at the same time.
+  it('pending in our store are delivered by the Java broker 5.4.0, and the reverse', async () => {
+    for (const result of await Promise.allSettled([fromOursToJava(), fromJavaToOurs()]))
+      if (result.status === 'rejected') throw result.reason;
+  });
+
+  async function fromOursToJava(): Promise<void> {
     await cluster.createTopic('ours-to-java', 2);
     const sending: ProgramEvent[] = [];
     const times = { count: PENDING, minMs: PENDING_MS, spreadMs: 10_000 };
@@ -104,9 +110,9 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
     } finally {
       await java.kill();
     }
-  });
+  }
 
-  it('pending in the store of the Java broker 5.4.0 are delivered by ours', async () => {
+  async function fromJavaToOurs(): Promise<void> {
     const store = join(directory, 'java-store');
     mkdirSync(store);
     const java = await JavaBrokerOnStore.open(store, join(directory, 'java-first'), SIZES);
@@ -127,7 +133,7 @@ interopSuite('timer messages with the Java client 5.4.0', ['jdk', 'maven'], () =
       const due = Number(sending.find((event) => event.event === 'timed' && event['n'] === n)?.['due']);
       expect(storedAt).toBeGreaterThan(due - 1_000);
     }
-  });
+  }
 
   async function expectAll(namesrv: string, topic: string, sending: readonly ProgramEvent[]): Promise<void> {
     const events: ProgramEvent[] = [];

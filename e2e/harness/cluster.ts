@@ -33,6 +33,8 @@ export interface Cluster {
 }
 
 export interface ClusterOptions {
+  /** Name servers, each with a controller. Default 3. */
+  readonly nameServers?: number;
   readonly directory: string;
   /** Replicas of the group; 3. */
   readonly brokers?: number;

@@ -12,8 +12,6 @@ const LISTEN_PORT = 10911;
 const START_LIMIT_MS = 180_000;
 
 export interface JavaClusterOptions extends ClusterOptions {
-  /** Each has a controller. Default: 3. */
-  readonly nameServers?: number;
   /** Default: 5.4.0. */
   readonly artifacts?: Extract<JavaArtifacts, `server-5${string}`>;
 }

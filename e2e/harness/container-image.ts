@@ -1,7 +1,7 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { cacheDirectory, E2E_ROOT } from './paths';
-import { mustRun, runCommand } from './run-command';
+import { mustRun } from './run-command';
 
 const LIMIT_MS = 900_000;
 const PACKAGES =
@@ -23,7 +23,6 @@ export interface ContainerImage {
 
 /**
  * Builds deploy/docker/Dockerfile without an image registry: on a base of Debian packages, with Node.js from npm.
- * What has not changed since the last time is not built again.
  */
 export async function buildImage(): Promise<ContainerImage> {
   const directory = cacheDirectory('image');
@@ -38,13 +37,14 @@ export async function buildImage(): Promise<ContainerImage> {
   ];
   const buildah = (...args: string[]): Promise<string> =>
     mustRun('buildah', [...storage, ...args], { limitMs: LIMIT_MS, cwd: join(E2E_ROOT, '..') });
-  const build = ['bud', '--isolation', 'chroot', '--layers', '--quiet'];
+  for (const name of ['storage', 'run']) rmSync(join(directory, name), { recursive: true, force: true });
+  // With --layers, the vfs driver would copy the whole file system for each instruction.
+  const build = ['bud', '--isolation', 'chroot', '--quiet'];
   await buildah(...build, '-t', 'localhost/base', base);
   await buildah(
     ...[...build, '--build-arg', 'BASE=localhost/base', '-f', 'deploy/docker/Dockerfile'],
     ...['-t', 'localhost/batonmq', '.'],
   );
-  await runCommand('buildah', [...storage, 'rm', '--all'], { limitMs: LIMIT_MS });
   const container = (await buildah('from', '--pull-never', 'localhost/batonmq')).trim();
   const root = (await buildah('mount', container)).trim();
   const { config } = (JSON.parse(await buildah('inspect', '--type', 'image', 'localhost/batonmq')) as Inspection).OCIv1;

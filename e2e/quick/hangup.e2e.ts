@@ -69,7 +69,7 @@ it('a name server, a controller and a broker keep serving after SIGHUP', () =>
       process.kill(supervisor, 'SIGTERM');
       await eventually(LIMIT_MS, 'the store is closed', () => !existsSync(join(directory, 'abort')));
     } finally {
-      terminal.kill('SIGKILL');
+      terminal.signal('SIGKILL');
       spawnSync('sh', ['-c', `kill -9 -${supervisor}`]);
       await deployment.stop();
     }

@@ -254,8 +254,11 @@ export default [
     },
   },
   {
-    // The simulation's wire client checks responses independently of the declarations.
-    files: ['packages/{remoting,protocol}/src/**/*.ts', 'e2e/simulation/src/clients/wire-client.ts'],
+    // The simulation's wire clients handle frames independently of the declarations.
+    files: [
+      'packages/{remoting,protocol}/src/**/*.ts',
+      'e2e/simulation/src/clients/{wire-client,stale-route-sender}.ts',
+    ],
     ignores: ['**/*.spec.ts'],
     rules: { 'no-restricted-syntax': hostOnlyRules['no-restricted-syntax'].filter((one) => one !== rawHeaderFields) },
   },

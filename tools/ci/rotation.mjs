@@ -3,8 +3,6 @@ import { readFileSync, writeFileSync } from 'node:fs';
 /** This many consecutive runs cover all optional steps. */
 export const SHARDS = 4;
 const DURATIONS_FILE = new URL('durations.json', import.meta.url);
-/** Assumed for a step without a recorded duration. */
-const DEFAULT_SECONDS = 60;
 
 /** Seconds by step name, as recorded by `npm run verify -- --record`. */
 export const readDurations = () => JSON.parse(readFileSync(DURATIONS_FILE, 'utf8'));
@@ -16,7 +14,9 @@ export function recordDuration(name, seconds) {
 
 /** Splits steps into shards of about equal duration: the longest step that is left goes to the shortest shard. */
 export function shardsOf(steps, durations) {
-  const secondsOf = ({ name }) => durations[name] ?? DEFAULT_SECONDS;
+  const recorded = Object.values(durations).sort((a, b) => a - b);
+  const median = recorded[recorded.length >> 1] ?? 1;
+  const secondsOf = ({ name }) => durations[name] ?? median;
   const shards = Array.from({ length: SHARDS }, () => ({ seconds: 0, steps: [] }));
   for (const step of [...steps].sort((a, b) => secondsOf(b) - secondsOf(a))) {
     const shortest = shards.reduce((best, one) => (one.seconds < best.seconds ? one : best));

@@ -18,6 +18,16 @@ const ownRecovery = {
     "CallExpression > MemberExpression.callee:matches([property.name=/^(on|before)Truncate$/], [property.name='hold']:matches([object.name='retention'], [object.property.name='retention']))",
   message: 'Use core.state, which handles truncation and retention: docs/architecture.md, "Derived state".',
 };
+/** A rule of its own, because the options of `no-restricted-syntax` replace each other between the blocks below. */
+const noTurns = {
+  create: (context) => ({
+    ':matches(Identifier[name=/[tT]imeShares$/], Literal[value="timeShares"])': (node) =>
+      context.report({
+        node,
+        message: 'Only transports take turns. Use TaskScheduler or yieldToEventLoop in a long loop.',
+      }),
+  }),
+};
 const bareBuiltins = [
   'fs',
   'fs/promises',
@@ -222,6 +232,20 @@ export default [
     files: ['packages/*/src/**/*.ts'],
     ignores: ['**/*.spec.ts'],
     rules: { 'no-restricted-syntax': ['error', rawHeaderFields] },
+  },
+  {
+    // Only the transports know about CPU turns: docs/decisions/0036-quotas-instead-of-fairness.md.
+    files: ['packages/*/src/**/*.ts'],
+    ignores: [
+      'packages/{host,remoting,simulator}/**',
+      'packages/broker-ha/src/{replication/{log-pump,master-link},classic/classic-client}.ts',
+      'packages/launcher/src/pace-http-input.ts',
+      'packages/proxy-node/src/grpc/**',
+      'packages/raft/src/transport/**',
+      '**/*.spec.ts',
+    ],
+    plugins: { batonmq: { rules: { 'no-turns': noTurns } } },
+    rules: { 'batonmq/no-turns': 'error' },
   },
   {
     // With text from a client, such a pattern can stop a server for minutes.

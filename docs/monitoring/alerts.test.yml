@@ -90,3 +90,14 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: '1' }
             exp_annotations: { summary: '1 has repaired corrupt data: check its disk' }
+  - name: a limit that is reached for minutes fires an alert, and a burst does not
+    interval: 30s
+    input_series:
+      - { series: 'batonmq_limited_total{instance="1",limit="quota.sentBytes",user="shop"}', values: '1+5x20' }
+      - { series: 'batonmq_limited_total{instance="1",limit="dispatchBacklog",user="shop"}', values: '1 900x19' }
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: BatonMQLimitReached
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: '1', limit: quota.sentBytes, user: shop }
+            exp_annotations: { summary: 'the user "shop" keeps reaching quota.sentBytes on 1' }

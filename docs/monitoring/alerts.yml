@@ -91,3 +91,9 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: 'p99 event-loop delay of {{ $labels.instance }} is {{ $value | humanize }} ms' }
+      - alert: BatonMQLimitReached
+        expr: sum by (instance, limit, user) (increase(batonmq_limited_total[2m])) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          { summary: 'the user "{{ $labels.user }}" keeps reaching {{ $labels.limit }} on {{ $labels.instance }}' }

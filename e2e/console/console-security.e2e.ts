@@ -89,6 +89,14 @@ interopSuite('the web console on a cluster with access control', ['chromium'], (
     expect(await tab.page.context().cookies()).toMatchObject([{ httpOnly: true, sameSite: 'Strict' }]);
   });
 
+  it('manages quotas', async () => {
+    const { tab } = scene;
+    expect(await tab.perform('Add quota', { 'Bytes sent per second': '1000000' })).toBe('Saved Every user');
+    expect(await mqadmin('listQuota -c DefaultCluster')).toMatchObject([{ username: '*', sentBytes: 1_000_000 }]);
+    await tab.perform('Edit the quota of Every user', { 'Bytes sent per second': '' });
+    expect(await mqadmin('listQuota -c DefaultCluster')).toEqual([]);
+  });
+
   it('manages users and policies', async () => {
     const { tab, mqconsole } = scene;
     for (const name of ['viewer', 'intern'])

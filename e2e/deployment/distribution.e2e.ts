@@ -108,6 +108,7 @@ interopSuite('the unpacked distribution', ['namespaces', 'script'], () => {
     await until('grep -c "The broker.*boot success" logs/rocketmqlogs/broker.log', /^2/);
     const [, master] = await until(state, /MasterAddr\s+\S+:(\d+)[^]*SyncStateSetNums\s+2/);
     await until(createTopic!, /success/);
+    await until('sh conf/secure/quotas.sh', /success[^]*success/);
 
     await sandbox.run('grep -v -e client.crt -e client.key secure/client.conf >no-certificate.conf');
     for (const port of [9876, 8080]) {
@@ -120,6 +121,7 @@ interopSuite('the unpacked distribution', ['namespaces', 'script'], () => {
     await sandbox.run(`pkill -9 -f 'broker-n[${master === '30911' ? 0 : 1}].conf'`);
     await until(state, new RegExp(`MasterAddr\\s+\\S+:${master === '30911' ? 30921 : 30911}`));
     await until(admin(send(8080)), /SEND_OK/);
+    await until(admin('listQuota -n 127.0.0.1:9876 -c DefaultCluster'), /\* +5000 +10485760/);
     expect(readFileSync(join(home, 'nohup.out'), 'utf8')).not.toMatch(/"level"|ignored|no effect/);
   });
 

@@ -91,6 +91,7 @@ export const english = {
       items: items({
         promises: 'Guarantees and their tests',
         durability: 'Durability',
+        quotas: 'Quotas and limits',
         limits: 'Limits',
         compatibility: 'Compatibility',
         benchmarks: 'Benchmarks',

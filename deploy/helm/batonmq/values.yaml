@@ -64,8 +64,8 @@ brokers:
 proxy:
   replicas: 2
   properties: {}
-  # The limit covers the default byte budgets of one worker (docs/limits.md#memory-per-user). Raise the request too for untrusted users.
-  resources: { requests: { cpu: 500m, memory: 512Mi }, limits: { memory: 8Gi } }
+  # A proxy sizes its buffers by this limit (docs/quotas.md#memory).
+  resources: { requests: { cpu: 500m, memory: 512Mi }, limits: { memory: 1Gi } }
   # Another type exposes the cluster: enable access control first.
   service: { type: ClusterIP, annotations: {} }
 

@@ -118,7 +118,9 @@ describe('a lite consumer', () => {
 
   it('of a wildcard group gets a backlog that exceeds its memory, beside a group that is stuck', async () => {
     const wildcard = { '+lite.sub.wildcard': 'true' };
-    const { consume, createGroup, sendToEach, until } = await liteFixture(wildcard, { maxClientStateBytes: '1048576' });
+    const { consume, createGroup, sendToEach, until } = await liteFixture(wildcard, {
+      maxClientMemoryBytes: String(12 << 20),
+    });
     await createGroup('stuck', wildcard);
     await sendToEach(numbers(1500), (name) => name);
     await consume('slow', { group: 'stuck' }, never);

@@ -1,7 +1,13 @@
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import { PROPERTY } from '@batonmq/message';
 import { RequestCode } from '@batonmq/remoting';
 import { bodiesOf, settle } from '../support/raw-client';
 import { TieredGroup, bodies, numbered } from './tiered-group';
+
+jest.mock('@batonmq/host/internals', () => {
+  const actual = jest.requireActual<{ yieldToEventLoop: typeof yieldToEventLoop }>('@batonmq/host/internals');
+  return { ...actual, yieldToEventLoop: jest.fn(actual.yieldToEventLoop) };
+});
 
 const FILE_BYTES = 1 << 20;
 const QUEUES = 'batonTieredQueues';
@@ -52,7 +58,10 @@ describe('a query by key in the object store', () => {
     await send(18);
     await group.expireLog();
     await send(2);
-    const { records, isTruncated } = await settle(cluster, Promise.resolve(core.queues.queryByKey(QUERY)));
+    const { records, isTruncated } = await settle(
+      cluster,
+      Promise.resolve(core.queues.queryByKey(QUERY, {} as never, {} as never)),
+    );
     expect([records.length, isTruncated]).toEqual([17, true]);
   });
 
@@ -65,16 +74,14 @@ describe('a query by key in the object store', () => {
     expect(bodiesOf(await query('Aa'))).toHaveLength(64);
   });
 
-  it('takes a turn of its user for each block', async () => {
+  it('yields to the event loop for each block', async () => {
     const { group, cluster, core } = await start({ tieredStoreGroupCommitSize: '1024' });
     await group.send('Orders', 20, { KEYS: 'Aa' }, { body: 'x'.repeat(1024) });
     await group.expireLog();
-    const turn = jest.fn(async (_: string) => {});
-    Object.defineProperty(core.host.network, 'timeShares', { value: { turn }, configurable: true });
-    const result = core.queues.queryByKey({ ...QUERY, user: 'tenant' });
-    Object.defineProperty(core.host.network, 'timeShares', { value: undefined });
+    const yields = jest.mocked(yieldToEventLoop).mockClear();
+    const result = core.queues.queryByKey({ ...QUERY, user: 'tenant' }, {} as never, {} as never);
     await settle(cluster, Promise.resolve(result));
-    expect(turn.mock.calls.filter(([user]) => user === 'tenant').length).toBeGreaterThan(20);
+    expect(yields.mock.calls.length).toBeGreaterThan(20);
   });
 
   it('does not search bodies for the whole of a long key', async () => {
@@ -188,14 +195,12 @@ it("finds a queue's messages without reading the indexes of other queues' segmen
     for (let file = 0; file < 3; file++) await group.fill();
   }
   await group.expireLog();
-  const turn = jest.fn(async () => {});
-  const { host, queues } = group.master.service!.core;
-  Object.defineProperty(host.network, 'timeShares', { value: { turn }, configurable: true });
+  const yields = jest.mocked(yieldToEventLoop).mockClear();
+  const { queues } = group.master.service!.core;
   const found = queues.offsetByTime('Orders', 0, queues.earliestTime('Orders', 0) + 1, 'LOWER', 'tenant');
-  Object.defineProperty(host.network, 'timeShares', { value: undefined });
   expect(await settle(tiered.cluster, found)).toBe(1);
-  // One turn per index: those of messages 0, 4, 2 and 1, and a guess by time.
-  expect(turn.mock.calls.length).toBeLessThanOrEqual(5);
+  // One tick per index: those of messages 0, 4, 2 and 1, and a guess by time.
+  expect(yields.mock.calls.length).toBeLessThanOrEqual(5);
 });
 
 it('keeps tombstones for the uploaded log, with access control', async () => {

@@ -268,7 +268,7 @@ describe('a request that waits for the object store', () => {
     tiered.bucket.fault = 'slow';
     const query = () => client.invoke(RequestCode.QUERY_MESSAGE, { topic: 'Orders', key: 'm7', ...ALL_TIME });
     const responses = await settle(tiered.cluster, Promise.all(Array.from({ length: 40 }, query)));
-    expect(responses.filter(({ code }) => code === ResponseCode.SYSTEM_BUSY)).toHaveLength(24);
+    expect(responses.filter(({ code }) => code === ResponseCode.SYSTEM_BUSY)).toHaveLength(12);
     expect(bodiesOf(await settle(tiered.cluster, query()))).toEqual(['m7']);
   });
 });
@@ -327,7 +327,7 @@ describe('a consumer is not moved', () => {
   });
 });
 
-it('rejects reads at once while 2,048 of the topic wait for the object store, and serves them again afterwards', async () => {
+it('rejects reads at once while 3,584 of the topic wait for the object store, and serves them again afterwards', async () => {
   const tiered = await TieredGroup.start();
   const { group, bucket, cluster } = tiered;
   await group.createTopic('Orders');
@@ -335,7 +335,7 @@ it('rejects reads at once while 2,048 of the topic wait for the object store, an
   await group.expireLog();
   bucket.fault = 'hung';
   const { queues } = group.master.service!.core;
-  for (let count = 0; count < 2048; count++) expect(() => queues.getMessages('Orders', 0, 0, 1, 1000)).toThrow();
+  for (let count = 0; count < 3584; count++) expect(() => queues.getMessages('Orders', 0, 0, 1, 1000)).toThrow();
   const beganMs = cluster.world.now();
   expect(await tiered.pull('Orders', 0)).toMatchObject({ code: ResponseCode.SYSTEM_BUSY });
   expect(cluster.world.now() - beganMs).toBeLessThan(1000);
@@ -358,7 +358,7 @@ it('gives a user one share of the waiting reads, however many topics it has', as
     void queues
       .offsetByTime(topic, 0, queues.earliestTime(topic, 0) + 1, 'LOWER', user)
       .catch(() => rejected.push(user));
-  for (let count = 0; count < 2048; count++) search('A', 'hostile');
+  for (let count = 0; count < 3584; count++) search('A', 'hostile');
   search('B', 'hostile');
   search('A', 'honest');
   await cluster.world.run(100);

@@ -87,9 +87,6 @@ it.each([false, true])('a signed pop abandoned at a slave hides no message (FIFO
 
   const fields = { a: 'shop', b: TOPIC.name, c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0' };
   const send = { code: RequestCode.SEND_MESSAGE_V2, header: fields, body: Buffer.from('order') };
-  const charge = jest.spyOn(master!.service!.core.tenants.timers, 'requireRoom');
   expect(await secured.invoke('cluster', send, master?.address)).toBe(0);
   expect(await secured.invoke('ann', pop, master?.address)).toBe(0);
-  // The release counts against the user's share, not the slave's.
-  expect(new Set(charge.mock.calls.map(([user]) => user))).toEqual(new Set(order ? [] : ['ann']));
 });

@@ -6,6 +6,7 @@ import {
   writeJson,
   type OutgoingRequest,
 } from '@batonmq/remoting';
+import { clientMemoryOf } from '@batonmq/remoting/internals';
 import { coreOf } from '../support/metadata-group';
 import { settle } from '../support/raw-client';
 import { GROUP, TOPIC } from '../support/proxied-run';
@@ -60,7 +61,7 @@ const KINDS: Kind[] = [
 let at: SecuredProxy;
 const clients: RemotingClient[] = [];
 const master = () => at.cluster.master as NonNullable<typeof at.cluster.master>;
-const usedBytes = (): number => coreOf(master()).tenants.memory.usedBytes;
+const usedBytes = (): number => clientMemoryOf(coreOf(master()).host).state.used;
 
 /** Sends on a new connection, so that only a budget per user can stop it. */
 function invoke(user: string, request: OutgoingRequest, address = master().address) {
@@ -71,9 +72,10 @@ function invoke(user: string, request: OutgoingRequest, address = master().addre
 }
 
 beforeAll(async () => {
-  const keys = { maxClientStateBytes: String(BUDGET), transactionCheckMax: '1', transactionCheckInterval: '20000' };
+  const keys = { transactionCheckMax: '1', transactionCheckInterval: '20000' };
   const store = { mappedFileSizeCommitLog: '1048576', maxMessageSize: '65536' };
-  at = await new SecuredProxy({ ...keys, ...store }).start({ maxClientStateBytes: BUDGET });
+  at = await new SecuredProxy({ ...keys, ...store }).start();
+  for (const { host } of [at.proxy, coreOf(master())]) clientMemoryOf(host).state.capacity = BUDGET;
   await at.operate(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, {}, { groupName: GROUP.name });
   const entries = ['Topic:*', 'Group:*'].map((resource) => ({ resource, actions: ['Pub', 'Sub'], decision: 'Allow' }));
   for (const user of ['greedy', 'modest']) await at.user(user, ...entries);
@@ -99,8 +101,8 @@ describe('the memory budget', () => {
     }
     expect(codes['greedy']).toContain(rejection);
     expect(codes['modest']?.filter((code) => code !== SUCCESS)).toEqual([]);
-    expect(usedBytes()).toBeGreaterThan(0.4 * BUDGET);
-    expect(usedBytes()).toBeLessThan(0.7 * BUDGET);
+    expect(usedBytes()).toBeGreaterThan(0.7 * BUDGET);
+    expect(usedBytes()).toBeLessThan(BUDGET);
     if (what === 'open transactions') {
       // A producer that never responds to checks has its transactions discarded.
       await settle(at.cluster, invoke('modest', heartbeat({ producerDataSet: [{ groupName: 'p' }] })));
@@ -124,24 +126,24 @@ describe('the memory budget', () => {
   });
 
   it('limits the settings of gRPC clients and the heartbeats that a proxy keeps', async () => {
-    const { memory } = at.proxy.messaging;
+    const memory = clientMemoryOf(at.proxy.host).state;
     const settings = { publishing: { topics: [] }, userAgent: { hostname: FILLER } };
     const outcomes: unknown[] = [];
     for (let n = 0; n < MANY; n++) outcomes.push(await at.client('greedy', `c${n}`).tell(settings));
-    expect(new Set(outcomes)).toEqual(new Set(['OK', 'TOO_MANY_REQUESTS']));
+    expect(new Set(outcomes)).toEqual(new Set(['OK', 'REQUEST_REJECTED']));
     expect([await at.client('modest').tell(settings), await at.client('greedy', 'c0').tell(settings)]).toEqual([
       'OK',
       'OK',
     ]);
 
-    const before = memory.usedBytes;
+    const before = memory.used;
     const padded = heartbeat({ padding: FILLER });
     await settle(at.cluster, invoke('greedy', padded, at.proxy.nameServer));
-    expect(memory.usedBytes).toBe(before);
+    expect(memory.used).toBe(before);
     await settle(at.cluster, invoke('modest', padded, at.proxy.nameServer));
-    expect(memory.usedBytes).toBeGreaterThan(before + FILLER.length);
+    expect(memory.used).toBeGreaterThan(before + FILLER.length);
     await disconnect();
     await at.cluster.world.run(135_000);
-    expect(memory.usedBytes).toBe(0);
+    expect(memory.used).toBe(0);
   });
 });

@@ -82,7 +82,7 @@ it.each([
 );
 
 it("retries a relayed send in a failover, although another user's sends have long been rejected", async () => {
-  const at = await startTenants({ maxClientStateBytes: '65536' });
+  const at = await startTenants({ maxClientMemoryBytes: '200000' });
   const [honest, hostile] = [connect(at, 'honest'), connect(at, 'hostile')];
   expect(await honest(send(TOPIC.name))).toBe(ResponseCode.SUCCESS);
   const half = send('hostile', { sysFlag: HALF, properties: pair('TRAN_MSG', 'true') + pair('PGROUP', 'p') });
@@ -128,5 +128,5 @@ it('limits the requests that a broker has not read, at the expense of the user w
   expect(await connect(at, 'honest')(send(TOPIC.name))).toBe(ResponseCode.SUCCESS);
   await settle(cluster, flooded);
   expect(hold.mock.calls[0]?.[0]).toMatchObject({ user: 'hostile', closed: true });
-  await cluster.until('the budget is free', 10_000, () => budget.usedBytes === 0);
+  await cluster.until('the budget is free', 10_000, () => budget.used === 0);
 });

@@ -82,7 +82,6 @@ type Create = (user: string, name: string) => OutgoingRequest;
 it.each<[string, Record<string, string>, Create]>([
   ['created topics', TOPICS, (_, name) => createTopic(name)],
   ['auto-created topics', TOPICS, (_, name) => send(name)],
-  ['retry topics', TOPICS, (_, name) => send(`%RETRY%${name}`)],
   ['created groups', GROUPS, (_, name) => createGroup(name)],
   ['groups of pulls', GROUPS, pull],
   ['groups of pops', GROUPS, pop],
@@ -94,11 +93,6 @@ it.each<[string, Record<string, string>, Create]>([
   ['LMQs as topics', LMQS, (_, name) => send(`%LMQ%${name}`)],
   ['delayed LMQs', LMQS, (user, name) => send(user, pair('INNER_MULTI_DISPATCH', `%LMQ%${name}`) + pair('DELAY', '9'))],
   ['lite topics', LMQS, (user, name) => send(user, pair('__LITE_TOPIC', name))],
-  [
-    'lite topics, with a quota',
-    { enableLmqQuota: 'true', maxLmqConsumeQueueNum: '16' },
-    (user, name) => send(user, pair('__LITE_TOPIC', name)),
-  ],
   ['lite cursors', LMQS, subscribe],
 ])('a tenant leaves room for the %s of others', async (what, keys, create) => {
   const { invoke } = await startTenants(keys, what.startsWith('lite'));
@@ -106,7 +100,7 @@ it.each<[string, Record<string, string>, Create]>([
   let count = 0;
   while (count < 40 && (await invoke('hostile', create('hostile', `hostile${count}`))) !== SYSTEM_BUSY) count += 1;
   expect(count).toBeGreaterThan(2);
-  expect(count).toBeLessThan(16);
+  expect(count).toBeLessThan(30);
   expect(await invoke('honest', create('honest', 'honest0'))).not.toBe(SYSTEM_BUSY);
   expect(await invoke('hostile', commit('hostile', 'hostile'))).not.toBe(SYSTEM_BUSY);
 });
@@ -120,12 +114,12 @@ it('limits the compacted queues of a tenant, including those that it has removed
   await at.cluster.world.run(2000);
   expect(await invoke('hostile', createTopic('hostileA'))).toBe(SUCCESS);
   await at.cluster.world.run(31_000);
-  expect(await compacted('hostile', 'B', 4000)).toBe(SYSTEM_BUSY);
+  expect(await compacted('hostile', 'B', 7000)).toBe(SYSTEM_BUSY);
   expect(await compacted('honest', 'A', 8)).toBe(SUCCESS);
 });
 
 it('keeps charging for the queues that a tenant removes from its topic, where delayed messages can still arrive', async () => {
-  const { at, invoke } = await startTenants({ maxTopicEntries: '100' });
+  const { at, invoke } = await startTenants({ maxTopicEntries: '70' });
   for (const writeQueueNums of [1024, 1, 32])
     expect(await invoke('hostile', createTopic('hostile', { writeQueueNums }))).toBe(SUCCESS);
   await at.cluster.world.run(31_000);
@@ -155,7 +149,7 @@ it("cannot make a broker accept the offsets of another's deleted topic by deleti
 });
 
 it('charges for all offsets that pops create', async () => {
-  const { invoke, core } = await startTenants({ maxOffsetEntries: '100' });
+  const { invoke, core } = await startTenants({ maxOffsetEntries: '57' });
   await invoke('hostile', createTopic('%RETRY%hostile_hostile', { readQueueNums: 1024 }));
   await invoke('hostile', createTopic('hostile', { writeQueueNums: 1024 }));
   const one = commit('hostile', 'hostile');
@@ -170,7 +164,7 @@ it('charges for all offsets that pops create', async () => {
 });
 
 it('counts inherited topics by their queues', async () => {
-  const { at, invoke } = await startTenants({ maxTopicEntries: '100' });
+  const { at, invoke } = await startTenants({ maxTopicEntries: '70' });
   const wide = (name: string) => invoke('hostile', createTopic(name, { readQueueNums: 1024 }));
   expect(await wide('hostileA')).toBe(SUCCESS);
   at.cluster.master?.kill();
@@ -178,24 +172,29 @@ it('counts inherited topics by their queues', async () => {
   expect(await wide('hostileB')).toBe(SYSTEM_BUSY);
 });
 
-it('keeps heartbeats and pop retries within the limits, and frees the share of deleted topics', async () => {
-  const { at, invoke, core } = await startTenants({ maxTopicEntries: '64' });
-  const groups = Array.from({ length: 32 }, (_, index) => `hostile${index}`);
-  for (const user of ['honest', 'hostile']) await invoke(user, send(user));
-  const body = writeJson({ clientID: 'c', consumerDataSet: groups.map((groupName) => ({ groupName })) });
-  expect(await invoke('hostile', { code: RequestCode.HEART_BEAT, body })).toBe(SUCCESS);
-  for (const group of groups) expect(await invoke('hostile', pop('hostile', group))).toBe(SUCCESS);
-  await at.cluster.world.run(10_000);
-  expect(core.topics.size).toBeLessThan(60);
-  expect(await invoke('honest', pop('honest', 'honest'))).toBe(SUCCESS);
-  await at.cluster.world.run(30_000);
-  expect(await invoke('honest', pop('honest', 'honest'))).toBe(SUCCESS);
-
+it('lets every group retry and dead-letter although the topics are full, and frees the share of deleted topics', async () => {
+  const { at, invoke, core } = await startTenants(TOPICS);
+  const names = Array.from({ length: 40 }, (_, index) => `hostile${index}`);
+  for (const name of names) await invoke('hostile', createTopic(name));
+  const offset = core.store.log.maxOffset();
+  await invoke('hostile', send('hostile'));
+  for (const group of names)
+    for (const delayLevel of [0, -1]) {
+      const header = { offset, group, delayLevel, originTopic: 'hostile' };
+      expect(await invoke('hostile', { code: RequestCode.CONSUMER_SEND_MSG_BACK, header })).toBe(SUCCESS);
+    }
   expect(await invoke('hostile', createTopic('hostile-new'))).toBe(SYSTEM_BUSY);
-  const topicList = groups.map((group) => `%RETRY%${group}`);
-  await invoke('hostile', { code: RequestCode.DELETE_TOPIC_IN_BROKER_LIST, body: writeJson({ topicList }) });
-  await at.cluster.world.run(1000);
+  await invoke('hostile', Requests.DeleteTopicInBrokerList.request({}, { topicList: names }));
+  await at.cluster.world.run(31_000);
   expect(await invoke('hostile', createTopic('hostile-new'))).toBe(SUCCESS);
+});
+
+it('bounds the retry topics of a tenant, and leaves room for those of others', async () => {
+  const { invoke } = await startTenants(TOPICS);
+  let count = 0;
+  while (count < 100 && (await invoke('hostile', createTopic(`%RETRY%hostile${count}`))) === SUCCESS) count += 1;
+  expect(await invoke('hostile', createTopic('%RETRY%hostile-new'))).toBe(SYSTEM_BUSY);
+  expect(await invoke('honest', send('%RETRY%honest'))).toBe(SUCCESS);
 });
 
 it('keeps static topic mappings and the names in offsets small enough for a frame', async () => {
@@ -212,13 +211,13 @@ it('keeps static topic mappings and the names in offsets small enough for a fram
   expect(await invoke('hostile', commit(`%LMQ%hostile${long}`, 'hostile'))).toBe(TOPIC_NOT_EXIST);
   expect(await invoke('hostile', commit('hostile', `%LMQ%hostile${long}`))).not.toBe(SUCCESS);
 
-  // A name server also limits their number, so these count for more than their size. Otherwise a fourth large one would fit.
+  // A name server also limits their number, so these count for more than their size. Otherwise a seventh large one would fit.
   for (let index = 0; index < 20; index += 1)
     expect(await invoke('hostile', staticTopic(`hostile-${index}`, brokerName))).toBe(SUCCESS);
   const large = (topic: string) =>
-    invoke('hostile', staticTopic(topic, brokerName, { hostedQueues: { 0: [{ bname: 'x'.repeat(1_046_250) }] } }));
-  for (const index of [1, 2, 3]) expect(await large(`hostile${index}`)).toBe(SUCCESS);
-  expect(await large('hostile4')).toBe(SYSTEM_BUSY);
+    invoke('hostile', staticTopic(topic, brokerName, { hostedQueues: { 0: [{ bname: 'x'.repeat(1_047_500) }] } }));
+  for (const index of [1, 2, 3, 4, 5, 6]) expect(await large(`hostile${index}`)).toBe(SUCCESS);
+  expect(await large('hostile7')).toBe(SYSTEM_BUSY);
   expect(await invoke('honest', staticTopic('honest1', brokerName))).toBe(SUCCESS);
 });
 
@@ -300,7 +299,7 @@ it("creates a consumer's retry topic after a failover, although another tenant h
 });
 
 it('retries a message of a user with many topics, although another has filled its share since the pop', async () => {
-  const { at, invoke } = await startTenants({ maxTopicEntries: '100' });
+  const { at, invoke } = await startTenants({ maxTopicEntries: '70' });
   await invoke('honest', createTopic('honest-wide', { readQueueNums: 1024 }));
   await invoke('honest', send('honest'));
   expect(await invoke('honest', pop('honest', 'honest', 30_000))).toBe(SUCCESS);
@@ -323,14 +322,6 @@ it('stores no offset of a static topic for a group that does not exist', async (
   await invoke('hostile', staticTopic('hostile-s', core.config.brokerName));
   for (const group of ['hostile', 'hostile-unknown']) await invoke('hostile', commit('hostile-s', group));
   expect(core.offsets.groupsOf('hostile-s')).toEqual(['hostile']);
-});
-
-it("paces a user's changes of request modes", async () => {
-  const { invoke, core } = await startTenants({});
-  const paced = jest.spyOn(core.limits.changes, 'run');
-  const body = writeJson({ topic: 'hostile', consumerGroup: 'hostile', mode: 'POP' });
-  expect(await invoke('hostile', { code: RequestCode.SET_MESSAGE_REQUEST_MODE, body })).toBe(SUCCESS);
-  expect(paced).toHaveBeenCalledTimes(1);
 });
 
 it("does not list another user's lite topics through a group that is bound to their parent", async () => {

@@ -1,5 +1,6 @@
 import { encodeBatch, pair, parseOffsetMessageId } from '@batonmq/message';
 import { RequestCode, ResponseCode, writeJson, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
+import { clientMemoryOf } from '@batonmq/remoting/internals';
 import { settle } from '../support/raw-client';
 import { queueOf, send, startTenants } from './tenants';
 
@@ -7,7 +8,7 @@ const { SUCCESS, SYSTEM_BUSY, MESSAGE_ILLEGAL, INVALID_PARAMETER } = ResponseCod
 const LITE = { topic: '+message.type=LITE', group: (user: string) => ({ '+lite.bind.topic': user }) };
 const COMPLETE_REMOVE = 3;
 const LONG = 'x'.repeat(20_000);
-const BUDGET = 1 << 20;
+const BUDGET = 640 << 10;
 const STORE = { mappedFileSizeCommitLog: String(4 << 20), maxMessageSize: String(1 << 20) };
 
 const deadLetter = ({ extFields }: RemotingCommand, user = 'hostile'): OutgoingRequest => {
@@ -68,7 +69,7 @@ describe('a tenant', () => {
     const { hostile, world } = await startTenants({ maxLmqEntries: '16' }, LITE);
     const sends = Array.from({ length: 20 }, (_, n) => hostile.start(send('hostile', pair('__LITE_TOPIC', `t${n}`))));
     await world.run(1000);
-    expect((await Promise.all(sends)).filter(({ code }) => code === SUCCESS)).toHaveLength(8);
+    expect((await Promise.all(sends)).filter(({ code }) => code === SUCCESS)).toHaveLength(14);
   });
 
   it('is charged for the offsets that a slave commits for it', async () => {
@@ -133,7 +134,7 @@ describe('a tenant cannot fill the memory', () => {
   });
 
   it("with its own consumers' responses to a status request", async () => {
-    const { at, hostile } = await startTenants({ maxClientStateBytes: String(BUDGET) });
+    const { at, hostile } = await startTenants({ maxClientMemoryBytes: String(168 << 20) });
     await at.user(
       'hostile',
       ...['Topic:hostile', 'Group:hostile'].map((resource) => ({
@@ -223,7 +224,7 @@ describe('a tenant cannot fill the memory', () => {
   ])('with the messages that %s hold until they are replicated', async (name, requestOf) => {
     const isLite = name === 'lite pops';
     const tenants = await startTenants(
-      { ...STORE, slaveTimeout: '30000', maxClientStateBytes: String(BUDGET) },
+      { ...STORE, slaveTimeout: '30000', maxClientMemoryBytes: String(128 << 20) },
       isLite ? LITE : undefined,
     );
     const { cluster } = tenants.at;
@@ -248,7 +249,8 @@ describe('a tenant cannot fill the memory', () => {
     ['removals', 1],
     ['full lists', 2],
   ])('of a proxy with %s of lite topics', async (_, greedyAction) => {
-    const { at } = await startTenants({}, LITE, { maxClientStateBytes: BUDGET });
+    const { at } = await startTenants({}, LITE);
+    clientMemoryOf(at.proxy.host).state.capacity = BUDGET;
     const liteTopicSet = Array.from({ length: 500 }, (_, n) => `room${n}`);
     const sync = (name: string, clientId: string, action = greedyAction) =>
       at

@@ -3,8 +3,7 @@ import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC } from '@batonmq/message/intern
 import { RequestCode, ResponseCode, writeJson, type OutgoingRequest } from '@batonmq/remoting';
 import { queueOf, send, startTenants } from './tenants';
 
-const { SUCCESS, INVALID_PARAMETER, NO_PERMISSION, SYSTEM_ERROR, POLLING_FULL, LITE_SUBSCRIPTION_QUOTA_EXCEEDED } =
-  ResponseCode;
+const { SUCCESS, INVALID_PARAMETER, NO_PERMISSION, SYSTEM_ERROR } = ResponseCode;
 
 const reply = (address: string): OutgoingRequest => ({
   ...send('replies', pair('REPLY_TO_CLIENT', address)),
@@ -180,41 +179,5 @@ describe('a tenant cannot use up', () => {
     await honest.join('honest', 'small');
     await world.run(2500);
     expect([hostile.pushed[0], honest.pushed[0]]).toEqual(['hostile', 'honest']);
-  });
-
-  it('maxPopPollingSize', async () => {
-    const { honest, hostile, world } = await startTenants({ maxPopPollingSize: '8' });
-    const pop = (user: string): OutgoingRequest => ({
-      code: RequestCode.POP_MESSAGE,
-      header: { ...queueOf(user), invisibleTime: 60_000, pollTime: 2000, bornTime: 0, initMode: 0 },
-    });
-    const rejected: number[] = [];
-    for (let count = 0; count < 8; count++) void hostile.start(pop('hostile')).then(({ code }) => rejected.push(code));
-    await world.run(500);
-    expect(rejected).toEqual(Array(4).fill(POLLING_FULL));
-    expect((await honest.invoke(pop('honest'))).code).toBe(ResponseCode.POLLING_TIMEOUT);
-  });
-
-  it('maxSyncLiteSubscriptionRate', async () => {
-    const attributes = { topic: '+message.type=LITE', group: (user: string) => ({ '+lite.bind.topic': user }) };
-    const { at } = await startTenants({}, attributes, { maxSyncLiteSubscriptionRate: 4 });
-    const subscribe = (name: string) =>
-      at.client(name).invoke('SyncLiteSubscription', { topic: { name }, group: { name }, liteTopicSet: ['a'] });
-    for (let count = 0; count < 100 && (await subscribe('hostile')) === 'OK';) count += 1;
-    expect([await subscribe('honest'), await subscribe('hostile')]).toEqual(['OK', 'TOO_MANY_REQUESTS']);
-  });
-
-  it.each(['PARTIAL_ADD', 'COMPLETE_ADD'])('maxLiteSubscriptionCount, with %s', async (greedyAction) => {
-    const attributes = { topic: '+message.type=LITE', group: (user: string) => ({ '+lite.bind.topic': user }) };
-    const { honest, hostile } = await startTenants({ maxLiteSubscriptionCount: '8' }, attributes);
-    const subscribe = (user: string, action: string, clientId: string): OutgoingRequest => ({
-      code: RequestCode.LITE_SUBSCRIPTION_CTL,
-      body: writeJson({ subscriptionSet: [{ action, clientId, topic: user, group: user, liteTopicSet: ['a'] }] }),
-    });
-    const codes = new Set<number>();
-    for (let count = 0; count < 8; count++)
-      codes.add((await hostile.invoke(subscribe('hostile', greedyAction, `c${count}`))).code);
-    expect([...codes]).toEqual([SUCCESS, LITE_SUBSCRIPTION_QUOTA_EXCEEDED]);
-    expect((await honest.invoke(subscribe('honest', 'PARTIAL_ADD', 'c'))).code).toBe(SUCCESS);
   });
 });

@@ -1,6 +1,6 @@
 import { ClientError } from '@batonmq/cluster-client';
 import { Requests } from '@batonmq/protocol';
-import type { AclInfo, UserInfo } from '@batonmq/protocol/internals';
+import type { AclInfo, Quota, UserInfo } from '@batonmq/protocol/internals';
 import type { AdminRpc } from './admin-rpc';
 
 /** A broker account. Responses include `password` only for Super users. @source UserInfo */
@@ -9,7 +9,10 @@ export type User = UserInfo;
 /** All policies of one subject (`User:<name>`). @source AclInfo */
 export type Acl = AclInfo;
 
-/** Manages users and ACLs on one broker. RocketMQ brokers do not replicate them: apply changes to slaves too. */
+/** The rates of a user, or the default rates if `username` is `*`. */
+type UserQuota = Quota & { readonly username: string };
+
+/** Manages users, ACLs and quotas on one broker. RocketMQ brokers do not replicate them: apply changes to slaves too. */
 export class AccessAdmin {
   constructor(private readonly rpc: AdminRpc) {}
 
@@ -72,6 +75,21 @@ export class AccessAdmin {
   async acls(address: string, subjectFilter?: string, resourceFilter?: string): Promise<Acl[]> {
     const header = { subjectFilter, resourceFilter };
     return [...(await this.rpc.json(address, 'listing ACLs', Requests.AuthListAcl, header))];
+  }
+
+  /** Changes the given rates in a replica group, and keeps the others. -1 restores the default. BatonMQ only. */
+  async updateQuota(address: string, quota: UserQuota): Promise<void> {
+    await this.rpc.invoke(address, `changing the quota of ${quota.username}`, Requests.UpdateQuota.request(quota));
+  }
+
+  /** Removes all rates of a user in a replica group. BatonMQ only. */
+  async deleteQuota(address: string, username: string): Promise<void> {
+    await this.rpc.invoke(address, `deleting the quota of ${username}`, Requests.DeleteQuota.request({ username }));
+  }
+
+  /** The quotas of a replica group. BatonMQ only. */
+  async quotas(address: string): Promise<UserQuota[]> {
+    return [...(await this.rpc.json(address, 'listing quotas', Requests.ListQuota, {}))];
   }
 }
 

@@ -74,8 +74,6 @@ export interface Principal {
 
 const SENDS = [RequestCode.SEND_MESSAGE, RequestCode.SEND_MESSAGE_V2];
 const MISDIRECTED = 'the request was signed for another address';
-/** For requests that wait for a refresh of the accounts. Further ones are rejected at once. */
-const MAX_WAITING_BYTES = 32 << 20;
 const anyAddress = (): boolean => true;
 
 /**
@@ -89,14 +87,17 @@ const anyAddress = (): boolean => true;
 export class AccessInterceptor implements Publishers {
   private readonly signer: RequestSigner;
   private readonly audit: Audit;
+  /** For requests that wait for a refresh of the accounts. Further ones are denied at once. */
+  private readonly maxWaitingBytes: number;
   private waitingBytes = 0;
 
   constructor(
-    host: Pick<Host, 'checksums' | 'clock' | 'log'>,
+    host: Pick<Host, 'checksums' | 'clock' | 'log' | 'limits'>,
     private readonly accounts: Accounts,
     private readonly options: AccessInterceptorOptions,
     private readonly trusted?: TrustedAddresses,
   ) {
+    this.maxWaitingBytes = host.limits.bytesOf('memory.anonymous');
     this.signer = new RequestSigner(host.checksums);
     this.audit = new Audit(host, options.auditGrants);
   }
@@ -110,7 +111,7 @@ export class AccessInterceptor implements Publishers {
     const account = this.signerOf(request);
     if (typeof account !== 'string') return this.authorize(request, peer, account, requiresAuthorization);
     const refreshed =
-      accessKeyOf(request) && this.waitingBytes < MAX_WAITING_BYTES ? this.accounts.refresh?.() : undefined;
+      accessKeyOf(request) && this.waitingBytes < this.maxWaitingBytes ? this.accounts.refresh?.() : undefined;
     if (refreshed === undefined) return this.rejectUnauthenticated(request, peer, account);
     const bytes = entryBytes(request);
     this.waitingBytes += bytes;
@@ -142,6 +143,11 @@ export class AccessInterceptor implements Publishers {
   allows(account: Account, request: RemotingCommand, peer: Sender): boolean {
     if (this.isExempt(account, request.code) || this.trusted?.trusts(account.user.username, peer.remote)) return true;
     return this.missing(request, account, peer, this.requiresAuthorization(request.code)) === undefined;
+  }
+
+  /** Whether there is an account of this name. */
+  hasUser(username: string): boolean {
+    return this.accounts.account(username) !== undefined;
   }
 
   /** Whether a Super user signed the request. Works with access control disabled too. */

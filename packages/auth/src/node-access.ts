@@ -41,7 +41,7 @@ export class NodeAccess {
   readonly accounts: Accounts;
   readonly authorizer: Pick<
     AccessInterceptor,
-    'checkAs' | 'allows' | 'alsoAllows' | 'signerOf' | 'principalOf' | 'originOf'
+    'checkAs' | 'allows' | 'alsoAllows' | 'signerOf' | 'principalOf' | 'originOf' | 'hasUser'
   >;
   private readonly files: AclFiles | undefined;
 

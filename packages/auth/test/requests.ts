@@ -1,9 +1,14 @@
 import { silentLog } from '@batonmq/host';
-import { nodeChecksums } from '@batonmq/host/internals';
+import { nodeChecksums, silentLimits } from '@batonmq/host/internals';
 import { writeJson, type RemotingCommand } from '@batonmq/remoting';
 import { RequestSigner } from '@batonmq/remoting/internals';
 
-export const host = { checksums: nodeChecksums, clock: { monotonicMs: () => 0, wallMs: () => 0 }, log: silentLog };
+export const host = {
+  checksums: nodeChecksums,
+  clock: { monotonicMs: () => 0, wallMs: () => 0 },
+  log: silentLog,
+  limits: silentLimits(0),
+};
 
 /** Builds a decoded request, signed if credentials are given. */
 export function request(

@@ -20,7 +20,7 @@ export function liteMetrics(service: LiteService): Metric[] {
     { name: 'rocketmq_lmq_number', kind: 'gauge', help: 'lite topics', read: () => catalog.count() },
     {
       ...{ name: 'batonmq_lite_subscriptions', kind: 'gauge', help: 'pairs of a consumer and a lite topic' },
-      read: () => service.leadership?.state.totals.subscriptions.total ?? 0,
+      read: () => service.leadership?.state.totals.subscriptions ?? 0,
     },
     {
       ...{

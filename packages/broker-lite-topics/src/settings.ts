@@ -9,7 +9,6 @@ export const keys = part(brokerConfig, 'liteTopics', [
   'maxLmqConsumeQueueNum',
   'maxLiteSubscriptionCount',
   'maxPopPollingSize',
-  'maxClientStateBytes',
   'liteSubscriptionCheckInterval',
   'liteSubscriptionCheckTimeoutMills',
   'liteTtlCheckInterval',

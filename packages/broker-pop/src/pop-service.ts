@@ -31,7 +31,7 @@ import { RetryTopics, type RetryTopicDeps, type RetryTopicSettings } from './rev
 /** The broker services that pop depends on. */
 export interface PopDeps
   extends Pick<PopRequestDeps, 'compile' | 'traffic' | 'whenConfirmed'>, Pick<OrderInfoDeps, 'state' | 'orderFile'> {
-  readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'log' | 'checksums'>;
+  readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'log' | 'checksums' | 'limits'>;
   readonly store: MessageStore;
   /** The consumer read path. */
   readonly queues: QueuePopperDeps['store'] & Pick<QueuePopperDeps, 'isCold'>;
@@ -155,18 +155,7 @@ export class PopService {
       settings,
     );
     const freed = (topic: string, group: string, queueId: number): void => this.wake(topic, group, queueId);
-    this.acks = new AckRequests({
-      clock,
-      store,
-      queues: deps.queues,
-      tenants,
-      validator,
-      points,
-      ordered,
-      freed,
-      whenSafe,
-      brokerName,
-    });
+    this.acks = new AckRequests({ clock, tenants, validator, points, ordered, freed, whenSafe, brokerName });
     const reviveQueues = (): number => settings().reviveQueueNum;
     this.pops = new PopRequests({
       clock,

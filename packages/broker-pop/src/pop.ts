@@ -3,9 +3,9 @@ import { isLmqTopic } from '@batonmq/broker-store/internals';
 import { NameServers, Routes } from '@batonmq/cluster-client';
 import { readableQueues } from '@batonmq/cluster-client/internals';
 import { brokerConfig, part } from '@batonmq/config';
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
-import { inTurn } from '@batonmq/remoting/internals';
 import { RequestModes } from './modes/request-modes';
 import { popMetrics } from './pop-metrics';
 import { PopService, type PopDeps } from './pop-service';
@@ -119,7 +119,7 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
         if (core.config.enableLmq && isLmqTopic(topic)) return [{ topic, brokerName: settings.brokerName, queueId: 0 }];
         const route = await routes.of(topic).catch(() => undefined);
         // Any number of requests can wait for one lookup, and a topic can have 65,536 queues.
-        await new Promise<void>((resolve) => inTurn(peer, resolve));
+        await yieldToEventLoop(core.host.timers);
         if (peer.busy) return undefined;
         return route && readableQueues(topic, route);
       },
@@ -130,14 +130,12 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   core.requests.handle(Requests.PopMessage, pops.pop);
   core.requests.handle(Requests.AckMessage, acks.ack);
   core.requests.handle(Requests.BatchAckMessage, acks.batchAck);
-  core.requests.handle(Requests.ChangeMessageInvisibleTime, (incoming) =>
-    readThrough(incoming, () => acks.changeInvisibleTime(incoming)),
-  );
+  core.requests.handle(Requests.ChangeMessageInvisibleTime, acks.changeInvisibleTime);
   core.requests.handle(Requests.Notification, notifications.notify);
   core.requests.handle(Requests.PollingInfo, notifications.pollingInfo);
   core.requests.handle(Requests.PeekMessage, (incoming) => readThrough(incoming, () => notifications.peek(incoming)));
   core.requests.handle(Requests.QueryAssignment, (incoming) =>
-    core.tenants.holding(incoming, () => modeRequests.assign(incoming)),
+    core.tenants.holding(incoming.request, () => modeRequests.assign(incoming)),
   );
   core.requests.handle(Requests.SetMessageRequestMode, modeRequests.set);
   core.requests.handle(Requests.GetAllMessageRequestMode, modeRequests.all);
@@ -182,7 +180,7 @@ function partsOf(core: Core): PopDeps {
         topics,
         name,
         queues,
-        core.limits.topics.isCharged(name) ? undefined : core.limits.of(),
+        core.limits.retryTopics.isCharged(name) ? undefined : core.limits.of(),
       );
       // The creator of the topic may have left it without the queue that this record needs.
       if (queues <= topic.readQueueNums) return;

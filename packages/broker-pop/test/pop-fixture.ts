@@ -1,6 +1,7 @@
 import { Tenants, StateRuntime } from '@batonmq/broker/internals';
 import { MessageStore, type MessageInput } from '@batonmq/broker-store';
 import { Scope, type Host } from '@batonmq/host';
+import { silentLimits } from '@batonmq/host/internals';
 import { Requests, parsePopHandle, withHandles, type PoppedMessage } from '@batonmq/protocol';
 import { markedTopic } from '@batonmq/protocol/internals';
 import {
@@ -143,7 +144,7 @@ export class PopFixture {
         },
         timersPendingFrom: (logEnd) =>
           logEnd <= store.dispatchedOffset() ? Math.min(...this.pendingSlots.values()) : undefined,
-        tenants: new Tenants(1 << 28, host.clock),
+        tenants: new Tenants({ clock: host.clock, limits: silentLimits() }),
         limits: { of: () => ({ offset: () => {}, expectTopic: () => {} }) as never },
         recordStarts: () => {},
         makeTopic: (name, queues) => this.makeTopic(name, queues),

@@ -194,11 +194,6 @@ export class MessageStore extends StoreReader implements Lifecycle {
     return this.services.dispatchService.when(offset);
   }
 
-  /** Subscribes to successful puts, which call `listener` before they return. @returns a function that unsubscribes */
-  onPut(listener: (bytes: number, endOffset: number, isReserved: boolean) => void): () => void {
-    return this.services.putService.puts.add(listener);
-  }
-
   /** Subscribes to messages becoming visible. @returns a function that unsubscribes */
   onArrival(listener: ArrivalListener): () => void {
     return this.services.deps.arrivals.add(listener);

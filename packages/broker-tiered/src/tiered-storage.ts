@@ -23,7 +23,17 @@ const QUEUE_BYTES = 256;
 
 type Core = Pick<
   BrokerCore,
-  'host' | 'config' | 'store' | 'metadata' | 'metadataLog' | 'topics' | 'offsets' | 'queues' | 'metrics' | 'runtimeInfo'
+  | 'host'
+  | 'config'
+  | 'store'
+  | 'metadata'
+  | 'metadataLog'
+  | 'topics'
+  | 'tenants'
+  | 'offsets'
+  | 'queues'
+  | 'metrics'
+  | 'runtimeInfo'
 >;
 
 /**
@@ -47,7 +57,7 @@ function enable(core: Core, settings: TieredSettings, openObjectStore: OpenObjec
   const catalog = new Catalog(core);
   core.topics.maxQueues = Math.floor(Math.min(config.maxMessageSize, config.mappedFileSizeCommitLog) / QUEUE_BYTES);
   const health = new Health(host);
-  const cache = new ReadCache(settings.tieredReadCacheSize);
+  const cache = new ReadCache(settings.tieredReadCacheSize, host.limits);
   const bucket = new Bucket(host, settings, config);
   const reader = new SegmentReader(bucket, cache);
   const expiryClock = new ExpiryClock(host.clock);

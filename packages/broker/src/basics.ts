@@ -3,12 +3,12 @@ import { storePaths } from '@batonmq/config';
 import type { Cancel } from '@batonmq/host';
 import { Requests, pullRequests, sendRequests } from '@batonmq/protocol';
 import { RequestCode, ResponseCode } from '@batonmq/remoting';
+import { Backpressure } from '@batonmq/remoting/internals';
 import type { LifecycleHooks } from './capability';
 import { transferQueueEnds } from './core/admission/queue-end-transfer';
 import type { BrokerCore } from './core/core';
 import { ReplicatedLocks } from './core/locks/replicated-locks';
 import { brokerMetrics } from './core/metrics/broker-metrics';
-import { WriteWindows } from './core/write-windows';
 import { routeConfigRequests } from './handlers/admin/config-requests';
 import { routeDamageRequests } from './handlers/admin/damage-requests';
 import { routeQueryRequests } from './handlers/admin/query-requests';
@@ -30,18 +30,45 @@ const CHECK_OFFSETS_MS = 1000;
 const CHECK_MORE_MS = 10;
 /** About a tenth of a second of dispatch. */
 const MAX_UNDISPATCHED_BYTES = 16 << 20;
+/** Sends wait while more than this is confirmed but not yet readable. Waiting for a replica does not count. */
+const MAX_DISPATCH_BACKLOG_BYTES = 8 << 20;
+/** Each replica may have to search all its tables for one change. */
+const MAX_UNCONFIRMED_CHANGES = 64;
 
 /** A built-in feature: built like a capability, but always present. */
 interface Basic {
   build(core: BrokerCore): LifecycleHooks;
 }
 
+/** Slows down clients that write faster than this broker can apply their writes. Every consumer would wait behind the backlog. */
+const backpressure: Basic = {
+  build({ host, requests, catalog, store, role, metadataLog }) {
+    const sends = new Backpressure(host, requests, {
+      limit: 'dispatchBacklog',
+      appliesTo: ({ code }) => catalog.get(code)?.kind === 'send',
+      isOverloaded: () =>
+        store.isDispatchBehind() &&
+        role.isMaster &&
+        store.log.confirmOffset() - store.dispatchedOffset() > MAX_DISPATCH_BACKLOG_BYTES,
+    });
+    const changes = new Backpressure(host, requests, {
+      limit: 'unconfirmedChanges',
+      appliesTo: ({ code }) => catalog.get(code)?.kind === 'change',
+      isOverloaded: () => metadataLog.unconfirmedCommits >= MAX_UNCONFIRMED_CHANGES,
+      // A late deletion could hit a topic that its operator has created again.
+      dropsAbandoned: true,
+    });
+    requests.intercept(sends.intercept);
+    requests.intercept(changes.intercept);
+    return {};
+  },
+};
+
 const sending: Basic = {
   build(core) {
     const { handle } = new SendProcessor(core);
     for (const type of sendRequests) core.requests.handle(type, handle);
     core.requests.handle(Requests.ConsumerSendMsgBack, new SendBack(core).handle);
-    core.store.onPut(new WriteWindows(core.host, core.acks).written);
     return {};
   },
 };
@@ -122,4 +149,4 @@ const operators: Basic = {
   },
 };
 
-export const basics: readonly Basic[] = [sending, pulling, tables, admission, clients, operators];
+export const basics: readonly Basic[] = [backpressure, sending, pulling, tables, admission, clients, operators];

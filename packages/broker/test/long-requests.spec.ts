@@ -1,23 +1,27 @@
 import { Scope } from '@batonmq/host';
-import type { TimeShares } from '@batonmq/host/internals';
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import { decodeMessages, pair } from '@batonmq/message';
 import { RequestCode, writeJson } from '@batonmq/remoting';
 import { operators } from '../src/capabilities/operators/operators';
 import { dropExpired } from '../src/capabilities/static-topics/expired-items';
 import { staticTopics } from '../src/capabilities/static-topics/static-topics';
-import { AckWaiter } from '../src/core/ack-waiter';
 import { MetadataLog } from '../src/core/metadata/metadata-log';
 import { AuthBrokerFixture } from './auth-broker-fixture';
 import { clientBatch } from './broker-fixture';
 
+jest.mock('@batonmq/host/internals', () => {
+  const actual = jest.requireActual<{ yieldToEventLoop: typeof yieldToEventLoop }>('@batonmq/host/internals');
+  return { ...actual, yieldToEventLoop: jest.fn(actual.yieldToEventLoop) };
+});
+
 const items = Array.from({ length: 5 }, (_, gen) => ({ gen, bname: 'broker-a', logicOffset: gen * 10 }));
 
-describe('a request lets other users take turns', () => {
+describe('a request yields to the event loop', () => {
   const broker = new AuthBrokerFixture({}, [operators, staticTopics]);
   const queues = { readQueueNums: '5', writeQueueNums: '5', perm: '6' };
 
-  async function turnsOf(...request: Parameters<typeof broker.invoke>): Promise<number> {
-    const turn = jest.spyOn(broker.host.network.timeShares as TimeShares, 'turn').mockClear();
+  async function yieldsOf(...request: Parameters<typeof broker.invoke>): Promise<number> {
+    const turn = jest.mocked(yieldToEventLoop).mockClear();
     expect(await broker.invoke(...request)).toMatchObject({ code: 0 });
     return turn.mock.calls.length;
   }
@@ -39,31 +43,15 @@ describe('a request lets other users take turns', () => {
     const mapping = { topic: 'ts', bname: 'broker-a', epoch: 1, totalQueues: 1, hostedQueues: { 0: items } };
     await broker.invoke(RequestCode.UPDATE_AND_CREATE_STATIC_TOPIC, { topic: 'ts', ...queues }, writeJson(mapping));
     broker.as('tenant');
-    expect(await turnsOf(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, { topic: 'ts', queueId: '0', timestamp: '1' })).toBe(
+    expect(await yieldsOf(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, { topic: 'ts', queueId: '0', timestamp: '1' })).toBe(
       5,
     );
-  });
-
-  it('while too many of its records are not replicated', async () => {
-    const suspend = jest.spyOn(broker.host.network.timeShares as TimeShares, 'suspend');
-    const held: (() => void)[] = [];
-    const whenSafe = jest.spyOn(AckWaiter.prototype, 'whenSafe').mockImplementation((_end, awaitsReplicas, done) => {
-      const settle = (): void => done({ code: 0, stored: true });
-      if (awaitsReplicas) held.push(settle);
-      else settle();
-    });
-    broker.as('tenant');
-    for (let count = 0; count < 5; count++)
-      await broker.send('t', 'x'.repeat(4e6), { queueId: 4, properties: pair('WAIT', 'false') });
-    for (const settle of held) settle();
-    whenSafe.mockRestore();
-    expect(suspend).toHaveBeenCalledTimes(1);
   });
 
   it('between the parts of a list of groups', async () => {
     const commit = jest.spyOn(MetadataLog.prototype, 'commit');
     const groupConfigList = Array.from({ length: 40 }, (_, at) => ({ groupName: `g${at}`, other: 'x'.repeat(7000) }));
-    await turnsOf(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, {}, writeJson({ groupConfigList }));
+    await yieldsOf(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, {}, writeJson({ groupConfigList }));
     expect(commit.mock.calls.map(([changes]) => changes.length)).toEqual([18, 18, 4]);
   });
 
@@ -74,8 +62,9 @@ describe('a request lets other users take turns', () => {
   });
 
   it('between the queues of an offset reset', async () => {
-    const header = { topic: 't', group: 'readers', timestamp: '1', isForce: 'true' };
-    expect(await turnsOf(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, header)).toBe(4);
+    await broker.invoke(RequestCode.UPDATE_AND_CREATE_TOPIC, { topic: 'tw', ...queues, readQueueNums: '130' });
+    const header = { topic: 'tw', group: 'readers', timestamp: '1', isForce: 'true' };
+    expect(await yieldsOf(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, header)).toBe(4);
   });
 
   it('between the parts of an inner batch that is sent back', async () => {
@@ -86,7 +75,7 @@ describe('a request lets other users take turns', () => {
     const [batch] = decodeMessages((await broker.pullSome('t', 0)).body as Buffer);
     const header = { offset: String(batch?.physicalOffset), group: 'readers', delayLevel: '-1', originTopic: 't' };
     broker.as('tenant');
-    expect(await turnsOf(RequestCode.CONSUMER_SEND_MSG_BACK, header)).toBe(2);
+    expect(await yieldsOf(RequestCode.CONSUMER_SEND_MSG_BACK, header)).toBe(2);
     expect((await broker.as('admin').pullSome('%DLQ%readers', 1099)).extFields['maxOffset']).toBe('1100');
   });
 

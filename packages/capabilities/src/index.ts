@@ -7,6 +7,7 @@ import {
   forwarding,
   operators,
   priorities,
+  quotas,
   recall,
   repair,
   replies,
@@ -28,6 +29,7 @@ import { sqlFilters } from '@batonmq/broker-sql';
 export const capabilities: readonly Capability[] = [
   accessControl,
   forwarding,
+  quotas,
   staticTopics,
   coldReads,
   operators,
@@ -55,6 +57,7 @@ export {
   operators,
   pop,
   priorities,
+  quotas,
   recall,
   repair,
   replies,

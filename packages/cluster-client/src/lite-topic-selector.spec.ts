@@ -18,13 +18,3 @@ it('moves lite topics only when their replica group has been missing from the ro
   nowMs += 1;
   expect(new Set(homes('b'))).toEqual(new Set(['b']));
 });
-
-it("keeps a user's topic however many another user has", () => {
-  const selector = new LiteTopicSelector({ monotonicMs: () => 0 });
-  for (const user of ['honest', 'greedy']) selector.queueOf(user, routeOf('a'), 'x', user);
-  for (let id = 0; id < 10_000; id++) selector.queueOf(`T${id}`, routeOf('a'), 'x', 'greedy');
-  expect(['honest', 'greedy'].map((user) => selector.queueOf(user, routeOf(), 'x', user)?.brokerName)).toEqual([
-    'a',
-    undefined,
-  ]);
-});

@@ -1,6 +1,7 @@
 import type { Clock } from '@batonmq/host';
-import { FairMap } from './fair-map';
+import { ChurnMap } from '@batonmq/host/internals';
 import { queueOfHash } from './queue-of-hash';
+import { setNewest } from './set-newest';
 import type { QueueRoute, TopicRoute, WritableQueue } from './topic-route';
 
 /** Longer than a restart of all replicas of a group, or of a name server, usually takes. */
@@ -20,17 +21,17 @@ interface Known {
  * topics and let new messages overtake unread ones. Its queues therefore count for two more minutes, and sends to them wait.
  */
 export class LiteTopicSelector {
-  private readonly known = new FairMap<Known>(MAX_TOPICS);
+  private readonly known = new ChurnMap<string, Known>();
 
   constructor(private readonly clock: Pick<Clock, 'monotonicMs'>) {}
 
-  queueOf(topic: string, route: TopicRoute, liteTopic: string, user?: string): WritableQueue | undefined {
+  queueOf(topic: string, route: TopicRoute, liteTopic: string): WritableQueue | undefined {
     const before = this.known.get(topic);
     const isCurrent = before?.given === route && before.missingSinceMs.size === 0;
-    return queueOfHash(isCurrent ? route : this.complete(topic, route, before, user), liteTopic);
+    return queueOfHash(isCurrent ? route : this.complete(topic, route, before), liteTopic);
   }
 
-  private complete(topic: string, given: TopicRoute, before: Known | undefined, user?: string): TopicRoute {
+  private complete(topic: string, given: TopicRoute, before: Known | undefined): TopicRoute {
     const nowMs = this.clock.monotonicMs();
     const missingSinceMs = new Map<string, number>();
     const missing: QueueRoute[] = [];
@@ -42,7 +43,7 @@ export class LiteTopicSelector {
       missing.push(queues);
     }
     const completed = missing.length === 0 ? given : { ...given, queues: [...given.queues, ...missing] };
-    this.known.set(topic, { given, completed, missingSinceMs }, user);
+    setNewest(this.known, topic, { given, completed, missingSinceMs }, MAX_TOPICS);
     return completed;
   }
 }

@@ -28,7 +28,7 @@ async function call(
   const invoke = async (address: string, request: OutgoingRequest): Promise<RemotingCommand> => {
     sent.push(request);
     const behavior = address === 'old' ? first : ResponseCode.SUCCESS;
-    if (typeof behavior === 'number') return { code: behavior } as RemotingCommand;
+    if (typeof behavior === 'number') return { code: behavior, extFields: {} } as RemotingCommand;
     return behavior === 'hangs' ? never : Promise.reject(new RemotingError(behavior, 'failed'));
   };
   new MasterCaller(host, { backoffMs: [10, 100], watchMs: 500 })
@@ -78,7 +78,7 @@ describe('MasterCaller', () => {
   });
 
   it('names the previous rejection if the last attempt times out', async () => {
-    const busy = { code: ResponseCode.SYSTEM_BUSY, remark: 'too few replicas' } as RemotingCommand;
+    const busy = { code: ResponseCode.SYSTEM_BUSY, remark: 'too few replicas', extFields: {} } as RemotingCommand;
     const invoke = async (address: string): Promise<RemotingCommand> =>
       address === 'old' ? busy : Promise.reject(new RemotingError('REQUEST_TIMEOUT', 'no response'));
     expect(await call(RequestCode.SEND_MESSAGE_V2, 0, { client: { invoke } }, 25)).toMatchObject({

@@ -18,7 +18,7 @@ import {
   type RemotingClient,
   type RemotingCommand,
 } from '@batonmq/remoting';
-import { SIGNATURE } from '@batonmq/remoting/internals';
+import { SIGNATURE, limitOf } from '@batonmq/remoting/internals';
 import { ClientError, checkAborted, responseCodeOf } from './errors';
 import { isNotMaster, mayResend } from './retry-rules';
 
@@ -51,8 +51,6 @@ export interface MasterCall<T extends MasterTarget = MasterTarget> {
   isRetryable?(response: RemotingCommand): boolean;
   /** Called after each failed attempt or lookup. False ends the call before its deadline. */
   mayRetry?(): boolean;
-  /** Awaited after each delay or lookup, which any number of calls can finish together. */
-  nextTurn?(): Promise<void> | undefined;
   /** Whether the caller has disconnected. Checked before and after each attempt. */
   isAbandoned?(): boolean;
   /** Receives a response that arrived after its attempt was abandoned, for example to release popped messages. */
@@ -73,6 +71,8 @@ interface MasterCallerOptions {
   readonly watchMs: number;
   /** The same, once a request other than a long poll has been outstanding this long. Default: `watchMs`. */
   readonly overdueWatchMs?: number;
+  /** Returns a rejection by a limit at once. A proxy must, because its retries would multiply those of its clients. */
+  readonly returnsLimits?: boolean;
   /** Source of the retry rules. Default: the standard requests. */
   readonly catalog?: RequestCatalog | undefined;
 }
@@ -188,7 +188,9 @@ export class MasterCaller {
         attempts += 1;
         try {
           const response = await this.attempt(call, active, target, request, nowMs);
-          if (!isNotMaster(type, response.code) && !call.isRetryable?.(response)) return { response, target, attempts };
+          const retriesLimit = !this.options.returnsLimits && limitOf(response) !== undefined;
+          if (!retriesLimit && !isNotMaster(type, response) && !call.isRetryable?.(response))
+            return { response, target, attempts };
           rejection = { response, target, attempts };
         } catch (error) {
           this.checkActive(call);
@@ -201,6 +203,8 @@ export class MasterCaller {
       }
       if (call.mayRetry?.() === false || call.deadlineMs - clock.monotonicMs() <= delayMs) break;
       await this.wait(call, active, new Promise<void>((resolve) => timers.after(delayMs, resolve)));
+      // A limit is no sign of a failover.
+      if (rejection !== undefined && limitOf(rejection.response) !== undefined) continue;
       await this.wait(call, active, call.lookup.refresh().catch(onLookupError));
     }
     if (rejection !== undefined) return rejection;
@@ -243,8 +247,6 @@ export class MasterCaller {
       active.interrupt = () => resolve(undefined);
       cancel = timers.after(call.deadlineMs - clock.monotonicMs(), () => resolve(undefined));
     }).finally(() => cancel());
-    const turn = call.nextTurn?.();
-    if (turn !== undefined) await turn;
     this.checkActive(call);
     return value;
   }

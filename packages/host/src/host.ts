@@ -1,3 +1,5 @@
+import type { Limits } from './limits';
+
 /**
  * The interface to the operating system. Every BatonMQ component receives a Host, or the subset it uses, and does all
  * I/O through it. This lets the simulator run production code with virtual time, disks and networks.
@@ -13,6 +15,7 @@ export interface Host {
   readonly cipher: Cipher;
   readonly machine: Machine;
   readonly log: Logger;
+  readonly limits: Limits;
   /**
    * Ends the process at once, as a crash would, because its state contradicts an invariant and must not reach the disk or
    * a peer. Only for bugs: input, a peer or a disk must never lead here.
@@ -246,10 +249,8 @@ export interface Network {
    * @returns a function that names the user of the inbound connection from `remote` (`ip:port`). The first name counts
    */
   shareConnections?(): (remote: string, user: string) => void;
-  /** Undefined while there are no users to tell apart, and where computing takes no time, as in the simulator. */
+  /** Undefined while there are no users to tell apart. Only transports may use it. */
   readonly timeShares?: TimeShares | undefined;
-  /** How many inbound connections the connection limits have rejected or closed. Absent if the network has no limit. */
-  connectionsOverLimit?(): number;
 }
 
 /** Options for `Network.listen`. */
@@ -402,14 +403,11 @@ export interface TimeShares {
   /** Like `run`, for the code that awaits the result. */
   turn(owner: TimeOwner): Promise<void>;
   /**
-   * Charges the owner of the running task, if there is one, for work that it leaves to the background.
+   * Charges the owner of the running task, if there is one, for work that Node.js does outside the task, such as
+   * decrypting its input or closing its HTTP/2 streams.
    * @param turns may be a fraction. An owner gets one turn per event-loop tick
    */
   charge(turns: number): void;
-  /** The owner of the running task, if there is one. */
-  readonly owner: TimeOwner | undefined;
-  /** Runs no further task of `owner` until the result is called. Calling that again does nothing. */
-  suspend(): Cancel;
   /**
    * For work outside the turns that advances by a fixed amount per tick, such as reading a socket: owners who have used up their
    * turn skip the next tick. They keep half of the time.

@@ -22,6 +22,8 @@ export type {
   TlsServerOptions,
 } from './host';
 export { InFlight } from './in-flight';
+export type { LimitName } from './limit-names';
+export { defaultClientMemory, silentLimits } from './limits';
 export { missingPeer } from './missing-peer';
 export { Admission } from './node/admission';
 export { nodeCipher } from './node/cipher';
@@ -40,7 +42,7 @@ export { parentDirectory } from './path';
 export { repeating } from './repeating';
 export { resolveServers } from './resolve';
 export { isScopeEnded } from './scope';
-export { TaskScheduler, runToCompletion, type Steps } from './task-scheduler';
+export { TaskScheduler, runToCompletion, yieldToEventLoop, type Steps } from './task-scheduler';
 export { diskProbe } from './watchdog/disk-probe';
 export { WatchdogLoop, TICK_MS } from './watchdog/watchdog-loop';
 export { identifyNode } from './identify-node';

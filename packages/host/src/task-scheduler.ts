@@ -65,3 +65,7 @@ export function runToCompletion<T>(steps: Steps<T>): T {
     if (step.done === true) return step.value;
   }
 }
+
+/** Resolves after pending I/O has been handled. A long asynchronous loop awaits it between its parts. */
+export const yieldToEventLoop = (timers: Pick<Timers, 'endOfTick'>): Promise<void> =>
+  new Promise((resolve) => timers.endOfTick(resolve));

@@ -8,7 +8,7 @@ import { supervise, type SupervisedProgram } from './supervisor/supervise';
 import { INSTANCE, connectionsFromSupervisor, isSupervised, reportFailure } from './supervisor/supervised';
 import { monitoringOf, type MonitoringOptions } from './monitoring/monitoring';
 import { openLog, type ProgramLog } from './log/open-log';
-import { networkFor, tlsFor } from './network';
+import { networkFor, tlsFor, withLimits } from './network';
 import { readFlags, type Flags, type OwnFlags } from './read-flags';
 import { configWarnings, readProperties, schemasOf } from './read-properties';
 import { onStopRequest } from './shutdown/stop-request';
@@ -142,10 +142,11 @@ async function run(program: Program, flags: Flags): Promise<number> {
  */
 export function composeProgram(
   program: Program,
-  host: Host,
+  base: Host,
   properties: Properties,
   passedSockets?: PassedSockets,
 ): Composition {
+  const host = withLimits(base, properties, currentWorker() && program.workers?.(properties)?.count);
   const tls = tlsFor(host, properties);
   checkClientTls(tls.client());
   const network = networkFor(host, properties, passedSockets, tls);

@@ -1,6 +1,6 @@
 import { ConfiguredTls, readNetworkConfig } from '@batonmq/config/internals';
-import { nodeNetwork, type Host, type Network } from '@batonmq/host';
-import { splitAddresses, type PassedSockets } from '@batonmq/host/internals';
+import { Limits, nodeNetwork, type Host, type Network } from '@batonmq/host';
+import { defaultClientMemory, splitAddresses, type PassedSockets } from '@batonmq/host/internals';
 import type { Properties } from './launch';
 
 export const tlsFor = (host: Host, { map, source, machine }: Properties): ConfiguredTls =>
@@ -22,4 +22,11 @@ export const networkFor = (
   properties: Properties,
   passedSockets: PassedSockets | undefined,
   tls = tlsFor(host, properties),
-): Network => nodeNetwork(host.log, { passedSockets, tls, ...admissionFor(host, properties) });
+): Network => nodeNetwork(host.log, { passedSockets, tls, limits: host.limits, ...admissionFor(host, properties) });
+
+/** A host whose limits follow `maxClientMemoryBytes`. @param workers the processes that share that memory */
+export function withLimits(host: Host, { map, source, machine }: Properties, workers = 1): Host {
+  const { maxClientMemoryBytes } = readNetworkConfig(host, map, source, machine);
+  const bytes = maxClientMemoryBytes / workers || defaultClientMemory(host.machine.totalMemoryBytes / workers);
+  return { ...host, limits: new Limits(host, bytes) };
+}

@@ -31,17 +31,19 @@ export class DecompressionQueue {
 
   constructor(
     private readonly host: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly timers: Pick<Timers, 'endOfTick'> },
+    /** A server passes Infinity, and reserves the memory itself. */
+    private readonly maxWaitingBytes = MAX_WAITING_BYTES,
   ) {}
 
   /**
    * @param topic or another name for those who share a turn and a limit, such as a user
    * @param bytes the memory that `steps` holds while it waits
-   * @throws MessageError TOO_MANY_REQUESTS if 128 MiB of the topic are waiting; whatever `steps` throws
+   * @throws MessageError TOO_MANY_REQUESTS if `maxWaitingBytes` of the topic are waiting; whatever `steps` throws
    */
   run<T>(topic: string, bytes: number, steps: Steps<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const backlog = this.backlogs.get(topic) ?? { tasks: [], bytes: 0 };
-      if (backlog.bytes >= MAX_WAITING_BYTES)
+      if (backlog.bytes >= this.maxWaitingBytes)
         throw new MessageError('TOO_MANY_REQUESTS', `${backlog.bytes} B of ${topic} are waiting to be decompressed`, {
           hint: 'retry later',
         });

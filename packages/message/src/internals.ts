@@ -41,4 +41,3 @@ export { PROPERTY_CRC, propertyCrcBefore } from './record/property-crc';
 export { readdressed } from './record/readdress';
 export { RecordCheck } from './record/record-check';
 export { lmqOffsetOf, splitRecord, withEditedProperties } from './record/split-record';
-export { UserDecompression } from './user-decompression';

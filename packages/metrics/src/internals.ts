@@ -4,3 +4,4 @@ export { readPairs } from './pairs';
 export { labelText, prometheusName } from './prometheus';
 export { histogramSeries, scalarSeries } from './series';
 export { TimeSlicer } from './time-slicer';
+export { limitMetrics } from './limit-metrics';

@@ -36,6 +36,18 @@ describe('mqadmin and the client with access control', () => {
   }, LIMIT_MS);
   afterAll(() => mq?.stop(), LIMIT_MS);
 
+  it('sets, lists and deletes a quota', async () => {
+    const update = async (...rates: string[]) => (await run('updateQuota', ...everywhere, '-u', '*', ...rates)).code;
+    expect(await update()).not.toBe(0);
+    expect([
+      await update('--sentBytes', '1000', '--changes', '5'),
+      await update('--readBytes', '0', '--changes', '-1'),
+    ]).toEqual([0, 0]);
+    expect((await run('listQuota', ...everywhere)).out).toMatch(/\* +- +1000 +unlimited +-/);
+    expect((await run('deleteQuota', ...everywhere, '-u', '*')).code).toBe(0);
+    expect((await run('listQuota', ...everywhere)).out).not.toContain('*');
+  }, 120_000);
+
   it(
     'grants, shows and revokes the send permission of a user',
     async () => {

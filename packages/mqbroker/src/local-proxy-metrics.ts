@@ -32,11 +32,5 @@ export function withProxyMetrics(ofBroker: Iterable<Metric>, ofProxy: (name: str
       read: () => [{ labels: { proxy_mode: 'local' }, value: 1 }],
     },
     ofProxyOnly('batonmq_proxy_clients', 'gauge', '5.x clients that are connected'),
-    ofProxyOnly('batonmq_proxy_client_state_bytes', 'gauge', 'memory kept for clients'),
-    ofProxyOnly(
-      'batonmq_proxy_client_state_rejections_total',
-      'counter',
-      'rejections by maxClientStateBytes and the limits on gRPC calls',
-    ),
   ];
 }

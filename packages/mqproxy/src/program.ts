@@ -35,16 +35,9 @@ export const program: Program = {
     composeProxy(host, properties, {
       remoting: true,
       catalog: catalogOf(capabilities),
-      siblings: siblingsOf(properties),
+      siblings: siblingWorkers(),
     }),
 };
-
-type Siblings = NonNullable<Parameters<typeof composeProxy>[2]>['siblings'];
-
-function siblingsOf(properties: Properties): Siblings {
-  const siblings: Siblings = siblingWorkers();
-  return siblings && { ...siblings, workerCount: workers(properties)?.count ?? 1 };
-}
 
 function workers({ map, source, machine }: Properties): WorkerOptions | undefined {
   const { values } = readConfig(proxySchemas, map, source, machine);

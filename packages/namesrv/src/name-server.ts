@@ -23,7 +23,7 @@ import { runtimeConfig, type NameServerConfig, type RuntimeConfig } from './runt
 
 type NameServerHost = Pick<
   Host,
-  'clock' | 'timers' | 'files' | 'network' | 'checksums' | 'compression' | 'machine' | 'log'
+  'clock' | 'timers' | 'files' | 'network' | 'checksums' | 'compression' | 'machine' | 'log' | 'limits'
 >;
 
 /** Optional hooks of {@link NameServer}. */

@@ -40,7 +40,17 @@ export type ServedBy =
  */
 export type RetryRule = 'idempotent' | 'deduplicate' | 'at-least-once' | 'never';
 
+/**
+ * How limits treat a request (docs/quotas.md). A request without a kind counts towards no quota.
+ * - `send`: adds messages. It waits during an overload, and counts as messages and bytes sent.
+ * - `read`: returns messages, which count as bytes read.
+ * - `change`: an administrative change of a replicated table.
+ * - `control`: keeps a client working, or ends what it holds. No quota refuses it, and memory is reserved for it.
+ */
+type RequestKind = 'send' | 'read' | 'change' | 'control';
+
 interface RoutingRules {
+  readonly kind?: RequestKind;
   readonly servedBy: ServedBy;
   readonly retry: RetryRule;
   /** If it names no broker, a proxy tries the replica groups in turn. */

@@ -32,3 +32,4 @@ export { markedTopic, originalTopic, popRetryTopic, retryMark, type RetryMark } 
 export { StaticTopicHeader } from './shared-fields';
 export { NO_TOPICS, TOPICS_MORE, TOPICS_SINCE, TOPICS_UP_TO } from './topic-delta';
 export { MAX_EXPRESSION_LENGTH } from './filter-limits';
+export { DEFAULT_QUOTA, QUOTA_RATES, type Quota } from './bodies/quota';

@@ -224,7 +224,7 @@ describe('a proxy on its port', () => {
     expect(await say('PRI')).toMatch(/127\.0\.0\.1 PRI$/);
     const waiting = [say(''), say('')];
     while ((await say('PRI')) !== '') continue;
-    expect(peers).toEqual(['rejecting connections']);
+    expect(peers).toEqual(['limit reached']);
     for (const socket of silent) socket.destroy();
     await Promise.all(waiting);
     await acceptor.close();

@@ -1,20 +1,15 @@
-import { SharedCount } from '@batonmq/remoting/internals';
-import { checkBatchSize, mapInTurns } from './batches';
-
-it('takes a turn before each window', async () => {
-  let turns = 0;
-  const call = { nextTurn: async () => void (turns += 1) };
-  expect(await mapInTurns(call, [...'abcde'], async (name) => name + turns, 2)).toEqual(['a1', 'b1', 'c2', 'd2', 'e3']);
-});
+import { silentLimits } from '@batonmq/host/internals';
+import { Pool } from '@batonmq/remoting/internals';
+import { checkBatchSize, mapInWindows } from './batches';
 
 it('proceeds one entry at a time for a user who has many in progress', async () => {
-  const parallelEntries = new SharedCount();
-  parallelEntries.add('greedy', 5000);
-  const turnsOf = (user: string, turns = 0) =>
-    mapInTurns({ user, parallelEntries, nextTurn: async () => void (turns += 1) }, [...'abc'], async () => turns);
-  expect(await turnsOf('greedy')).toEqual([1, 2, 3]);
-  expect(await turnsOf('other')).toEqual([1, 1, 1]);
-  expect(parallelEntries.total).toBe(5000);
+  const memory = new Pool(silentLimits(), 'memory.requests', 800_000);
+  memory.add('greedy', 700_000);
+  const startedWith = (user: string, started = 0) =>
+    mapInWindows({ user, memory }, [...'abc'], () => Promise.resolve(started++).then(() => started), 2);
+  expect(await startedWith('greedy')).toEqual([1, 2, 3]);
+  expect(await startedWith('other')).toEqual([2, 2, 3]);
+  expect(memory.used).toBe(700_000);
 });
 
 it('rejects a batch above the limit', () => {

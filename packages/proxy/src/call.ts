@@ -1,6 +1,4 @@
-import type { Host } from '@batonmq/host';
-import type { TimeOwner } from '@batonmq/host/internals';
-import type { SharedCount } from '@batonmq/remoting/internals';
+import { Pool } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from './access/call-context';
 
 /** The caller and deadline of one RPC. */
@@ -15,16 +13,14 @@ export interface Call extends CallContext {
   readonly deadlineMs: number;
   /** The client cancelled the call or disconnected. */
   readonly cancelled: boolean;
-  /** Resolves when its user has time on the event loop. Undefined if that is not shared. */
-  readonly nextTurn?: (() => Promise<void>) | undefined;
   /** What the client signed with, if `credentials` are those for the brokers. @internal */
   readonly clientCredentials?: CallContext['credentials'];
-  /** By user: the entries of batches that are in progress, beyond one per call. @internal */
-  readonly parallelEntries?: SharedCount | undefined;
-  /** By user: the admitted calls of this kind. @internal */
-  readonly running?: SharedCount | undefined;
+  /** Where the entries of its batches are charged. @internal */
+  readonly memory?: Pool | undefined;
 }
 
+/** The memory that a waiting long poll is charged besides its request. */
+export const POLL_BYTES = 2048;
 const POLL_GRACE_MS = 3000;
 
 /** For a long poll that ends at `endMs` (monotonic). It is not retried much longer, or after its client has gone. */
@@ -42,7 +38,3 @@ export function clientKeyOf(client: Pick<Call, 'clientId' | 'user' | 'credential
   const user = userOf(client);
   return user === undefined ? client.clientId : `${user.length}:${user}${client.clientId}`;
 }
-
-/** Like `Call.nextTurn`, for work that a timer or a shared lookup starts, and that would otherwise be charged to nobody. */
-export const turnOf = ({ network }: Pick<Host, 'network'>, owner: TimeOwner | undefined): Promise<void> | undefined =>
-  owner === undefined ? undefined : network.timeShares?.turn(owner);

@@ -1,5 +1,5 @@
 import { BatonError, codeOf, textOf } from '@batonmq/host';
-import { RemotingError, ResponseCode, type RemotingCommand } from '@batonmq/remoting';
+import { RemotingError, ResponseCode, type RemotingCommand, type RequestRejected } from '@batonmq/remoting';
 import { Code } from './proto/messaging.gen';
 
 /** Name of a status code in `apache.rocketmq.v2.Code`, such as TOPIC_NOT_FOUND. */
@@ -44,6 +44,8 @@ export function brokerError(response: RemotingCommand, what: string): StatusErro
 
 /** @source ResponseBuilder */
 export function statusOf(error: unknown): WrittenStatus {
+  if ((error as Partial<RequestRejected> | undefined)?.responseCode === ResponseCode.SYSTEM_BUSY)
+    return { code: Code.TOO_MANY_REQUESTS, message: textOf(error) };
   const code = codeOf(error);
   // REQUEST_TIMEOUT is also the name of a status (40800), which older clients do not know.
   if (code !== undefined && !(error instanceof RemotingError) && Object.hasOwn(Code, code))

@@ -4,7 +4,7 @@ import { splitAddresses } from '@batonmq/host/internals';
 import { Requests, standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import { internalAddressFallback } from '@batonmq/protocol/internals';
 import { RemotingClient } from '@batonmq/remoting';
-import { MemoryBudget, newRequestBudget, signAsNode, type LocalServer } from '@batonmq/remoting/internals';
+import { clientMemoryOf, signAsNode, type LocalServer } from '@batonmq/remoting/internals';
 import type { ClientAuthenticator } from './access/client-authenticator';
 import { CallAuthorizer } from './access/call-authorizer';
 import { ownCredentials } from './access/own-credentials';
@@ -52,7 +52,7 @@ type UnaryHandler = (request: any, call: Call) => Promise<object>;
 // eslint-disable-next-line @typescript-eslint/no-explicit-any
 type StreamingHandler = (request: any, call: Call, write: (element: object) => void) => Promise<void>;
 
-/** Per broker connection. More than all admitted calls can cause together, so that the limits on calls decide, which are per user. */
+/** Per broker connection. More than all admitted calls can cause together, so that their memory decides. */
 const MAX_PENDING = 1_000_000;
 const CACHE = { staleMs: 20_000, expiredMs: 300_000, maxEntries: 20_000 };
 
@@ -63,12 +63,11 @@ export class Messaging implements Lifecycle {
   readonly identity: ClientAuthenticator | undefined;
   readonly unaryHandlers: Readonly<Record<string, UnaryHandler>>;
   readonly streamingHandlers: Readonly<Record<string, StreamingHandler>>;
-  /** Limits the settings and heartbeats that are kept for clients. */
-  readonly memory: MemoryBudget;
   /** Dependencies for `RemotingPort`. */
   readonly remoting: RemotingPortDeps;
   private readonly access: ProxyAccess | undefined;
   private readonly client: RemotingClient;
+  private readonly lookupClient: RemotingClient;
   private readonly brokers: Brokers;
   private readonly sessions: Sessions;
   private readonly renewals: Renewals;
@@ -90,19 +89,21 @@ export class Messaging implements Lifecycle {
     const own = ownCredentials(config);
     const sign = own && signAsNode(host.checksums, own);
     const fallback = internalAddressFallback(host.timers, (address) => nameServers.internalAddressOf(address), sign);
-    const requestBudget = newRequestBudget();
+    const { state: memory, output: requestBudget } = clientMemoryOf(host);
     this.client = new RemotingClient(host, { local, fallback, maxPending: MAX_PENDING, requestBudget });
     this.client.handle(Requests.NotifyUnsubscribeLite, ({ header }) => void this.liteConsumers.evicted(header));
     const addresses = splitAddresses(config.namesrvAddr ?? '');
     // Without another name server to try, a short timeout only turns a pause of either process into an error.
     const timeoutMs = addresses.length > 1 ? 1000 : 3000;
     const nameServers: NameServers = new NameServers(this.client, addresses, { sign, timeoutMs });
-    const brokers = (this.brokers = new Brokers(host, this.client, nameServers, own, catalog));
+    // The lookups that find a new master must not wait behind the route queries of clients.
+    this.lookupClient = new RemotingClient(host);
+    const lookups = new NameServers(this.lookupClient, addresses, { sign, timeoutMs });
+    const brokers = (this.brokers = new Brokers(host, this.client, lookups, own, catalog));
     const access = (this.access = own && new ProxyAccess(host, config, brokers, catalog));
     this.identity = access?.identity;
     const routes = new Routes(host, nameServers, CACHE);
     const metadataCache = new MetadataCache(host, brokers, routes, CACHE);
-    const memory = (this.memory = new MemoryBudget(config.maxClientStateBytes));
     const sessions = (this.sessions = new Sessions(host, config.channelExpiredTimeout, memory, access?.isStillAllowed));
     const deliveries = new Deliveries(brokers);
     const receiptLookup = new ReceiptLookup(brokers);
@@ -131,7 +132,7 @@ export class Messaging implements Lifecycle {
       sessions,
       operators,
       access,
-      payerOf: (request, peer) => memory.payer(access?.originOf(request), peer.id),
+      payerOf: (request) => memory.payer(access?.originOf(request), true),
     };
     const poppers = { topic: topicPopper(host, brokers), lite: litePopper(deps) };
     this.receiving = new ReceiveMessage({
@@ -147,13 +148,13 @@ export class Messaging implements Lifecycle {
     });
     this.telemetry = new Telemetry(host, sessions, metadataCache, transactions, clientCommands, config);
     this.unaryHandlers = {
-      QueryRoute: new QueryRoute(routes, metadataCache, here).respond,
+      QueryRoute: new QueryRoute(host.timers, routes, metadataCache, here).respond,
       Heartbeat: (_request, call) => heartbeat(sessions, call),
       NotifyClientTermination: (_request, call) => notifyClientTermination(sessions, call),
       SendMessage: new SendMessage(deps).respond,
       EndTransaction: new EndTransaction(brokers).respond,
       RecallMessage: new RecallMessage(brokers).respond,
-      QueryAssignment: new QueryAssignment(routes, metadataCache, here).respond,
+      QueryAssignment: new QueryAssignment(host.timers, routes, metadataCache, here).respond,
       AckMessage: new AckMessage({ ...deps, ackBatcher: new AckBatcher(host.timers, brokers, deliveries) }).respond,
       ChangeInvisibleDuration: new ChangeInvisibleDuration(deps).respond,
       ForwardMessageToDeadLetterQueue: new ForwardToDeadLetters(deps).respond,
@@ -206,6 +207,7 @@ export class Messaging implements Lifecycle {
     this.liteConsumers.stop();
     await this.access?.stop();
     this.brokers.stop();
+    await this.lookupClient.stop();
     await this.client.stop();
   }
 }

@@ -3,7 +3,7 @@ import type { CallLatencies } from './grpc/call-latencies';
 import type { Proxy } from './proxy';
 
 /**
- * The proxy's metrics: RocketMQ's `rocketmq_proxy_up` (metrics.md 7), RPC latency, connected clients and their memory.
+ * The proxy's metrics: RocketMQ's `rocketmq_proxy_up` (metrics.md 7), RPC latency and connected clients.
  * @param proxy undefined before it starts
  */
 export const proxyMetrics = (times: CallLatencies, proxy: () => Proxy | undefined): readonly Metric[] => [
@@ -14,17 +14,5 @@ export const proxyMetrics = (times: CallLatencies, proxy: () => Proxy | undefine
     kind: 'gauge',
     help: 'connected 5.x clients',
     read: () => proxy()?.clientCount ?? 0,
-  },
-  {
-    ...{ name: 'batonmq_proxy_client_state_bytes', kind: 'gauge', help: 'memory kept for clients' },
-    read: () => proxy()?.memory.usedBytes ?? 0,
-  },
-  {
-    ...{
-      name: 'batonmq_proxy_client_state_rejections_total',
-      kind: 'counter',
-      help: 'rejections by maxClientStateBytes and the limits on gRPC calls',
-    },
-    read: () => proxy()?.memory.rejections ?? 0,
   },
 ];

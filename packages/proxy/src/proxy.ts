@@ -27,19 +27,17 @@ export interface ProxyOptions {
   readonly latencies?: CallLatencies;
 }
 
-/** Limits on concurrent unary calls and concurrent long polls. */
-const MAX_CALLS = 10_000;
-const MAX_WAITING = 100_000;
-/** A decoded receive with a short filter. */
-const SMALL_POLL_BYTES = 8 * 1024;
-/** These end or extend what a client holds, so its other calls must not displace them. */
-const SETTLING = new Set([
+/** These keep a client working, or end what it holds, so its other calls must not displace them. */
+const CONTROL_CALLS = new Set([
   'AckMessage',
   'ChangeInvisibleDuration',
   'ForwardMessageToDeadLetterQueue',
   'UpdateOffset',
   'EndTransaction',
   'Heartbeat',
+  'QueryRoute',
+  'QueryAssignment',
+  'NotifyClientTermination',
 ]);
 
 /**
@@ -51,7 +49,6 @@ const SETTLING = new Set([
  */
 export class Proxy implements Lifecycle {
   private readonly messaging: Messaging;
-  private readonly admissions: readonly AdmissionControl[];
   private readonly grpc: GrpcTransport;
   private readonly forRemoting: RemotingPort | undefined;
 
@@ -61,13 +58,12 @@ export class Proxy implements Lifecycle {
     { transport, remoting = false, local, catalog, siblings, latencies = new CallLatencies(host.clock) }: ProxyOptions,
   ) {
     const messaging = (this.messaging = new Messaging(host, config, () => this.port, local, catalog));
-    const calls = new AdmissionControl(host, messaging.identity, MAX_CALLS);
-    const settling = new AdmissionControl(host, messaging.identity, MAX_CALLS);
-    const waiting = new AdmissionControl(host, messaging.identity, MAX_WAITING, SMALL_POLL_BYTES);
-    this.admissions = [calls, settling, waiting];
-    const methods = new Map([[pathOf('Telemetry'), telemetry(waiting, messaging.telemetry)]]);
+    const calls = new AdmissionControl(host, messaging.identity, 'ordinary');
+    const control = new AdmissionControl(host, messaging.identity, 'control');
+    const waiting = new AdmissionControl(host, messaging.identity, 'poll');
+    const methods = new Map([[pathOf('Telemetry'), telemetry(control, messaging.telemetry)]]);
     for (const [name, handler] of Object.entries(messaging.unaryHandlers))
-      methods.set(pathOf(name), unary(name, SETTLING.has(name) ? settling : calls, handler, latencies));
+      methods.set(pathOf(name), unary(name, CONTROL_CALLS.has(name) ? control : calls, handler, latencies));
     for (const [name, handler] of Object.entries(messaging.streamingHandlers))
       methods.set(pathOf(name), streaming(name, waiting, handler));
     this.grpc = transport(methods);
@@ -90,16 +86,6 @@ export class Proxy implements Lifecycle {
   /** Returns the reason why the proxy is not ready, or undefined if it is. */
   notReady(): Promise<string | undefined> {
     return this.messaging.notReady();
-  }
-
-  /**
-   * The use of `maxClientStateBytes`. The rejections include those by the limits on gRPC calls.
-   * @internal
-   */
-  get memory(): Pick<Messaging['memory'], 'usedBytes' | 'rejections'> {
-    const { memory } = this.messaging;
-    const limits = [memory, this.forRemoting?.inFlight, ...this.admissions];
-    return { usedBytes: memory.usedBytes, rejections: limits.reduce((sum, one) => sum + (one?.rejections ?? 0), 0) };
   }
 
   /** Number of registered 5.x clients. */

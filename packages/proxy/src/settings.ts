@@ -131,11 +131,6 @@ export const proxyConfig = schema('proxy', {
     min: 0,
     unit: 'ms',
   }),
-  maxClientStateBytes: long(256 * 1024 * 1024, {
-    min: 65_536,
-    unit: 'B',
-    doc: 'memory for the settings and heartbeats of clients; one user or connection gets at most half',
-  }),
   channelExpiredTimeout: long(120_000, {
     doc: 'session timeout of a client without heartbeats',
     min: 1000,

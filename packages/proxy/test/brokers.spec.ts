@@ -2,7 +2,6 @@ import { NameServers } from '@batonmq/cluster-client';
 import { RemotingClient, ResponseCode, type RequestHandler } from '@batonmq/remoting';
 import { Brokers } from '../src/cluster/brokers';
 import { FakeCluster } from './fake-cluster';
-import { holdTurns } from './held-turns';
 
 const OWN = { accessKey: 'cluster', secretKey: 'secret' };
 const SOME_REQUEST = { code: 310 };
@@ -45,14 +44,16 @@ describe('a call to a group of brokers', () => {
     expect(world.now()).toBeLessThan(2000);
   });
 
-  it('fails at once if its user has too many waiting for groups that do not exist', async () => {
-    const { cluster, world, all } = clusterOf({ one: silent });
-    const failed: string[] = [];
-    const deadlineMs = cluster.proxyHost.clock.monotonicMs() + TIMEOUT_MS;
-    for (const user of [...Array<string>(2001).fill('hostile'), 'honest'])
-      all.invoke('invented', SOME_REQUEST, { deadlineMs, user }).catch(() => failed.push(user));
-    await world.run(100, () => false);
-    expect(failed).toEqual(['hostile']);
+  it('is not retried if a limit rejects it', async () => {
+    const one = jest.fn(() => ({
+      code: ResponseCode.SYSTEM_BUSY,
+      remark: 'over quota',
+      header: { batonLimit: 'quota.sentBytes' },
+    }));
+    const { invoke, end } = clusterOf({ one });
+    invoke();
+    expect(await end()).toBe('over quota');
+    expect(one).toHaveBeenCalledTimes(1);
   });
 
   it('abandons a hung master as soon as a new one is routed', async () => {
@@ -95,16 +96,4 @@ it.each([
   void all.invoke('broker-a', SOME_REQUEST, { ...identity, deadlineMs: proxyHost.clock.monotonicMs() + TIMEOUT_MS });
   await world.run(1000);
   expect(seen).toStrictEqual([sentBy]);
-});
-
-it("waits for its user's turn after a shared lookup", async () => {
-  const { world, all, proxyHost } = clusterOf({ one: silent });
-  const turns = holdTurns(proxyHost);
-  const invoke = jest.fn().mockResolvedValue({ code: 0 });
-  const context = { user: 'u', via: { invoke }, deadlineMs: proxyHost.clock.monotonicMs() + TIMEOUT_MS };
-  const response = all.invoke('broker-a', SOME_REQUEST, context);
-  await world.run(1000);
-  expect([turns.owners, invoke.mock.calls]).toEqual([['u'], []]);
-  turns.grant();
-  expect(await response).toEqual({ code: 0 });
 });

@@ -1,15 +1,19 @@
-import { MemoryBudget } from '@batonmq/remoting/internals';
+import { silentLimits } from '@batonmq/host/internals';
+import { Pool } from '@batonmq/remoting/internals';
 import { World } from '@batonmq/simulator';
 import type { CallContext } from '../src/access/call-context';
 import { LiteConsumers } from '../src/lite/lite-consumers';
-import { holdTurns } from './held-turns';
 
-it('fails the queued lists of a consumer one per turn', async () => {
+it('fails the queued lists of a consumer one per tick', async () => {
   const world = new World({ seed: 1 });
   const host = world.machine('proxy').boot();
-  const turns = holdTurns(host);
+  const endOfTick = jest.spyOn(host.timers, 'endOfTick').mockImplementation(() => {});
   const invoke = jest.fn().mockRejectedValue(new Error('the deadline has passed'));
-  const consumers = new LiteConsumers({ host, memory: new MemoryBudget(1 << 20), brokers: { invoke } } as never);
+  const consumers = new LiteConsumers({
+    host,
+    memory: new Pool(silentLimits(), 'memory.state', 1 << 20),
+    brokers: { invoke },
+  } as never);
   const context = { deadlineMs: 0, user: 'u' };
   const { subscriptions } = consumers.touch('c', 'g', 't', context);
   for (let count = 0; count < 3; count++)
@@ -17,7 +21,7 @@ it('fails the queued lists of a consumer one per turn', async () => {
   for (const count of [1, 2, 3]) {
     await world.run(1);
     expect(invoke).toHaveBeenCalledTimes(count);
-    turns.grant();
+    endOfTick.mock.lastCall?.[0]();
   }
 });
 
@@ -25,7 +29,7 @@ it("charges a user for its consumers' changes in the background", async () => {
   const world = new World({ seed: 1 });
   const consumers = new LiteConsumers({
     host: world.machine('proxy').boot(),
-    memory: new MemoryBudget(40_960),
+    memory: new Pool(silentLimits(), 'memory.state', 23_500),
   } as never);
   const route = { queues: [{ brokerName: 'a', readQueueNums: 1, perm: 6 }] } as never;
   const waiting: (() => void)[] = [];
@@ -44,7 +48,7 @@ it('frees the names of a removed consumer, ends its retries, and sends no emptie
   const attempts: { context: CallContext; respond(response: object): void }[] = [];
   const consumers = new LiteConsumers({
     host: world.machine('proxy').boot(),
-    memory: new MemoryBudget(1 << 20),
+    memory: new Pool(silentLimits(), 'memory.state', 1 << 20),
     routes: { of: async () => undefined },
     brokers: {
       invoke: (_name: string, _request: object, context: CallContext) =>

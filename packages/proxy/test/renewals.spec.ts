@@ -5,7 +5,6 @@ import { readHandle, writeHandle } from '../src/consume/receipt-handle';
 import { Renewals } from '../src/consume/renewals';
 import { StatusError } from '../src/errors';
 import { proxyConfig, type ProxySettings } from '../src/settings';
-import { holdTurns } from './held-turns';
 
 const MINUTE = 60_000;
 
@@ -132,9 +131,9 @@ it('renews 100,000 messages in time at 40 ms per call, although another broker h
   expect(renewals.size).toBe(100_000);
 });
 
-it("releases the messages of many clients 512 at a time in their user's turns, and stops after that", async () => {
+it('releases the messages of many clients 512 at a time, and stops after that', async () => {
   const { world, host, calls, renewals, given } = setUp();
-  const turns = holdTurns(host);
+  const endOfTick = jest.spyOn(host.timers, 'endOfTick').mockImplementation(() => {});
   renewals.forget('client', given);
   for (let id = 0; id < 1000; id++)
     renewals.add(`c${id}`, given, { group: 'g', topic: 't', handle: readHandle(given) }, 1, 'u');
@@ -142,7 +141,7 @@ it("releases the messages of many clients 512 at a time in their user's turns, a
   for (const released of [0, 512]) {
     await world.run(1);
     expect(calls).toHaveLength(released);
-    turns.grant();
+    for (const [task] of endOfTick.mock.calls.splice(0)) task();
   }
-  expect([await stopped, ...new Set(turns.owners)]).toEqual([1000, 'u']);
+  expect(await stopped).toBe(1000);
 });

@@ -12,7 +12,7 @@ const host = nodeHost(silentLog);
 
 it('does not keep a closed stream in memory for its session', async () => {
   const channels: TelemetryChannel[] = [];
-  const method = telemetry(new AdmissionControl(host, undefined, 1), {
+  const method = telemetry(new AdmissionControl(host, undefined, 'ordinary'), {
     take: async (_command, _call, channel) => void channels.push(channel),
   });
   const serve = async (stream = new FakeCall(Infinity, jest.fn())): Promise<WeakRef<object>> => {

@@ -9,7 +9,7 @@ describe('a telemetry stream', () => {
     const stream: FakeCall = new FakeCall(Infinity, () => (stream.unsentBytes += 300));
     let nowMs = 0;
     const clock = { monotonicMs: () => nowMs, wallMs: () => 0 };
-    const gate = new AdmissionControl({ ...nodeHost(silentLog), clock }, undefined, 1);
+    const gate = new AdmissionControl({ ...nodeHost(silentLog), clock }, undefined, 'ordinary');
     const { send } = await new Promise<TelemetryChannel>((resolve) => {
       const method = telemetry(gate, { take: async (_command, _call, given) => resolve(given) });
       if (method.requestStream) void method.open(stream).then((receive) => receive(Buffer.alloc(0)));

@@ -1,11 +1,11 @@
 import { defaultsOf } from '@batonmq/config';
-import { MemoryBudget } from '@batonmq/remoting/internals';
+import { silentLimits } from '@batonmq/host/internals';
+import { Pool } from '@batonmq/remoting/internals';
 import { World } from '@batonmq/simulator';
 import { clientKeyOf, type Call } from '../src/call';
 import { Sessions } from '../src/clients/sessions';
 import { Telemetry } from '../src/clients/telemetry';
 import { DEFAULT_GROUP, type GroupSettings } from '../src/cluster/group-settings';
-import { holdTurns } from './held-turns';
 import { codecOf } from '../src/grpc/service';
 import { ClientCommands } from '../src/operators/client-commands';
 import { MessageType, type Settings, type TelemetryCommand } from '../src/proto/messaging.gen';
@@ -17,7 +17,7 @@ function setUp(language = 'JAVA', group: GroupSettings = DEFAULT_GROUP) {
   const world = new World({ seed: 1 });
   const host = world.machine('proxy').boot();
   const config = defaultsOf(proxyConfig) as ProxySettings;
-  const sessions = new Sessions(host, config.channelExpiredTimeout, new MemoryBudget(config.maxClientStateBytes));
+  const sessions = new Sessions(host, config.channelExpiredTimeout, new Pool(silentLimits(), 'memory.state', 1 << 28));
   sessions.start();
   const metadataCache = {
     group: async () => group,
@@ -101,16 +101,18 @@ describe('telemetry', () => {
   });
 });
 
-it('sweeps one session per turn', async () => {
+it('sweeps slow sessions in separate ticks', async () => {
   const { world, host, call, sessions, take } = setUp();
   for (const clientId of ['a', 'b']) await (Object.assign(call, { clientId }), take(subscriber));
   await world.run(2 * MINUTE + 5000);
-  const turns = holdTurns(host);
+  const endOfTick = jest.spyOn(host.timers, 'endOfTick').mockImplementation(() => {});
+  let nowMs = host.clock.monotonicMs() + MINUTE;
+  jest.spyOn(host.clock, 'monotonicMs').mockImplementation(() => (nowMs += 20));
   for (const left of [2, 1, 0]) {
     await world.run(MINUTE);
     expect(sessions.consumersOf('g')).toHaveLength(left);
     expect(sessions.hasConsumers('g')).toBe(left > 0);
-    turns.grant();
+    endOfTick.mock.lastCall?.[0]();
   }
 });
 

@@ -1,3 +1,5 @@
+import type { Limits } from '@batonmq/host';
+import type { LimitName } from '@batonmq/host/internals';
 import { RemotingError } from './errors';
 
 /** A connection that buffers a partial frame, or unread output. It can be aborted when the budget is exceeded. */
@@ -21,8 +23,8 @@ const ANONYMOUS_SHARE = 1 / 8;
 const SMALL_FRAME = 1 / 16;
 
 /**
- * Limits the total bytes of partial frames, or of unread output, across connections. When the limit is exceeded, frames of anonymous connections
- * or of the user that holds most are aborted with FRAME_UNFINISHED, oldest first: a well-behaved peer completes a frame quickly.
+ * Limits buffers that pausing a connection cannot shrink, such as unread output. When the limit is exceeded, anonymous connections
+ * or those of the user that holds most are aborted with FRAME_UNFINISHED, oldest first: a well-behaved peer empties its buffer quickly.
  */
 export class BufferBudget {
   private readonly shares = new Map<string | undefined, Share>();
@@ -30,13 +32,13 @@ export class BufferBudget {
   private total = 0;
 
   constructor(
+    private readonly limits: Limits,
+    private readonly name: LimitName,
     private readonly maxBytes: number,
-    /** What the holders buffer, for the error. */
-    private readonly what = 'unfinished frames',
   ) {}
 
   /** Bytes currently charged to all holders. */
-  get usedBytes(): number {
+  get used(): number {
     return this.total;
   }
 
@@ -59,9 +61,8 @@ export class BufferBudget {
     while (this.total > this.maxBytes) {
       const evicted = this.nextToAbort();
       this.release(evicted);
-      evicted.abort(
-        new RemotingError('FRAME_UNFINISHED', `${this.what} of all connections hold more than ${this.maxBytes} B`),
-      );
+      const reason = `closing a connection, because the buffers of all hold more than ${this.maxBytes} B`;
+      evicted.abort(new RemotingError('FRAME_UNFINISHED', this.limits.reached(this.name, evicted.user, reason)));
     }
   }
 
@@ -90,6 +91,3 @@ export class BufferBudget {
     throw new Error('all frames are below their average size');
   }
 }
-
-/** A `requestBudget` for all connections on which a node passes on the requests of clients. */
-export const newRequestBudget = (): BufferBudget => new BufferBudget(1 << 30, 'unsent requests');

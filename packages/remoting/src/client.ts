@@ -6,7 +6,6 @@ import { RemotingError } from './errors';
 import { encodeFrame } from './frame';
 import { LocalPeer, type LocalServer } from './local-peer';
 import { RemotingPeer, type Peer, type PeerOptions } from './peer';
-import { RequestPacer } from './request-pacer';
 import { RequestRouter, type RequestHandler } from './router';
 import type { Sign } from './signature';
 
@@ -29,7 +28,7 @@ export interface RemotingClientOptions extends PeerOptions {
 /** How long `stop` lets buffered requests drain. */
 const DRAIN_TIMEOUT_MS = 1000;
 
-type ClientHost = Pick<Host, 'network' | 'clock' | 'timers' | 'log'>;
+type ClientHost = Pick<Host, 'network' | 'clock' | 'timers' | 'log' | 'limits'>;
 
 type OpenPeer = Peer & { readonly lastActiveMs: number };
 
@@ -51,7 +50,6 @@ export class RemotingClient {
   private readonly byUser = new Map<string, RemotingClient>();
   private readonly lostListeners: ((address: string) => void)[] = [];
   private readonly connectedListeners: ((address: string) => void)[] = [];
-  private readonly pacer: RequestPacer;
   private sign: RemotingClientOptions['sign'];
   private stopped = false;
 
@@ -60,7 +58,6 @@ export class RemotingClient {
     private readonly options: RemotingClientOptions = {},
   ) {
     this.sign = options.sign;
-    this.pacer = new RequestPacer(host, options.user);
   }
 
   /** Replaces the `sign` option for all later requests. */
@@ -122,27 +119,12 @@ export class RemotingClient {
   }
 
   private invokeOn(address: string, peer: Peer, request: OutgoingRequest, timeoutMs: number): Promise<RemotingCommand> {
-    const turn = this.pacer.turnFor(request);
-    if (turn === undefined) return this.invokeNow(address, peer, request, timeoutMs);
-    return turn.then(this.invokeNow.bind(this, address, peer, request, timeoutMs));
-  }
-
-  private invokeNow(
-    address: string,
-    peer: Peer,
-    request: OutgoingRequest,
-    timeoutMs: number,
-  ): Promise<RemotingCommand> {
     const response = peer.invoke(this.signed(request, address), timeoutMs);
     if (this.hostNames.has(peer))
       response.catch((error: unknown) => {
         if (codeOf(error) === 'REQUEST_TIMEOUT') void this.closeIfMoved(peer);
       });
-    const { user } = this.options;
-    const shares = this.host.network.timeShares;
-    if (user === undefined || shares === undefined) return response;
-    // Responses arrive in the user's turns, but any number of requests can fail at once.
-    return response.catch((error: Error) => shares.turn(user).then(() => Promise.reject(error)));
+    return response;
   }
 
   /** A replaced machine does not reset its connections, and TCP takes minutes to give up on them. */
@@ -168,8 +150,6 @@ export class RemotingClient {
   /** Sends a one-way request. Resolves once it is written to the connection; delivery is not confirmed. */
   async oneway(address: string, request: OutgoingRequest): Promise<void> {
     const peer = await this.connect(address, request.code);
-    const turn = this.pacer.turnFor(request);
-    if (turn !== undefined) await turn;
     peer.oneway(this.signed(request, address));
   }
 
@@ -250,8 +230,6 @@ export class RemotingClient {
     const dial = (to: string) => this.dial(to, timeoutMs, (peer) => peer === chosen && this.lost(address, peer));
     const invokeOn = (peer: Peer) => (request: OutgoingRequest) => this.invokeOn(address, peer, request, timeoutMs);
     chosen = await (fallback?.connect(address, code, dial, invokeOn, user) ?? dial(address));
-    // Any number of connections can open in one tick, each with requests to encode.
-    if (shares !== undefined && user !== undefined) await shares.turn(user);
     if (this.stopped || chosen.closed) {
       chosen.close();
       throw new RemotingError('CONNECTION_CLOSED', `the connection to ${address} is closed`);

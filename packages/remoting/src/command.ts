@@ -33,6 +33,11 @@ export interface RemotingCommand {
   arrivedMs?: number | undefined;
   /** True if the request was suspended for long polling. */
   wasSuspended?: boolean | undefined;
+  /**
+   * Called with the response to this request. An interceptor can set it.
+   * @internal
+   */
+  onResponse?: ((response: Response) => void) | undefined;
 }
 
 /** A request to send: a `RequestCode`, header fields and an optional body. */

@@ -1,4 +1,4 @@
-import { type Connection } from '@batonmq/host';
+import type { Connection } from '@batonmq/host';
 import { encodeFrame } from './frame';
 import {
   RemotingClient,
@@ -7,7 +7,6 @@ import {
   type ProtocolDetector,
   type RemotingServerOptions,
 } from './index';
-import { BufferBudget } from './buffer-budget';
 import { RawClient, hostWithManualClock } from '../test/raw-client';
 
 const SLOW = 60_000;
@@ -309,24 +308,6 @@ describe('connections', () => {
       good.send({ code: 9999 });
       await good.until(() => good.responses.length === 1);
       expect(gone).toHaveLength(1);
-    });
-
-    it('limits partial frames across connections without affecting fast peers', async () => {
-      const { server, address } = await serve({ inputBudget: new BufferBudget(1_000_000) });
-      server.handle(1, ({ body }) => ({ code: 0, remark: String(body?.length) }));
-      const start = Buffer.alloc(400_000);
-      start.writeUInt32BE(900_000);
-      const open: RawClient[] = [];
-      for (let count = 0; count < 8; count += 1) {
-        const client = await raw(server);
-        client.connection.write(start);
-        open.push(client);
-      }
-      await (open[0] as RawClient).until(() => open[0]?.closed === true);
-      const response = await clientOf().invoke(address, { code: 1, body: Buffer.alloc(800_000) }, SLOW);
-      expect(response.remark).toBe('800000');
-      const last = open.at(-1) as RawClient;
-      await last.until(() => last.closed);
     });
 
     it('a stopped server closes its connections and can be stopped again', async () => {

@@ -19,7 +19,7 @@ export const MAX_FRAME_BYTES = 16 * 1024 * 1024;
  * Maximum header size. The largest valid header has 32,767 B of message properties, at up to six bytes each when
  * JSON-escaped. Parsing a header of several MB would block the event loop for a second.
  */
-export const MAX_HEADER_BYTES = 256 * 1024;
+const MAX_HEADER_BYTES = 256 * 1024;
 
 /**
  * Splits a connection's byte stream into commands. A frame within one read is decoded in place. One that spans reads is

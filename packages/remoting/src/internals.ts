@@ -1,14 +1,18 @@
 /** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
 export { AddressFallback, type FallbackSource } from './address-fallback';
-export { PROTOCOL_LANGUAGE, PROTOCOL_VERSION, isOneway, understandsGoAway } from './command';
+export { FLAG_ONEWAY, PROTOCOL_LANGUAGE, PROTOCOL_VERSION, isOneway, understandsGoAway } from './command';
 export { MAX_FRAME_BYTES } from './frame';
 export { sentAs, timeBound } from './header';
 export { MAX_SYNC_JSON_BYTES, markDecoded, preparsedBytes } from './json';
 export { memberNames, makeSparse } from './json-reader';
 export { bodyOfFragments, jsonFragments, chunksPerTick, type JsonContent } from './json-stream';
-export { newRequestBudget, BufferBudget } from './buffer-budget';
+export { BufferBudget } from './buffer-budget';
+export { Backpressure, type BackpressureRule } from './backpressure';
+export { clientMemoryOf, inputBudgetOf, payerOfInput } from './client-memory';
+export { LimitExceeded, limitOf } from './limit-exceeded';
 export type { LocalServer } from './local-peer';
-export { MemoryBudget, entryBytes, retainedBytes, type Payer, type Reservation } from './memory-budget';
+export { Pool, type Payer, type Reservation } from './pool';
+export { REQUEST_BYTES, entryBytes, retainedBytes } from './retained-bytes';
 export {
   commandOf,
   contentBytesOf,
@@ -20,7 +24,6 @@ export {
 } from './relay';
 export { LATENCY_BOUNDS_MS, RequestStats, percentileOf } from './request-stats';
 export type { RequestBody, RequestHeader } from './request-type';
-export { SharedCount } from './shared-count';
 export {
   ACCESS_KEY,
   SIGNATURE,
@@ -31,6 +34,6 @@ export {
   signAsNode,
   signatureOf,
 } from './signature';
-export { inTurn } from './router';
+export { HELD } from './router';
 export { LargeBodyParser } from './large-body-parser';
 export { MAX_KEY_LENGTH, isLargeIndex, isTooDeep } from './long-keys';

@@ -1,11 +1,13 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { nodeHost, silentLog } from '@batonmq/host';
+import { silentLimits } from '@batonmq/host/internals';
+import { clientMemoryOf } from './client-memory';
 import { RemotingClient, RemotingServer, RequestCode, readJson, type RemotingCommand, type Response } from './index';
 import { MAX_SYNC_JSON_BYTES, preparsedBytes, preparseJson } from './json';
 import { memberNames } from './json-reader';
 import { LargeBodyParser } from './large-body-parser';
-import { retainedBytes } from './memory-budget';
+import { retainedBytes } from './retained-bytes';
 import { contentBytesOf } from './relay';
 import type { RequestType } from './request-type';
 
@@ -148,8 +150,9 @@ describe('large JSON bodies', () => {
     );
     const after = jest.fn((ms: number, task: () => void) => host.timers.after(ms, task));
     const bodies = new LargeBodyParser({
-      timers: { after },
-      network: { timeShares: { run } as never },
+      ...host,
+      timers: { ...host.timers, after },
+      network: { timeShares: { run } } as never,
     });
     const requests = [1, 2].map(() => ({ body: Buffer.from(`[${' '.repeat(1 << 20)}]`) }) as RemotingCommand);
     await Promise.all(requests.map(async (request) => bodies.read(request, () => true, undefined, 'brokers')));
@@ -159,12 +162,18 @@ describe('large JSON bodies', () => {
   });
 
   it('returns SYSTEM_BUSY when a user has queued too many bytes, but not to others', () => {
-    const bodies = new LargeBodyParser({ timers: { after: () => () => {} }, network: {} }, 7 * 1024 * 1024);
+    const limits = silentLimits(0);
+    const bodies = new LargeBodyParser({
+      timers: { after: () => () => {} },
+      network: { timeShares: { run() {} } },
+      limits,
+    } as never);
     const request = { code: RequestCode.HEART_BEAT, body: large('[1],') } as RemotingCommand;
+    clientMemoryOf({ limits }).requests.capacity = 2.2 * (request.body as Buffer).length;
     const read = (user?: string) => bodies.read(request, () => true, undefined, user);
     expect(read('hostile')).toBeInstanceOf(Promise);
     expect(() => read('hostile')).toThrow(expect.objectContaining({ responseCode: 2 }));
     expect(read('honest')).toBeInstanceOf(Promise);
-    expect(() => read()).toThrow(expect.objectContaining({ responseCode: 2 }));
+    expect(() => Array.from({ length: 100 }, () => read())).toThrow('[LIMIT memory.anonymous]');
   });
 });

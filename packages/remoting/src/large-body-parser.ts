@@ -1,10 +1,9 @@
-import type { Network, Timers } from '@batonmq/host';
+import type { Host } from '@batonmq/host';
 import { TaskScheduler } from '@batonmq/host/internals';
+import { payerOfInput } from './client-memory';
 import type { RemotingCommand } from './command';
-import { RequestRejected } from './errors';
 import { MAX_SYNC_JSON_BYTES, looksLikeJson, preparseJson } from './json';
 import type { BodyCodec } from './request-type';
-import { ResponseCode } from './response-code';
 
 /**
  * Maximum members per array or object in a request body. Handlers process them in one event-loop tick, which should
@@ -26,17 +25,13 @@ interface Backlog {
  * event loop. Handlers still call `readJson`.
  */
 export class LargeBodyParser {
-  private waitingBytes = 0;
   private readonly backlogs = new Map<string | undefined, Backlog>();
 
-  constructor(
-    private readonly host: { readonly timers: Pick<Timers, 'after'>; readonly network: Pick<Network, 'timeShares'> },
-    private readonly maxWaitingBytes = 128 * 1024 * 1024,
-  ) {}
+  constructor(private readonly host: Pick<Host, 'timers' | 'network' | 'limits'>) {}
 
   /**
    * @param isWanted returns false to cancel parsing
-   * @param user of the connection. A user may queue only as much as remains free; connections without one share that limit
+   * @param user of the connection
    * @returns undefined if the request can be dispatched immediately
    * @throws RequestRejected SYSTEM_BUSY if too many bytes are queued
    */
@@ -55,18 +50,19 @@ export class LargeBodyParser {
       scheduler: new TaskScheduler(timers, { network, owner: user ?? ANONYMOUS }),
       bytes: 0,
     };
-    if (backlog.bytes + body.length > this.maxWaitingBytes - this.waitingBytes - body.length) {
-      throw new RequestRejected(ResponseCode.SYSTEM_BUSY, `${this.waitingBytes} B of other requests are being read`);
-    }
+    // A heartbeat can be this large, so it may use the reserve.
+    const reservation = payerOfInput(this.host, user, true).reserve(body.length);
     this.count(user, backlog, body.length);
     const steps = preparseJson(body, codec?.maxMembers ?? MAX_MEMBERS);
-    return backlog.scheduler.run(steps, isWanted).finally(() => this.count(user, backlog, -body.length));
+    return backlog.scheduler.run(steps, isWanted).finally(() => {
+      reservation.release();
+      this.count(user, backlog, -body.length);
+    });
   }
 
   private count(user: string | undefined, backlog: Backlog, bytes: number): void {
     backlog.bytes += bytes;
     if (backlog.bytes === 0) this.backlogs.delete(user);
     else this.backlogs.set(user, backlog);
-    this.waitingBytes += bytes;
   }
 }

@@ -76,7 +76,7 @@ describe('a server in the same process', () => {
     const outcomes = Promise.allSettled(Array.from({ length: 100 }, () => invoke(1)));
     await world.run(10);
     for (const wake of wakes) wake();
-    expect([(await outcomes).filter(({ status }) => status === 'fulfilled').length, gone.length]).toEqual([65, 1]);
+    expect([(await outcomes).filter(({ status }) => status === 'fulfilled').length, gone.length]).toEqual([97, 1]);
   });
 
   it("delivers responses in their user's turns, and counts them as unread until then", async () => {

@@ -1,4 +1,4 @@
-import { type Cancel, type Clock, type Logger, type Timers } from '@batonmq/host';
+import type { Cancel, Host } from '@batonmq/host';
 import { InFlight } from '@batonmq/host/internals';
 import { joined } from './chunked-body';
 import {
@@ -42,13 +42,11 @@ const immediately: Schedule = (task) => {
   while (task());
 };
 
-type LocalPeerHost = { readonly clock: Clock; readonly timers: Timers; readonly log: Logger };
+type LocalPeerHost = Pick<Host, 'clock' | 'timers' | 'log' | 'limits'>;
 
 /** Smaller responses are not counted. */
 const SMALL_BYTES = 32 << 10;
 const HIGH_WATER_BYTES = 4 << 20;
-/** Responses to suspended requests cannot be deferred. Beyond this the connection is closed, as a socket would be. */
-const MAX_TICK_BYTES = 512 << 20;
 
 /**
  * One end of an in-process connection. Commands are passed by reference, without encoding. Responses count as unread until the
@@ -58,6 +56,7 @@ export class LocalPeer implements Peer {
   readonly id = nextPeerId();
 
   closed = false;
+  user: string | undefined;
   private other: LocalPeer | undefined;
   private readonly pending = new InFlight<Pending>();
   /** The size of the large responses that this end has sent in the current tick. */
@@ -123,7 +122,9 @@ export class LocalPeer implements Peer {
     return true;
   }
 
-  respond(request: RemotingCommand, { code, remark, header = {}, body }: Response): void {
+  respond(request: RemotingCommand, outcome: Response): void {
+    const { code, remark, header = {}, body } = outcome;
+    request.onResponse?.(outcome);
     const tookMs = this.host.clock.monotonicMs() - (request.arrivedMs ?? 0);
     const result = isOneway(request) ? 'oneway' : this.closed ? 'cancelled' : 'success';
     this.router.counts.record(request.code, code, tookMs, result, request.wasSuspended);
@@ -146,11 +147,11 @@ export class LocalPeer implements Peer {
     // One message can wake thousands of polls, and decoding a response takes much longer than sending it.
     this.waitingBytes += bytes;
     this.schedule(() => (this.deliver(response, bytes), false));
-    if (this.respondedBytes + this.waitingBytes > MAX_TICK_BYTES) this.close();
-  }
-
-  inTurn(task: () => void): void {
-    this.schedule(() => (task(), false));
+    // Responses to suspended requests cannot be deferred, so the connection is closed, as a socket would be.
+    const { limits } = this.host;
+    if (this.respondedBytes + this.waitingBytes <= limits.bytesOf('memory.output')) return;
+    limits.reached('memory.output', this.user, 'closing the connection of the local proxy');
+    this.close();
   }
 
   fail(request: RemotingCommand, error: unknown): void {

@@ -2,11 +2,12 @@ import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Connection } from '@batonmq/host';
+import { silentLimits } from '@batonmq/host/internals';
 import { hostWithManualClock } from '../test/raw-client';
 import { BufferBudget } from './buffer-budget';
 import { encodeFrame } from './frame';
-import { MemoryBudget } from './memory-budget';
 import { RemotingPeer } from './peer';
+import { Pool } from './pool';
 import { commandOf } from './relay';
 import { RequestRouter } from './router';
 
@@ -14,7 +15,7 @@ const MIB = 1 << 20;
 const PUSH = { code: 1, body: Buffer.alloc(MIB - 1024) };
 
 /** A connection of `user` that reads nothing, after 40 pushes. */
-function flooded(pushBudget: MemoryBudget, user: string) {
+function flooded(pushBudget: Pool, user: string) {
   let handlers: Parameters<Connection['receive']>[0] | undefined;
   const connection = {
     bufferedBytes: 0,
@@ -32,17 +33,17 @@ function flooded(pushBudget: MemoryBudget, user: string) {
 }
 
 it('limits unread requests per connection and per user, until they are read or the connection closes', async () => {
-  const budget = new MemoryBudget(80 * MIB);
+  const budget = new Pool(silentLimits(), 'memory.state', 80 * MIB);
   const all = ['hostile', 'hostile', 'hostile', 'honest'].map((user) => flooded(budget, user));
-  expect(all.map(({ unreadMiB }) => unreadMiB)).toEqual([32, 8, 0, 20]);
+  expect(all.map(({ unreadMiB }) => unreadMiB)).toEqual([32, 32, 6, 8]);
   await expect(all[0]?.peer.invoke(PUSH, 1000)).rejects.toMatchObject({ code: 'TOO_MANY_REQUESTS' });
   all[0]?.handlers?.drain?.();
   for (const { handlers } of all.slice(1)) handlers?.close(undefined);
-  expect(budget.usedBytes).toBe(0);
+  expect(budget.used).toBe(0);
 });
 
 it('slows down, then disconnects, the user who leaves most responses unread', () => {
-  const outputBudget = new BufferBudget(16 * MIB);
+  const outputBudget = new BufferBudget(silentLimits(), 'memory.output', 16 * MIB);
   const respondTo = (user: string) => {
     let handlers: Parameters<Connection['receive']>[0] | undefined;
     const connection = {
@@ -65,11 +66,11 @@ it('slows down, then disconnects, the user who leaves most responses unread', ()
   expect(hostile.filter(({ connection }) => connection.destroy.mock.calls.length === 0)).toHaveLength(15);
   expect(hostile.at(-1)?.connection.pause).toHaveBeenCalled();
   for (const { handlers } of [honest, ...hostile]) handlers?.drain?.();
-  expect(outputBudget.usedBytes).toBe(0);
+  expect(outputBudget.used).toBe(0);
 });
 
 it('frees the unfinished frame of a closed connection, which a suspended request can keep alive', () => {
-  const { peer, handlers } = flooded(new MemoryBudget(0), 'hostile');
+  const { peer, handlers } = flooded(new Pool(silentLimits(), 'memory.state', 0), 'hostile');
   handlers?.data(Buffer.of(0, 1, 0, 0, 0));
   expect(peer).toHaveProperty('reader.partial.length', 5);
   handlers?.close(undefined);

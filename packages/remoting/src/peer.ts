@@ -11,9 +11,11 @@ import {
 } from './command';
 import { RemotingError, type RequestRejected } from './errors';
 import { FrameReader, MAX_FRAME_BYTES, encodeFrame } from './frame';
-import type { FrameHolder, BufferBudget } from './buffer-budget';
+import type { BufferBudget } from './buffer-budget';
+import type { FrameReceiver, InputBudget } from './input-budget';
 import { ANONYMOUS, type LargeBodyParser } from './large-body-parser';
-import { retainedBytes, type MemoryBudget, type Reservation } from './memory-budget';
+import type { Pool, Reservation } from './pool';
+import { retainedBytes } from './retained-bytes';
 import { ResponseCode } from './response-code';
 import type { RequestRouter } from './router';
 
@@ -40,11 +42,10 @@ export interface Peer {
   /** Like `close` without a reason, but ends with a TCP reset where possible. See `Connection.end`. */
   reset(): void;
   /**
-   * Continues a request in its user's share of the event loop: any number of them can wait for one event.
-   * @param task must not throw
+   * Stops reading until the result is called, once. Absent if the connection has no socket.
    * @internal
    */
-  inTurn?(task: () => void): void;
+  pause?(): Cancel;
 }
 
 /** Per-connection limits of servers and clients. */
@@ -56,11 +57,11 @@ export interface PeerOptions {
   /** Reading pauses while more output than this is unsent. Default 4 MiB. */
   readonly highWaterBytes?: number | undefined;
   /** Memory limit for partial frames, shared between connections. */
-  readonly inputBudget?: BufferBudget | undefined;
+  readonly inputBudget?: InputBudget | undefined;
   /** Memory limit for responses that the other end has not read, shared between connections. Default: none. */
   readonly outputBudget?: BufferBudget | undefined;
   /** Memory limit for requests that the other end has not read, shared between connections. Default: none. */
-  readonly pushBudget?: MemoryBudget | undefined;
+  readonly pushBudget?: Pool | undefined;
   /**
    * Memory limit for the unsent requests of a client that sends for others: a request that has timed out stays in the output buffer.
    * @internal
@@ -120,7 +121,7 @@ export function responseToFailure(log: Logger, peer: Peer, request: RemotingComm
 /**
  * One remoting connection. Decodes frames, dispatches requests to the router and matches responses to pending calls.
  */
-export class RemotingPeer implements Peer, FrameHolder {
+export class RemotingPeer implements Peer, FrameReceiver {
   readonly id = nextPeerId();
   /** Monotonic time of the last byte in or out. */
   lastActiveMs: number;
@@ -129,9 +130,12 @@ export class RemotingPeer implements Peer, FrameHolder {
   private readonly pending = new InFlight<Pending>();
   private readonly maxPending: number;
   private readonly highWaterBytes: number;
-  private paused = false;
+  /** Set while requests are deferred, because of unread output or until the first turn. */
+  private endDeferral: Cancel | undefined;
+  private pauses = 0;
   private isNew = true;
-  private awaitsFirstTurn = false;
+  /** The memory of the first authenticated request, while it waits for its user's turn. */
+  private firstRequestBytes = 0;
   /** Requests decoded after reading was paused; dispatched when it resumes. */
   private deferredRequests: RemotingCommand[] = [];
   private isClosed = false;
@@ -169,7 +173,7 @@ export class RemotingPeer implements Peer, FrameHolder {
       },
       drain: () => {
         this.releaseUnread();
-        if (!this.awaitsFirstTurn) this.resumeReading();
+        if (this.firstRequestBytes === 0) this.resumeReading();
       },
       close: (reason) => this.finish(reason),
       turns: this.shares && {
@@ -199,6 +203,7 @@ export class RemotingPeer implements Peer, FrameHolder {
     const tookMs = this.host.clock.monotonicMs() - (request.arrivedMs ?? 0);
     const result = isOneway(request) ? 'oneway' : this.closed ? 'cancelled' : 'success';
     this.router.counts.record(request.code, response.code, tookMs, result, request.wasSuspended);
+    request.onResponse?.(response);
     if (isOneway(request) || this.closed) return;
     const { code, remark, header, fieldsJson, body, onFlushed } = response;
     const frame = {
@@ -222,9 +227,15 @@ export class RemotingPeer implements Peer, FrameHolder {
     if (this.busy) this.pauseReading();
   }
 
-  inTurn(task: () => void): void {
-    if (this.shares === undefined || this.user === undefined) task();
-    else this.shares.run(this.user, () => void task());
+  get isPaused(): boolean {
+    return this.pauses > 0;
+  }
+
+  pause(): Cancel {
+    if (this.pauses++ === 0) this.connection.pause();
+    return () => {
+      if (--this.pauses === 0) this.connection.resume();
+    };
   }
 
   fail(request: RemotingCommand, error: unknown): void {
@@ -255,7 +266,10 @@ export class RemotingPeer implements Peer, FrameHolder {
       this.pending.add({ resolve, reject, cancelTimer }, opaque);
       try {
         if (!this.sendRequest(request, opaque, 0))
-          throw new RemotingError('TOO_MANY_REQUESTS', `${this.remote} or its user has not read the earlier requests`);
+          throw new RemotingError(
+            'TOO_MANY_REQUESTS',
+            `[LIMIT memory.pushes] ${this.remote} or its user has not read the earlier requests`,
+          );
       } catch (error) {
         this.settle(opaque)?.reject(error as Error);
       }
@@ -297,8 +311,8 @@ export class RemotingPeer implements Peer, FrameHolder {
     if (pushBudget !== undefined) {
       const earlier = Math.min(this.unread?.bytes ?? 0, this.connection.bufferedBytes);
       const bytes = parts.reduce((sum, part) => sum + part.length, earlier);
-      if (bytes > MAX_UNREAD_BYTES) return false;
-      const reservation = pushBudget.payer(this.user, this.id).tryReserve(bytes, this.unread?.reservation);
+      if (bytes > MAX_UNREAD_BYTES) return pushBudget.refuse(this.user, `${this.remote} has not read ${earlier} B`);
+      const reservation = pushBudget.payer(this.user).tryReserve(bytes, this.unread?.reservation);
       if (reservation === undefined) return false;
       this.unread = { bytes, reservation };
     }
@@ -328,7 +342,7 @@ export class RemotingPeer implements Peer, FrameHolder {
       return;
     }
     command.arrivedMs ||= this.lastActiveMs;
-    if (this.paused) this.deferredRequests.push(command);
+    if (this.endDeferral !== undefined) this.deferredRequests.push(command);
     else if (this.user === undefined && this.shares !== undefined) this.handleAnonymous(command, this.shares);
     else this.handle(command);
   };
@@ -339,17 +353,20 @@ export class RemotingPeer implements Peer, FrameHolder {
     if (this.user === undefined) return this.handle(command);
     this.deferredRequests.push(command);
     this.pauseReading();
-    this.awaitsFirstTurn = true;
-    this.options.inputBudget?.hold(this, retainedBytes(command));
+    this.setFirstRequestBytes(retainedBytes(command));
     // The connection limit does not count a closed connection, so the queue must not keep one alive.
     shares.run(this.user, weakly(new WeakRef(this.onFirstTurn)));
   }
 
   private readonly onFirstTurn = (): void => {
-    this.awaitsFirstTurn = false;
-    this.options.inputBudget?.release(this);
+    this.setFirstRequestBytes(0);
     this.resumeReading();
   };
+
+  private setFirstRequestBytes(bytes: number): void {
+    this.options.inputBudget?.addWaiting(this.user, bytes - this.firstRequestBytes);
+    this.firstRequestBytes = bytes;
+  }
 
   private ownerOf(next: Buffer): TimeOwner {
     if (this.user !== undefined || !this.isNew) return this.user ?? ANONYMOUS;
@@ -383,19 +400,18 @@ export class RemotingPeer implements Peer, FrameHolder {
   }
 
   private pauseReading(): void {
-    if (this.paused) return;
-    this.paused = true;
-    this.connection.pause();
+    this.endDeferral ??= this.pause();
   }
 
   private resumeReading(): void {
-    if (!this.paused) return;
-    this.paused = false;
+    const { endDeferral } = this;
+    if (endDeferral === undefined) return;
+    this.endDeferral = undefined;
     const requests = this.deferredRequests;
     this.deferredRequests = [];
     // These responses may pause reading again; the remaining requests are then deferred again.
     for (const request of requests) this.onCommand(request);
-    if (!this.paused) this.connection.resume();
+    endDeferral();
   }
 
   private closedError(cause?: Error): RemotingError {
@@ -415,9 +431,12 @@ export class RemotingPeer implements Peer, FrameHolder {
   private finish(reason: Error | undefined): void {
     // A suspended request keeps this object alive.
     this.reader.discard();
+    this.setFirstRequestBytes(0);
     this.releaseUnread();
     this.failAll(reason);
-    this.deferredRequests = [];
+    // A client may close as soon as it has written a one-way request.
+    for (const request of this.deferredRequests.splice(0))
+      if (reason === undefined && isOneway(request)) this.handle(request);
     this.onClosed(this, reason);
   }
 }

@@ -172,6 +172,10 @@ export const RequestCode = {
   /** The corrupt ranges of a broker's commit log. */
   GET_DAMAGE: 30040,
   GIVE_UP_DAMAGE: 30041,
+  /** The rate quotas of users. */
+  UPDATE_QUOTA: 30050,
+  DELETE_QUOTA: 30051,
+  LIST_QUOTA: 30052,
   POP_MESSAGE: 200050,
   ACK_MESSAGE: 200051,
   PEEK_MESSAGE: 200052,

@@ -26,8 +26,8 @@ export type RequestInterceptor = RequestHandler & {
 /** A {@link RequestHandler} that receives the request decoded. */
 export type TypedHandler<T extends RequestType> = (incoming: Incoming<T>) => ReturnType<RequestHandler>;
 
-/** Runs a task through `Peer.inTurn`, or at once if the peer has no turns. */
-export const inTurn = (peer: Peer, task: () => void): void => (peer.inTurn ? peer.inTurn(task) : task());
+/** The result of an interceptor that keeps a request. It must later respond to it, or call `RequestRouter.resume`. */
+export const HELD: Response = { code: ResponseCode.SYSTEM_ERROR };
 
 const decoding =
   <T extends RequestType>(type: T, handler: TypedHandler<T>): RequestHandler =>
@@ -121,6 +121,14 @@ export class RequestRouter {
     this.identifier?.(request, peer);
   }
 
+  /**
+   * Whether this server has access control, and no user has authenticated on the connection.
+   * @internal
+   */
+  isUnauthenticated(peer: Peer): boolean {
+    return this.identifier !== undefined && peer.user === undefined;
+  }
+
   /** The codes that have a handler. */
   codes(): IterableIterator<number> {
     return this.handlers.keys();
@@ -144,6 +152,14 @@ export class RequestRouter {
     this.dispatchFrom(request, peer, 0);
   }
 
+  /**
+   * Continues the dispatch of a request after the interceptor that has held it.
+   * @internal
+   */
+  resume(request: RemotingCommand, peer: Peer, holder: RequestInterceptor): void {
+    this.dispatchFrom(request, peer, this.interceptors.indexOf(holder) + 1);
+  }
+
   private dispatchFrom(request: RemotingCommand, peer: Peer, firstInterceptor: number): void {
     try {
       this.runInterceptors(request, peer, firstInterceptor);
@@ -165,11 +181,12 @@ export class RequestRouter {
     for (let i = firstInterceptor; i < this.interceptors.length; i++) {
       const verdict = (this.interceptors[i] as RequestInterceptor)(request, peer);
       if (verdict === undefined) continue;
+      if (verdict === HELD) return;
       if (!(verdict instanceof Promise)) return peer.respond(request, verdict);
       verdict.then(
         (result) => {
           if (result !== undefined) return peer.respond(request, result);
-          inTurn(peer, () => this.dispatchFrom(request, peer, i + 1));
+          this.dispatchFrom(request, peer, i + 1);
         },
         (error: unknown) => peer.fail(request, error),
       );

@@ -1,9 +1,8 @@
 import { textOf, type Cancel, type Connection, type Host, type Lifecycle, type Listener } from '@batonmq/host';
 import type { ListenAddress } from '@batonmq/host/internals';
+import { clientMemoryOf, inputBudgetOf } from './client-memory';
 import { RemotingError } from './errors';
-import { BufferBudget } from './buffer-budget';
 import { LargeBodyParser } from './large-body-parser';
-import { MemoryBudget } from './memory-budget';
 import { RemotingPeer, type Peer, type PeerOptions } from './peer';
 import { RequestRouter, type RequestHandler } from './router';
 
@@ -30,21 +29,12 @@ export interface RemotingServerOptions extends PeerOptions {
   readonly protocolDetector?: ProtocolDetector;
 }
 
-/** Default budget for partial frames per server: 16 frames of the maximum size. */
-const UNFINISHED_BYTES = 256 * 1024 * 1024;
-
-/** Default budget for requests that clients have not read, per server. One user gets half. */
-const UNREAD_BYTES = 256 * 1024 * 1024;
-
-/** Default budget for responses that clients have not read, per server. */
-const OUTPUT_BYTES = 1024 * 1024 * 1024;
-
 /** How long `stop` lets buffered responses drain. */
 const DRAIN_TIMEOUT_MS = 1000;
 
 const stopped = (): Error => new RemotingError('CONNECTION_CLOSED', 'this server is stopped');
 
-type ServerHost = Pick<Host, 'network' | 'clock' | 'timers' | 'log'>;
+type ServerHost = Pick<Host, 'network' | 'clock' | 'timers' | 'log' | 'limits'>;
 
 /**
  * Accepts remoting connections and dispatches their requests. A malformed frame closes only its own connection.
@@ -71,10 +61,11 @@ export class RemotingServer implements Lifecycle {
     options: RemotingServerOptions,
     readonly router: RequestRouter = new RequestRouter(),
   ) {
+    const { output, pushes } = clientMemoryOf(host);
     this.options = {
-      inputBudget: new BufferBudget(UNFINISHED_BYTES),
-      outputBudget: new BufferBudget(OUTPUT_BYTES, 'unread responses'),
-      pushBudget: new MemoryBudget(UNREAD_BYTES),
+      inputBudget: inputBudgetOf(host),
+      outputBudget: output,
+      pushBudget: pushes,
       largeBodyParser: new LargeBodyParser(host),
       ...options,
     };

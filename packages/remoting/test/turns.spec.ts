@@ -59,19 +59,6 @@ it.each([
   expect(distinct('tick')).toHaveLength(ticks);
 });
 
-it('continues requests that an interceptor has held in the turns of their user', async () => {
-  const { server, distinct, client, address } = await setUp();
-  const held: (() => void)[] = [];
-  server.router.intercept(
-    () =>
-      new Promise((resolve) => {
-        if (held.push(() => resolve(undefined)) === TEN.length) for (const release of held) release();
-      }),
-  );
-  await Promise.all(TEN.map(() => client.invoke(address, { code: 1, header: { user: 'tenant' } }, LIMIT_MS)));
-  expect(distinct('tick')).toHaveLength(10);
-});
-
 it('charges the first request of each connection to its user', async () => {
   const { pipeline, distinct } = await setUp();
   await Promise.all(TEN.map((id) => pipeline({ user: 'tenant' }, [id])));
@@ -90,13 +77,6 @@ it.each([0, 2000])('does not queue new clients behind those that have failed to 
   const { pipeline, distinct } = await setUp();
   await pipeline({ padding: 'x'.repeat(bytes) }, [1, 2]);
   expect(distinct('owner')).toHaveLength(2);
-});
-
-it("reports failures in their user's turns", async () => {
-  const { client, now } = await setUp();
-  const unanswered = () => client.forUser('tenant').invoke('local:1', { code: 2 }, 1);
-  const ticks = await Promise.all(TEN.map(() => unanswered().catch(() => ((now.ms += 10), now.tick))));
-  expect(new Set(ticks).size).toBe(10);
 });
 
 it('spreads the requests of a user in the same process', async () => {
@@ -134,20 +114,4 @@ it("opens few of a user's TLS connections per tick, without delaying its other w
   expect(now.tick).toBe(0);
   await calls;
   expect(ticks.size).toBe(5);
-});
-
-it("encodes the long headers that waited for a user's connection in separate turns, and keeps the order", async () => {
-  const { client, address, now } = await setUp();
-  const signed: { id: unknown; tick: number }[] = [];
-  client.signWith((request) => {
-    now.ms += 10;
-    signed.push({ id: request.header?.['id'], tick: now.tick });
-    return request;
-  });
-  const send = (id: number, length: number) =>
-    client.forUser('tenant').invoke(address, { code: 1, header: { id, text: 'x'.repeat(length) } }, LIMIT_MS);
-  await Promise.all(TEN.map((id) => send(id, id % 2 === 0 ? 10_000 : 1)));
-  await expect(send(10, 1 << 20)).rejects.toMatchObject({ code: 'HEADER_TOO_LARGE' });
-  expect(signed.map(({ id }) => id)).toEqual(TEN);
-  expect(new Set(signed.map(({ tick }) => tick)).size).toBe(10);
 });

@@ -1,5 +1,5 @@
-import type { Checksums, Compression, Host } from '@batonmq/host';
-import { nodeChecksums, nodeCipher, nodeCompression } from '@batonmq/host/internals';
+import { Limits, type Checksums, type Compression, type Host } from '@batonmq/host';
+import { defaultClientMemory, nodeChecksums, nodeCipher, nodeCompression } from '@batonmq/host/internals';
 import { SimDisk } from './disk/disk';
 import { SimFiles } from './disk/files';
 import type { EventLoop } from './loop/event-loop';
@@ -10,6 +10,8 @@ import { SimProcess } from './process';
 import { simWatchdog } from './watchdog';
 import { simTimers } from './timers';
 import type { Trace } from './trace';
+
+const MEMORY_BYTES = 8 * 2 ** 30;
 
 /** Options for `World.machine`. */
 export interface MachineOptions {
@@ -108,13 +110,14 @@ export class SimMachine implements NetworkNode {
       machine: {
         pid: process.pid,
         hostName: this.name,
-        totalMemoryBytes: 8 * 2 ** 30,
+        totalMemoryBytes: MEMORY_BYTES,
         homeDir: '/home/baton',
         address: this.address,
         bootId: `${this.name}-${this.powerLosses}`,
         residentBytes: () => 128 * 2 ** 20,
       },
       log,
+      limits: new Limits({ clock, log }, defaultClientMemory(MEMORY_BYTES)),
       halt: (violation) => {
         log.error({ violation }, 'invariant violated; stopping this process');
         if (process.alive) {

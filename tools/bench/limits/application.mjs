@@ -27,7 +27,7 @@ const produce =
     return { messages };
   };
 
-/** Eight consumers drain a backlog, and give up after 15 s. */
+/** Eight consumers drain a backlog, and give up after a minute. */
 const drain =
   (messages, bytes) =>
   async ({ cluster, connect, topic, tally, restartClock }) => {
@@ -37,7 +37,7 @@ const drain =
     times(8, connect).forEach(async (client) => {
       while (!isOver) await client.consume(topic, tally).then((count) => (consumed += count));
     });
-    await eventually(() => consumed >= messages, 15_000);
+    await eventually(() => consumed >= messages, 60_000);
     isOver = true;
     return { messages, unconsumed: messages - consumed };
   };

@@ -126,7 +126,8 @@ export class Cluster {
     const log = openSync(`${file}.log`, 'a');
     const env = { ...process.env, HOME: cwd, BATONMQ_LOG_OUTPUT: 'stderr' };
     const cli = join(this.build, 'packages', program, 'dist/cli.js');
-    const child = fork(cli, ['-c', file], { cwd, env, stdio: ['ignore', log, log, 'ipc'] });
+    // In a session of its own, as in production: Linux divides CPU time between sessions first.
+    const child = fork(cli, ['-c', file], { detached: true, cwd, env, stdio: ['ignore', log, log, 'ipc'] });
     this.#children.set(name, child);
     const [event] = await Promise.race([once(child, 'message'), once(child, 'exit')]);
     if (event !== 'ready') throw new Error(`${name} did not start:\n${readFileSync(`${file}.log`, 'utf8')}`);

@@ -1,4 +1,5 @@
 import { textOf } from '@batonmq/host';
+import { clientMemoryOf } from '@batonmq/remoting/internals';
 import type { SimulatedCluster, SimulatedNode } from '@batonmq/testing';
 import { allChecks, masterChecks } from '../checks/all-checks';
 import { firstFew, type Check } from '../checks/check';
@@ -220,6 +221,12 @@ class Scenario {
       .until('replicas converge', () => this.hasConverged())
       .catch((error: unknown) => environment.fail(textOf(error)));
     this.checkLog(allChecks);
+    // A reservation that is never released would become an outage.
+    for (const node of environment.cluster.brokers)
+      await environment.until(
+        `${node.name} holds no memory for requests`,
+        () => node.service === undefined || clientMemoryOf(node.service.core.host).requests.used === 0,
+      );
   }
 
   private hasConverged(): boolean {

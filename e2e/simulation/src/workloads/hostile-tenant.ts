@@ -23,7 +23,7 @@ export const hostileTenant: Workload = {
   requires: 'acl',
   share: 0.4,
   // So that the flood exceeds it.
-  brokerProperties: { maxClientStateBytes: String(4 << 20) },
+  brokerProperties: { maxClientMemoryBytes: String(14 << 20) },
   async setUp(context) {
     const topic = await TestTopic.create(context);
     await consumeByPull(topic);

@@ -9,6 +9,7 @@ import { liteExclusive, liteExpiry, liteTopics } from './lite-topics';
 import { offsetResets } from './offset-resets';
 import { pop, priorities } from './pop';
 import { proxy } from './proxy';
+import { quotas } from './quotas';
 import { remotingProxy } from './remoting-proxy';
 import { repair } from './repair';
 import { replication } from './replication';
@@ -56,4 +57,5 @@ export const workloads: readonly Workload[] = [
   users,
   offsetResets,
   hostileTenant,
+  quotas,
 ];

@@ -21,7 +21,7 @@ async function violationsWith(mutate: (core: BrokerCore) => void, seed = 1): Pro
 it('a hostile tenant exceeds its memory budget, and harms no other', async () => {
   const cores: BrokerCore[] = [];
   expect(await violationsWith((core) => cores.push(core))).toBe('');
-  expect(cores.some(({ tenants }) => tenants.memory.rejections > 0)).toBe(true);
+  expect(cores.some(({ host }) => host.limits.counts().some(({ limit }) => limit === 'memory.state'))).toBe(true);
 });
 
 it.each<[string, (core: BrokerCore) => void, RegExp]>([

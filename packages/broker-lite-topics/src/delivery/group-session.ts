@@ -2,7 +2,7 @@ import type { Cancel, Clock, Timers } from '@batonmq/host';
 import { ChurnMap, ChurnSet } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import type { Peer } from '@batonmq/remoting';
-import type { Payer, Reservation, SharedCount } from '@batonmq/remoting/internals';
+import type { Payer, Reservation } from '@batonmq/remoting/internals';
 import type { BoundGroup } from '../topics/catalog';
 import { Inbox } from './inbox';
 import type { WildcardScan } from './wildcard-scan';
@@ -54,8 +54,8 @@ export function currentAttempt({ attemptIds }: LiteClient, attemptId: string | u
 
 /** Counts over all groups, for the broker's limits. */
 export interface Totals {
-  readonly clients: SharedCount;
-  readonly subscriptions: SharedCount;
+  clients: number;
+  subscriptions: number;
 }
 
 const RESUME_SCAN_MS = 500;
@@ -114,7 +114,7 @@ export class GroupSession {
     };
     this.clients.set(id, client);
     this.user = payer.user;
-    this.totals.clients.add(payer.user, 1);
+    this.totals.clients += 1;
     return client;
   }
 
@@ -122,7 +122,7 @@ export class GroupSession {
     for (const liteTopic of client.liteTopics) this.unsubscribe(client, liteTopic);
     this.clients.delete(client.id);
     client.reservation.release();
-    this.totals.clients.add(client.payer.user, -1);
+    this.totals.clients -= 1;
     if (client.inbox !== this.sharedInbox) client.inbox.close();
   }
 
@@ -145,7 +145,7 @@ export class GroupSession {
   }
 
   subscribe(client: LiteClient, liteTopic: string): void {
-    if (!client.liteTopics.has(liteTopic)) this.totals.subscriptions.add(client.payer.user, 1);
+    if (!client.liteTopics.has(liteTopic)) this.totals.subscriptions += 1;
     client.liteTopics.add(liteTopic);
     this.subscribers.set(liteTopic, (this.subscribers.get(liteTopic) ?? new ChurnSet<LiteClient>()).add(client));
     client.inbox.add(liteTopic);
@@ -153,7 +153,7 @@ export class GroupSession {
 
   unsubscribe(client: LiteClient, liteTopic: string): void {
     if (!client.liteTopics.delete(liteTopic)) return;
-    this.totals.subscriptions.add(client.payer.user, -1);
+    this.totals.subscriptions -= 1;
     reserveSubscriptions(client, 0);
     client.inbox.candidates.delete(liteTopic);
     const others = this.subscribers.get(liteTopic);

@@ -1,4 +1,5 @@
 import { Routes } from '@batonmq/cluster-client';
+import { silentLimits } from '@batonmq/host/internals';
 import { liteQueueName } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import { routeAdminRequests } from '../requests/admin-requests';
@@ -8,7 +9,10 @@ function subscribed(count: number) {
   const due: (() => void)[] = [];
   const work = { ms: 0 };
   const timers = { after: (_: number, task: () => void) => (due.push(task), () => {}) };
-  const core = { host: { clock: { monotonicMs: () => work.ms }, timers }, store: { log: { maxOffset: () => 0 } } };
+  const core = {
+    host: { limits: silentLimits(), clock: { monotonicMs: () => work.ms }, timers },
+    store: { log: { maxOffset: () => 0 } },
+  };
   const state = new MasterState(core as never, {} as never, {} as never, {} as never);
   const session = state.open({ name: 'g', parent: 'P', isWildcard: false } as never);
   for (let id = 0; id < count; id++) {

@@ -1,8 +1,8 @@
 import { TimeSlices, type BrokerCore } from '@batonmq/broker/internals';
 import type { Timers } from '@batonmq/host';
 import { parseLiteQueueName } from '@batonmq/message/internals';
-import { RequestRejected, ResponseCode, type Peer } from '@batonmq/remoting';
-import { MemoryBudget, SharedCount, type Payer } from '@batonmq/remoting/internals';
+import { ResponseCode, type Peer } from '@batonmq/remoting';
+import { Pool, type Payer } from '@batonmq/remoting/internals';
 import { Cursors } from '../cursors/cursors';
 import { GroupRecords, checkNameLengths } from '../cursors/group-records';
 import type { LiteSettings } from '../settings';
@@ -12,14 +12,13 @@ import type { DeletionLog } from '../topics/deletion-log';
 import { GroupSession, type LiteClient, type Totals } from './group-session';
 import { WildcardScan } from './wildcard-scan';
 
-const MAX_CLIENTS = 100_000;
 /** Client and attempt ids are stored in cursors. */
 export const MAX_ID_LENGTH = 256;
 
 /** Everything that lasts for one period as master. It starts empty, so a failover does not depend on the number of lite topics. */
 export class MasterState {
   readonly cursors: Cursors;
-  readonly totals: Totals = { clients: new SharedCount(), subscriptions: new SharedCount() };
+  readonly totals: Totals = { clients: 0, subscriptions: 0 };
   isClosed = false;
   private readonly records: GroupRecords;
   private readonly sessions = new Map<string, GroupSession>();
@@ -28,7 +27,7 @@ export class MasterState {
   /** One message can wake any number of groups and clients. Users take turns, or parent topics if there is no user. */
   private readonly slices: TimeSlices;
   /** For what wildcard groups have found. It is separate, so that a backlog leaves room for its user's polls and heartbeats. */
-  private readonly backlogs: MemoryBudget;
+  private readonly backlogs: Pool;
 
   constructor(
     private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'groups' | 'offsets' | 'acks' | 'limits'>,
@@ -37,7 +36,7 @@ export class MasterState {
     deletions: DeletionLog,
   ) {
     this.slices = new TimeSlices(core.host);
-    this.backlogs = new MemoryBudget(settings.maxClientStateBytes);
+    this.backlogs = new Pool(core.host.limits, 'memory.state', core.host.limits.bytesOf('memory.state') / 4);
     this.records = new GroupRecords(core, deletions);
     this.cursors = new Cursors(core, catalog, this.records);
     this.inheritedEnd = core.store.log.maxOffset();
@@ -82,15 +81,10 @@ export class MasterState {
     return session;
   }
 
-  /** @throws RequestRejected INVALID_PARAMETER, LITE_SUBSCRIPTION_QUOTA_EXCEEDED, SYSTEM_BUSY */
+  /** @throws RequestRejected INVALID_PARAMETER, SYSTEM_BUSY */
   join(session: GroupSession, clientId: string, peer: Peer, payer: Payer): LiteClient {
     if (clientId === '' || clientId.length > MAX_ID_LENGTH)
       throw invalid(`a client id has 1 to ${MAX_ID_LENGTH} characters, not ${clientId.length}`);
-    if (!session.clients.has(clientId) && !this.totals.clients.allows(payer.user, MAX_CLIENTS))
-      throw new RequestRejected(
-        ResponseCode.LITE_SUBSCRIPTION_QUOTA_EXCEEDED,
-        `a broker allows ${MAX_CLIENTS} lite consumers, and one user at most half`,
-      );
     return session.join(clientId, peer, payer);
   }
 

@@ -1,4 +1,5 @@
-import { MemoryBudget } from '@batonmq/remoting/internals';
+import { silentLimits } from '@batonmq/host/internals';
+import { Pool } from '@batonmq/remoting/internals';
 import { MasterState } from './master-state';
 import { Popper } from './popper';
 import { WildcardScan } from './wildcard-scan';
@@ -18,8 +19,8 @@ it('saves a position only for queues with messages, from which the next master f
       scan: (_: string, id: number, from: number) => ({ messages: [queues[id]?.[from]], nextBeginOffset: from + 1 }),
     },
   };
-  const budget = new MemoryBudget(Infinity);
-  const consumer = { payer: budget.payer('u', 1), peer: { id: 1 } };
+  const budget = new Pool(silentLimits(), 'memory.state', Infinity);
+  const consumer = { payer: budget.payer('u'), peer: { id: 1 } };
   let value: unknown;
   const records = {
     charge: jest.fn(),
@@ -44,7 +45,11 @@ describe('with 1,000 lite topics and memory for about 100 per user', () => {
     const due = new Set<() => void>();
     const timers = { after: (_: number, task: () => void) => (due.add(task), () => due.delete(task)) };
     const core = {
-      host: { clock: { monotonicMs: () => 0, wallMs: () => 0 }, timers },
+      host: {
+        clock: { monotonicMs: () => 0, wallMs: () => 0 },
+        timers,
+        limits: { bytesOf: () => 4 * 117_700, reached() {} },
+      },
       topics: { get: () => ({ readQueueNums: 1 }), deletedAt() {} },
       store: {
         log: { maxOffset: () => 0 },
@@ -55,11 +60,11 @@ describe('with 1,000 lite topics and memory for about 100 per user', () => {
         }),
       },
     };
-    const memory = new MemoryBudget(1 << 20);
-    const state = new MasterState(core as never, { maxClientStateBytes: 206_000 } as never, {} as never, {} as never);
+    const memory = new Pool(silentLimits(), 'memory.state', 1 << 20);
+    const state = new MasterState(core as never, {} as never, {} as never, {} as never);
     const join = (name: string, user: string) => {
       const session = state.open({ name, parent: 'P', isWildcard: true } as never);
-      const client = session.join('c', { id: 1 } as never, memory.payer(user, 1));
+      const client = session.join('c', { id: 1 } as never, memory.payer(user));
       const read = () => Array.from({ length: 9 }, () => session.scan!.advance(client) ?? []).flat();
       return { state, session, client, read };
     };
@@ -69,9 +74,9 @@ describe('with 1,000 lite topics and memory for about 100 per user', () => {
 
   it("pauses, leaves room for other users and the user's other groups, and releases everything", () => {
     const { state, memory, join } = fixture();
-    expect([join('a', 'u'), join('b', 'u'), join('c', 'v')].map(({ read }) => read().length)).toEqual([100, 32, 50]);
+    expect([join('a', 'u'), join('b', 'u'), join('c', 'v')].map(({ read }) => read().length)).toEqual([100, 32, 32]);
     state.closeSessions(() => true);
-    expect(memory.usedBytes).toBe(0);
+    expect(memory.used).toBe(0);
     expect(join('a', 'u').read()).toHaveLength(100);
   });
 

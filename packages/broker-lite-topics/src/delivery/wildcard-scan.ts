@@ -1,7 +1,7 @@
 import { ChurnMap, copyString } from '@batonmq/host/internals';
 import type { BrokerCore } from '@batonmq/broker/internals';
 import { PROPERTY, decodeMessages } from '@batonmq/message';
-import type { MemoryBudget, Payer, Reservation } from '@batonmq/remoting/internals';
+import { Pool, type Payer, type Reservation } from '@batonmq/remoting/internals';
 import { MAX_LMQ_NAME, type GroupRecords } from '../cursors/group-records';
 import type { BoundGroup } from '../topics/catalog';
 
@@ -32,7 +32,6 @@ interface Open {
 /** The client whose request advances the scan. */
 interface Consumer {
   readonly payer: Payer;
-  readonly peer: { readonly id: number };
 }
 
 /**
@@ -55,7 +54,7 @@ export class WildcardScan {
     private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics'>,
     private readonly records: GroupRecords,
     private readonly group: BoundGroup,
-    private readonly backlogs: MemoryBudget,
+    private readonly backlogs: Pool,
   ) {
     const record = records.get<Offsets>(group, WILDCARD);
     const isCurrent = record !== undefined && record.logEnd >= (core.topics.deletedAt(group.parent) ?? 0);
@@ -101,10 +100,10 @@ export class WildcardScan {
     return undefined;
   }
 
-  private tryOpen(liteTopic: string, queueId: number, from: number, { payer, peer }: Consumer): boolean {
+  private tryOpen(liteTopic: string, queueId: number, from: number, { payer }: Consumer): boolean {
     const bytes = OPEN_BYTES + 2 * liteTopic.length;
     const reservation =
-      this.backlogs.payer(payer.user, peer.id).tryReserve(bytes) ??
+      this.backlogs.payer(payer.user).tryReserve(bytes) ??
       (this.open.size < MIN_OPEN ? payer.tryReserve(bytes) : undefined);
     if (reservation === undefined) return false;
     // A copy: a slice would keep all properties of the message in memory.

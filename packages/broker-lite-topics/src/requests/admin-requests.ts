@@ -1,9 +1,10 @@
 import { NameServers, Routes } from '@batonmq/cluster-client';
 import { queueOfHash } from '@batonmq/cluster-client/internals';
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import { liteQueueName } from '@batonmq/message/internals';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
-import { commandOf, inTurn } from '@batonmq/remoting/internals';
+import { commandOf } from '@batonmq/remoting/internals';
 import { committedOf } from '../cursors/cursor';
 import type { LiteService } from '../lite-service';
 import { invalid } from '../topics/catalog';
@@ -46,11 +47,11 @@ function routeTopicRequests(service: LiteService): void {
         storeType: 'default',
         maxLmqNum: settings.maxLmqConsumeQueueNum,
         currentLmqNum: catalog.count(),
-        liteSubscriptionCount: state.totals.subscriptions.total,
+        liteSubscriptionCount: state.totals.subscriptions,
         orderInfoCount: [...state.sessionsOf()].reduce((sum, { blockedCount }) => sum + blockedCount, 0),
         cqTableSize: store.lmqs.count(),
         offsetTableSize,
-        eventMapSize: state.totals.clients.total,
+        eventMapSize: state.totals.clients,
         topicMeta: Object.fromEntries(catalog.parents().map((parent) => [parent, catalog.expirationMinutes(parent)])),
         groupMeta: Object.fromEntries(groupMeta),
       },
@@ -72,12 +73,12 @@ function routeTopicRequests(service: LiteService): void {
     );
   });
 
-  requests.handle(Requests.GetLiteTopicInfo, async ({ header: { parentTopic, liteTopic }, request, peer, reply }) => {
+  requests.handle(Requests.GetLiteTopicInfo, async ({ header: { parentTopic, liteTopic }, request, reply }) => {
     catalog.requireParent(parentTopic);
     // First, so that no list of subscribers waits for a name server.
-    const route = await core.tenants.holding({ request, peer }, async () => {
+    const route = await core.tenants.holding(request, async () => {
       const found = await routes.of(parentTopic).catch(() => undefined);
-      await new Promise<void>((resolve) => inTurn(peer, resolve));
+      await yieldToEventLoop(core.host.timers);
       return found;
     });
     const { state } = service.requireMaster();

@@ -9,7 +9,7 @@ import {
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
-import { SharedCount, entryBytes, type Reservation } from '@batonmq/remoting/internals';
+import { entryBytes, type Reservation } from '@batonmq/remoting/internals';
 import { currentAttempt } from '../delivery/group-session';
 import { MAX_ID_LENGTH } from '../delivery/master-state';
 import { Popper, type PopCall, type Popped } from '../delivery/popper';
@@ -24,6 +24,7 @@ const LATE_MS = 500;
 /** A long poll ends this long before the client's deadline. */
 const EARLY_MS = 50;
 
+const TOO_MANY = 'too many requests are waiting for messages';
 const NOTHING: Response = { code: ResponseCode.POLLING_TIMEOUT, remark: 'NO_MESSAGE_IN_QUEUE' };
 const NEEDS_SUBSCRIPTIONS: Response = {
   ...NOTHING,
@@ -51,7 +52,7 @@ interface LongPoll {
 
 /** POP_LITE_MESSAGE, and NOTIFICATION for lite consumers. @source PopLiteMessageProcessor */
 export class PopRequests {
-  private readonly suspended = new SharedCount();
+  private suspended = 0;
   private readonly popper: Popper;
 
   constructor(private readonly service: LiteService) {
@@ -106,7 +107,7 @@ export class PopRequests {
     peer: Peer,
   ) {
     const { state, session } = this.service.requireConsumer(header.topic, header.consumerGroup);
-    const payer = this.service.core.tenants.payerOf(request, peer);
+    const payer = this.service.core.tenants.payerOf(request);
     return { state, session, client: state.join(session, header.clientId ?? '', peer, payer) };
   }
 
@@ -124,10 +125,11 @@ export class PopRequests {
     for (const liteTopic of session.blockedBy(attemptId)) session.recheck(liteTopic);
     if (poll.attempt(call)) return undefined;
     if (waitMs <= EARLY_MS) return poll.empty;
-    const payer = core.tenants.payerOf(poll.request, poll.peer);
-    if (!this.suspended.allows(payer.user, settings.maxPopPollingSize)) return poll.full;
+    const payer = core.tenants.payerOf(poll.request);
+    if (this.suspended >= settings.maxPopPollingSize)
+      return { ...poll.full, remark: core.host.limits.reached('maxPopPollingSize', payer.user, TOO_MANY) };
     const reservation = payer.tryReserve(entryBytes(poll.request));
-    if (reservation === undefined) return poll.full;
+    if (reservation === undefined) return { ...poll.full, remark: `[LIMIT memory.state] ${TOO_MANY}` };
     this.suspend(poll, call, core.tenants.waitMs(waitMs - EARLY_MS), reservation);
     return undefined;
   }
@@ -147,7 +149,7 @@ export class PopRequests {
       cancel();
       reservation.release();
       inbox.waiters.delete(key);
-      this.suspended.add(reservation.user, -1);
+      this.suspended -= 1;
       return (isOver = true);
     };
     const end = (): void => void (finish() && peer.respond(request, poll.empty));
@@ -164,7 +166,7 @@ export class PopRequests {
     };
     const cancel: Cancel = this.service.core.host.timers.after(waitMs, end);
     request.wasSuspended = true;
-    this.suspended.add(reservation.user, 1);
+    this.suspended += 1;
     inbox.waiters.set(key, { retry, end });
     // The first attempt may have stopped before it had examined everything.
     inbox.wake();
@@ -176,7 +178,7 @@ export class PopRequests {
     const body = batches.flatMap(({ records }) => records);
     const bytes = body.reduce((sum, { length }) => sum + length, 0);
     try {
-      await this.service.core.tenants.holding({ request, peer }, () => call.state.confirmed(), bytes);
+      await this.service.core.tenants.holding(request, () => call.state.confirmed(), bytes);
     } catch (error) {
       this.popper.withdraw(call, popped);
       return peer.fail(request, error);

@@ -1,15 +1,17 @@
-import { MemoryBudget, SharedCount } from '@batonmq/remoting/internals';
+import { silentLimits } from '@batonmq/host/internals';
+import { Pool } from '@batonmq/remoting/internals';
 import { SubscriptionRequests } from './subscription-requests';
 
 function applying(action: string) {
-  const turns: string[][] = [[]];
-  const peer = { inTurn: (task: () => void) => (turns.push([]), task()) };
-  const payer = new MemoryBudget(Infinity).payer('tenant', 1);
+  const ticks: string[][] = [[]];
+  const peer = {};
+  const timers = { endOfTick: (task: () => void) => (ticks.push([]), task()) };
+  const payer = new Pool(silentLimits(), 'memory.state', Infinity).payer('tenant');
   const client = { liteTopics: new Set(), payer, peer, id: 'c' };
   const state = {
     join: () => client,
-    totals: { subscriptions: new SharedCount() },
-    cursors: { get: (_group: unknown, name: string) => (turns.at(-1)?.push(name), { cursor: {} }), set: jest.fn() },
+    totals: { subscriptions: 0 },
+    cursors: { get: (_group: unknown, name: string) => (ticks.at(-1)?.push(name), { cursor: {} }), set: jest.fn() },
     confirmed: jest.fn(),
   };
   const session = {
@@ -21,7 +23,7 @@ function applying(action: string) {
     recheck: jest.fn(),
   };
   const requests = new SubscriptionRequests({
-    core: { tenants: { payerOf: () => payer, holderOf: () => payer } },
+    core: { host: { timers }, tenants: { payerOf: () => payer, holderOf: () => payer } },
     settings: { maxLiteSubscriptionCount: 10_000 },
     requireConsumer: () => ({ state, session }),
   } as never);
@@ -32,20 +34,20 @@ function applying(action: string) {
     peer,
     reply: jest.fn(),
   } as never);
-  return { turns, session, done };
+  return { ticks, session, done };
 }
 
 describe.each(['PARTIAL_ADD', 'PARTIAL_REMOVE', 'COMPLETE_ADD'])('%s', (action) => {
-  it('reads few cursors per turn', async () => {
-    const { turns, done } = applying(action);
+  it('reads few cursors per tick', async () => {
+    const { ticks, done } = applying(action);
     await done;
-    expect(turns.map(({ length }) => length)).toEqual([256, 44, 256, 44]);
+    expect(ticks.map(({ length }) => length)).toEqual([256, 44, 256, 44]);
   });
 
   it('stops when the consumer leaves', async () => {
-    const { turns, session, done } = applying(action);
+    const { ticks, session, done } = applying(action);
     session.clients.clear();
     await expect(done).rejects.toThrow('has left');
-    expect(turns.flat()).toHaveLength(256);
+    expect(ticks.flat()).toHaveLength(256);
   });
 });

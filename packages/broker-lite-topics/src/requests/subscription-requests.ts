@@ -1,8 +1,9 @@
+import { yieldToEventLoop, type LimitName } from '@batonmq/host/internals';
 import { liteQueueName, liteTopicProblem } from '@batonmq/message/internals';
 import type { Requests } from '@batonmq/protocol';
 import { LITE_POLICY, type LiteOffsetOption, type LiteSubscriptionChange } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type Incoming, type Peer, type Response } from '@batonmq/remoting';
-import { entryBytes, inTurn, type Payer } from '@batonmq/remoting/internals';
+import { entryBytes, type Payer } from '@batonmq/remoting/internals';
 import { committedOf, movedTo } from '../cursors/cursor';
 import type { Position } from '../cursors/cursors';
 import { reserveSubscriptions, type GroupSession, type LiteClient } from '../delivery/group-session';
@@ -22,9 +23,7 @@ const MAX_NAMES = 200_000;
 /** Clients send one. Entries that add and remove the same name take time in proportion to all subscriptions. */
 const MAX_ENTRIES = 256;
 /** Each can read and write a cursor, search its queue, and cause a notice. */
-const NAMES_PER_TURN = 256;
-
-const turnOf = (peer: Peer): Promise<void> => new Promise((resolve) => inTurn(peer, resolve));
+const NAMES_PER_TICK = 256;
 
 const overQuota = (remark: string): RequestRejected =>
   new RequestRejected(ResponseCode.LITE_SUBSCRIPTION_QUOTA_EXCEEDED, remark);
@@ -51,12 +50,12 @@ export class SubscriptionRequests {
     );
     const max = Math.max(MAX_NAMES, 2 * settings.maxLiteSubscriptionCount);
     if (count > max) throw overQuota(`the request names ${count} lite topics, at most ${max} are allowed`);
-    const payer = core.tenants.payerOf(request, peer);
+    const payer = core.tenants.payerOf(request);
     // Each entry can wait for the replicas.
-    const held = core.tenants.holderOf(request, peer).reserve(entryBytes(request));
+    const held = core.tenants.holderOf(request).reserve(entryBytes(request));
     try {
       for (const [index, change] of body.subscriptionSet.entries()) {
-        if (index > 0) await turnOf(peer);
+        if (index > 0) await yieldToEventLoop(this.service.core.host.timers);
         await this.apply(change, peer, payer);
       }
     } finally {
@@ -82,10 +81,10 @@ export class SubscriptionRequests {
       return;
     }
     const inParts = async (names: readonly string[], work: (part: string[]) => unknown): Promise<void> => {
-      for (let at = 0; at < names.length; at += NAMES_PER_TURN) {
-        if (at > 0) await turnOf(peer);
+      for (let at = 0; at < names.length; at += NAMES_PER_TICK) {
+        if (at > 0) await yieldToEventLoop(this.service.core.host.timers);
         if (session.clients.get(clientId) !== client) throw busy(`the consumer ${clientId} has left ${group}`);
-        await work(names.slice(at, at + NAMES_PER_TURN));
+        await work(names.slice(at, at + NAMES_PER_TICK));
       }
     };
     const all = [...new Set(liteTopicSet)];
@@ -109,10 +108,18 @@ export class SubscriptionRequests {
     const { maxLiteSubscriptionCount: max } = this.service.settings;
     const added = names.filter((name) => !client.liteTopics.has(name)).length;
     if (added > 0 && client.liteTopics.size + added > group.quota)
-      throw overQuota(`lite.sub.client.quota of ${group.name} allows ${group.quota} lite topics per consumer`);
-    if (added > 0 && !state.totals.subscriptions.allows(client.payer.user, max, added))
-      throw overQuota(`maxLiteSubscriptionCount allows ${max} subscriptions, and one user at most half`);
+      throw this.overLimit(
+        'lite.sub.client.quota',
+        client,
+        `lite.sub.client.quota of ${group.name} allows ${group.quota} lite topics per consumer`,
+      );
+    if (added > 0 && state.totals.subscriptions + added > max)
+      throw this.overLimit('maxLiteSubscriptionCount', client, `a broker allows ${max} subscriptions`);
     reserveSubscriptions(client, added);
+  }
+
+  private overLimit(limit: LimitName, { payer }: LiteClient, reason: string): RequestRejected {
+    return overQuota(this.service.core.host.limits.reached(limit, payer.user, reason));
   }
 
   private async add(subscriber: Subscriber, names: readonly string[], option?: LiteOffsetOption): Promise<void> {
@@ -140,7 +147,7 @@ export class SubscriptionRequests {
     }
     if (isLogged) await state.confirmed();
     // Any number of requests can wait for the same confirmation.
-    if (evicted.length > 0) await turnOf(client.peer);
+    if (evicted.length > 0) await yieldToEventLoop(this.service.core.host.timers);
     // If a notice is lost, or this change stays unconfirmed, the client's next full list repeats it.
     for (const [other, name] of evicted) session.notifyEvicted(other, name);
   }
@@ -170,13 +177,11 @@ export class SubscriptionRequests {
   /** @returns the names that the client lacks */
   private reserveRestored({ state, client }: Subscriber, names: readonly string[]): string[] {
     // Confirmed subscriptions must be restored even after the limit was lowered, so this one only bounds memory.
-    // A user's share is at most 3/4 of the limit, so it cannot keep others from subscribing in this way.
-    const { user } = client.payer;
-    const max = (user === undefined ? 2 : 1.5) * this.service.settings.maxLiteSubscriptionCount;
+    const max = 2 * this.service.settings.maxLiteSubscriptionCount;
     const missing = names.filter((name) => !client.liteTopics.has(name));
     const added = missing.length;
-    if (added > 0 && !state.totals.subscriptions.allows(user, max, added))
-      throw overQuota(`a broker restores at most ${max} subscriptions, and of one user at most half`);
+    if (added > 0 && state.totals.subscriptions + added > max)
+      throw this.overLimit('maxLiteSubscriptionCount', client, `a broker restores at most ${max} subscriptions`);
     reserveSubscriptions(client, added);
     return missing;
   }

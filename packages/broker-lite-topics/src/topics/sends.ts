@@ -1,4 +1,4 @@
-import type { BrokerCore, SharedTable } from '@batonmq/broker/internals';
+import type { BrokerCore } from '@batonmq/broker/internals';
 import type { MessageInput } from '@batonmq/broker-store';
 import { ChurnSet } from '@batonmq/host/internals';
 import { DLQ_PREFIX, PROPERTY, RETRY_PREFIX, SYS_FLAG, propertyOf } from '@batonmq/message';
@@ -6,6 +6,7 @@ import { LITE_PREFIX, liteQueueName, liteTopicProblem, parseLiteQueueName } from
 import { sendRequests } from '@batonmq/protocol';
 import { variantOf } from '@batonmq/protocol/internals';
 import { ResponseCode, type RemotingCommand, type Response } from '@batonmq/remoting';
+import { LimitExceeded } from '@batonmq/remoting/internals';
 import type { LiteSettings } from '../settings';
 import type { Catalog } from './catalog';
 import type { DeletionLog } from './deletion-log';
@@ -26,22 +27,14 @@ const holdsCopies = (topic: string): boolean => topic.startsWith(RETRY_PREFIX) |
 export class LiteSends {
   /** New lite topics whose first message is not visible yet. They count for the quota. */
   private readonly creating = new ChurnSet<string>();
-  /** By parent. */
-  private readonly quota: SharedTable;
   private counted = { total: 0, untilMs: -Infinity };
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'putHooks' | 'requests' | 'tenants' | 'limits'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'putHooks' | 'requests' | 'limits'>,
     private readonly settings: LiteSettings,
     private readonly catalog: Catalog,
     private readonly deletions: DeletionLog,
   ) {
-    this.quota = core.tenants.share({
-      limit: 'maxLmqConsumeQueueNum',
-      maxEntries: () => settings.maxLmqConsumeQueueNum,
-      size: () => this.total(),
-      entriesOf: (parent) => catalog.count(parent),
-    });
     core.requests.intercept((request) => (deletions.hasPending ? this.hold(request) : undefined));
     core.putHooks.addValidator((message, isBatch) => this.rejectionOf(message, isBatch));
     if (settings.enableLmq) core.putHooks.addValidator((message) => this.directWriteOf(message));
@@ -133,20 +126,25 @@ export class LiteSends {
     const lmq = liteQueueName(message.topic, liteTopic);
     if (this.deletions.isPending(lmq))
       return { code: ResponseCode.SYSTEM_BUSY, remark: `[REJECTREQUEST]system busy: ${liteTopic} may be expiring` };
-    const { enableLmqQuota, maxLmqConsumeQueueNum: max } = this.settings;
-    if (enableLmqQuota && !this.creating.has(lmq) && this.core.store.maxOffsetInQueue(lmq, 0) === 0) {
-      if (this.total() + this.creating.size >= max)
-        return { code: ResponseCode.LMQ_QUOTA_EXCEEDED, remark: `maxLmqConsumeQueueNum allows ${max} lite topics` };
-      this.reserve(lmq);
-    }
     return { ...message, lmq };
   }
 
   private charge({ topic, lmq }: MessageInput, user: string | undefined): undefined {
-    const { store, limits, tenants } = this.core;
-    if (lmq === undefined || tenants.access === undefined || store.maxOffsetInQueue(lmq, 0) > 0) return;
-    const count = limits.chargeLmq(user, liteQueueName(topic, ''), lmq);
-    if (this.settings.enableLmqQuota) this.quota.charge(user, [[topic, count]]);
+    const { host, store, limits } = this.core;
+    if (lmq === undefined || store.maxOffsetInQueue(lmq, 0) > 0) return;
+    const { enableLmqQuota, maxLmqConsumeQueueNum: max } = this.settings;
+    if (enableLmqQuota && !this.creating.has(lmq)) {
+      if (this.total() + this.creating.size >= max)
+        throw new LimitExceeded(
+          host.limits,
+          'maxLmqConsumeQueueNum',
+          user,
+          `a broker allows ${max} lite topics`,
+          ResponseCode.LMQ_QUOTA_EXCEEDED,
+        );
+      this.reserve(lmq);
+    }
+    limits.chargeLmq(user, liteQueueName(topic, ''), lmq);
   }
 
   /** The store may still reject the message, so the reservation also ends when the log is dispatched past it. */

@@ -1,3 +1,5 @@
+import { silentLimits } from '@batonmq/host/internals';
+import { Pool } from '@batonmq/remoting/internals';
 import { SuspendedPops, type SuspendedPop } from './suspended-pops';
 
 /** Manually triggered timers. */
@@ -21,14 +23,16 @@ describe('suspended pops', () => {
   const limits = { popPollingSize: 2, maxPopPollingSize: 5, popLongPollingForceNotifyInterval: 100 };
   const timers = new ManualTimers();
   let workMs = 0;
-  const host = { timers, clock: { monotonicMs: () => workMs } };
+  const host = { timers, limits: silentLimits(), clock: { monotonicMs: () => workMs } };
+  const memory = new Pool(host.limits, 'memory.state', Infinity);
   let suspended: SuspendedPops;
   let woken: string[];
   const pop = (name: string, queueId = -1, more: Partial<SuspendedPop> = {}): SuspendedPop => ({
     topic: 't',
     group: 'g',
     queueId,
-    reserve: () => ({ release: () => {} }),
+    payer: memory.payer(undefined),
+    bytes: 1,
     isOpen: () => true,
     matchesTags: (tagsCode) => tagsCode === 7,
     wake: () => woken.push(name),
@@ -44,9 +48,9 @@ describe('suspended pops', () => {
   describe('of many groups', () => {
     const flood = (more: (again: () => void) => Partial<SuspendedPop>): void => {
       suspended = new SuspendedPops(host, () => ({ ...limits, maxPopPollingSize: 1000 }));
-      const reserve = () => ({ user: 'flood', release() {} });
+      const payer = memory.payer('flood');
       const suspend = (group: string): void =>
-        void suspended.suspend(pop(group, -1, { group, reserve, ...more(() => suspend(group)) }), 1000);
+        void suspended.suspend(pop(group, -1, { group, payer, ...more(() => suspend(group)) }), 1000);
       for (let i = 0; i < 100; i++) suspend(`g${i}`);
       workMs = 0;
       for (let offset = 1; offset < 100; offset++) suspended.arrived('t', 0, offset, 7);
@@ -121,7 +125,10 @@ describe('suspended pops', () => {
   ])('of few groups on %s: %i is compared with further messages under overload', (topic, left) => {
     let nowMs = 0;
     const limits = { popPollingSize: 9, maxPopPollingSize: 9, popLongPollingForceNotifyInterval: 0 };
-    const busy = new SuspendedPops({ timers, clock: { monotonicMs: () => nowMs } }, () => limits);
+    const busy = new SuspendedPops(
+      { timers, limits: silentLimits(), clock: { monotonicMs: () => nowMs } },
+      () => limits,
+    );
     busy.suspend(pop('a', -1, { topic, matchesTags: () => ((nowMs += 25), false) }), 1000);
     for (const offset of [1, 2]) busy.arrived(topic, 0, offset, 8);
     expect(busy.sizeOf(topic, 'g', -1)).toBe(left);
@@ -152,8 +159,17 @@ describe('suspended pops', () => {
   });
 
   it('are bounded per queue and in total', () => {
-    expect([1, 2, 3].map((n) => suspended.suspend(pop(String(n)), 1000))).toEqual([true, true, false]);
-    expect([1, 2, 3, 4].map((n) => suspended.suspend(pop(String(n), n), 1000))).toEqual([true, true, true, false]);
+    expect([1, 2, 3].map((n) => suspended.suspend(pop(String(n)), 1000))).toEqual([
+      undefined,
+      undefined,
+      'popPollingSize',
+    ]);
+    expect([1, 2, 3, 4].map((n) => suspended.suspend(pop(String(n), n), 1000))).toEqual([
+      undefined,
+      undefined,
+      undefined,
+      'maxPopPollingSize',
+    ]);
     expect([suspended.sizeOf('t', 'g', -1), suspended.sizeOf('t', 'g', 9)]).toEqual([2, 0]);
     expect(suspended.wakeOne('t', 'g', -1)).toBe(true);
     expect(suspended.wakeOne('t', 'h', -1)).toBe(false);

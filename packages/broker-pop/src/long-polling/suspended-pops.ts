@@ -1,9 +1,9 @@
 import { TimeSlices } from '@batonmq/broker/internals';
-import type { Cancel, Clock, Timers } from '@batonmq/host';
-import { ChurnMap } from '@batonmq/host/internals';
+import type { Cancel, Clock, Limits, Timers } from '@batonmq/host';
+import { ChurnMap, type LimitName } from '@batonmq/host/internals';
 import { LMQ_PREFIX } from '@batonmq/message/internals';
 import { popRetryTopic } from '@batonmq/protocol/internals';
-import { SharedCount, type Reservation } from '@batonmq/remoting/internals';
+import type { Payer, Reservation } from '@batonmq/remoting/internals';
 
 /** A request that waits for a message. */
 export interface SuspendedPop {
@@ -11,8 +11,9 @@ export interface SuspendedPop {
   readonly group: string;
   /** Negative: for a message in any queue. */
   readonly queueId: number;
-  /** Charges its sender for the wait; undefined if the memory budget is exceeded. */
-  reserve(): Reservation | undefined;
+  /** Is charged `bytes` for the wait. */
+  readonly payer: Payer;
+  readonly bytes: number;
   /** False once the client has disconnected. */
   isOpen(): boolean;
   /** Whether a message with this tag hash may match the request's filter. */
@@ -55,19 +56,23 @@ export class SuspendedPops {
   private readonly waitLists = new ChurnMap<string, WaitList>();
   /** Wait lists by the topic that wakes them: their own topic and its retry topics. */
   private readonly byArrival = new ChurnMap<string, Set<WaitList>>();
-  private readonly count = new SharedCount();
+  private count = 0;
   private readonly slices: TimeSlices;
   private isEnding = false;
 
   constructor(
-    private readonly host: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly timers: Pick<Timers, 'after'> },
+    private readonly host: {
+      readonly clock: Pick<Clock, 'monotonicMs'>;
+      readonly timers: Pick<Timers, 'after'>;
+      readonly limits: Limits;
+    },
     private readonly limits: () => LongPollingLimits,
   ) {
     this.slices = new TimeSlices(host);
   }
 
   get size(): number {
-    return this.count.total;
+    return this.count;
   }
 
   sizeOf(topic: string, group: string, queueId: number): number {
@@ -76,30 +81,28 @@ export class SuspendedPops {
 
   /**
    * @param waitMs the long polling timeout
-   * @returns false if a limit is reached
+   * @returns the limit that prevents it, if any
    */
-  suspend(pop: SuspendedPop, waitMs: number): boolean {
+  suspend(pop: SuspendedPop, waitMs: number): LimitName | undefined {
     const { popPollingSize, maxPopPollingSize } = this.limits();
     const queueId = Math.max(pop.queueId, ANY);
-    if (this.sizeOf(pop.topic, pop.group, queueId) >= popPollingSize) return false;
-    const reservation = pop.reserve();
-    if (reservation === undefined || !this.count.allows(reservation.user, maxPopPollingSize)) {
-      reservation?.release();
-      return false;
-    }
+    if (this.sizeOf(pop.topic, pop.group, queueId) >= popPollingSize) return this.refuse('popPollingSize', pop);
+    if (this.count >= maxPopPollingSize) return this.refuse('maxPopPollingSize', pop);
+    const reservation = pop.payer.tryReserve(pop.bytes);
+    if (reservation === undefined) return 'memory.state';
     const waitList = this.waitListOf(pop);
     const cancel = this.host.timers.after(waitMs, () => this.expire(waitList, queueId, waiter));
     const waiter: Waiter = { pop, cancel, reservation };
     const waiters = waitList.queues.get(queueId);
     if (waiters === undefined) waitList.queues.set(queueId, [waiter]);
     else waiters.push(waiter);
-    this.count.add(reservation.user, 1);
-    return true;
+    this.count += 1;
+    return undefined;
   }
 
   /** Called when a message becomes visible. `offset` is a queue offset. */
   arrived(topic: string, queueId: number, offset: number, tagsCode: number): void {
-    if (this.count.total === 0) return;
+    if (this.count === 0) return;
     const waitLists = this.byArrival.get(topic);
     if (waitLists === undefined) return;
     const interval = this.limits().popLongPollingForceNotifyInterval;
@@ -137,6 +140,11 @@ export class SuspendedPops {
     this.isEnding = false;
   }
 
+  private refuse(limit: LimitName, { payer, group }: SuspendedPop): LimitName {
+    this.host.limits.reached(limit, payer.user, `a pop of the group ${group} cannot wait for messages`);
+    return limit;
+  }
+
   private wakeFirst(waitList: WaitList, queueId: number, matches: (pop: SuspendedPop) => boolean): boolean {
     const waiters = waitList.queues.get(queueId) ?? [];
     for (let waiter = waiters[0]; waiter !== undefined; waiter = waiters[0]) {
@@ -168,7 +176,7 @@ export class SuspendedPops {
 
   private release({ pop, reservation }: Waiter): SuspendedPop {
     reservation.release();
-    this.count.add(reservation.user, -1);
+    this.count -= 1;
     return pop;
   }
 

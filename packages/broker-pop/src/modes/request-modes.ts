@@ -39,7 +39,7 @@ export class RequestModes {
       poll: { code: RequestCode.GET_ALL_MESSAGE_REQUEST_MODE, rows: readModes },
     });
     this.shares = core.tenants.share({
-      limit: 'bytes of request modes',
+      limit: 'requestModes',
       maxEntries: () => MAX_BYTES,
       size: this.table.weigh((_, key) => bytesOf(key)),
       entriesOf: (key) => (this.table.get(key) === undefined ? 0 : bytesOf(key)),

@@ -29,7 +29,7 @@ const BYTES_PER_STEP = 256;
 const BYTES_PER_PROPERTY_BYTE = 32;
 
 /** The work of extracting any message from these records, as a number of bytes read. */
-export function splitCost({ bytes, count, messages }: Pick<GetResult, 'bytes' | 'count' | 'messages'>): number {
+function splitCost({ bytes, count, messages }: Pick<GetResult, 'bytes' | 'count' | 'messages'>): number {
   let cost = bytes + count * BYTES_PER_STEP;
   const header = new RecordHeader();
   for (const records of messages)

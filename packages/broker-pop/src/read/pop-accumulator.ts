@@ -38,8 +38,6 @@ export class PopAccumulator {
   bytes = 0;
   /** See `GetResult.skippedBytes`. */
   skippedBytes = 0;
-  /** What retries would read besides their messages: the whole inner batches. */
-  rereadBytes = 0;
   /** Number of messages remaining in the visited queues. */
   rest = 0;
   readonly info = new OffsetInfo();

@@ -148,8 +148,6 @@ export class QueuePopper {
     popped.info.add(mark, queueId, start, offsets);
     popped.count += result.count;
     popped.bytes += result.bytes;
-    // Consecutive messages share one read.
-    popped.rereadBytes += (call.filter?.matchesMessage ? result.count : 1) * (result.storedBytes ?? 0);
     const asTheyAre = mark === '0' || this.settings().popResponseReturnActualRetryTopic;
     if (asTheyAre) popped.messages.push(...result.messages);
     else for (const bytes of result.messages) this.addRetryMessages(call, bytes, start, mark, popped);

@@ -1,15 +1,14 @@
 import type { Tenants } from '@batonmq/broker/internals';
 import { Requests, parsePopHandle, type PopHandle } from '@batonmq/protocol';
 import { ORDERED, markedTopic, type BatchAck } from '@batonmq/protocol/internals';
-import { RequestRejected, ResponseCode, type Incoming, type RemotingCommand, type Response } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, type Incoming, type Response } from '@batonmq/remoting';
 import type { CheckpointWriter } from '../in-flight/checkpoint-writer';
 import type { OrderedQueues } from '../ordered/ordered-queues';
-import { nameWeight, renewalWeight, type RenewalSources } from '../revive/checkpoint-weight';
 import type { RequestValidator } from './request-validator';
 
-export interface AckDeps extends RenewalSources {
+export interface AckDeps {
   readonly clock: { wallMs(): number };
-  readonly tenants: Pick<Tenants, 'timers' | 'userOf'>;
+  readonly tenants: Pick<Tenants, 'userOf'>;
   readonly validator: RequestValidator;
   /** Used instead of the name in a handle, which is client text and, for static topics, not a real broker. */
   readonly brokerName: string;
@@ -34,7 +33,7 @@ export class AckRequests {
   constructor(private readonly deps: AckDeps) {}
 
   /** ACK_MESSAGE */
-  readonly ack = ({ header, request }: Incoming<typeof Requests.AckMessage>): Response | Promise<Response> => {
+  readonly ack = ({ header }: Incoming<typeof Requests.AckMessage>): Response | Promise<Response> => {
     const { topic, consumerGroup: group, queueId, offset, extraInfo } = header;
     this.deps.validator.requireMaster();
     this.deps.validator.validateNames(topic, group);
@@ -43,7 +42,7 @@ export class AckRequests {
     const end =
       handle.reviveQueueId === ORDERED
         ? this.ackOrdered(topic, group, queueId, [offset], handle.popTime)
-        : this.store(request, topic, group, queueId, handle, [offset]);
+        : this.store(topic, group, queueId, handle, [offset]);
     return end === 0 ? DONE : this.deps.whenSafe(end);
   };
 
@@ -52,7 +51,6 @@ export class AckRequests {
     header,
     body,
     reply,
-    request,
   }: Incoming<typeof Requests.BatchAckMessage>): Response | Promise<Response> => {
     const { acks } = body;
     this.deps.validator.requireMaster();
@@ -62,7 +60,7 @@ export class AckRequests {
     let failure: unknown;
     for (const ack of acks) {
       try {
-        const stored = this.ackBatch(ack, request);
+        const stored = this.ackBatch(ack);
         end = Math.max(end, stored.end);
         count += stored.count;
       } catch (error) {
@@ -75,7 +73,7 @@ export class AckRequests {
   };
 
   /** @returns the log end offset that the response must wait for, and the number of acknowledged offsets */
-  private ackBatch(ack: BatchAck, request: RemotingCommand): { end: number; count: number } {
+  private ackBatch(ack: BatchAck): { end: number; count: number } {
     const { group, queueId, reviveQueueId, popTime } = ack;
     const topic = markedTopic(ack.topic, group, ack.retry);
     this.deps.validator.validateNames(topic, group);
@@ -84,7 +82,7 @@ export class AckRequests {
     const count = offsets.length;
     if (reviveQueueId === ORDERED) return { end: this.ackOrdered(topic, group, queueId, offsets, popTime), count };
     if (count === 0 || !this.deps.validator.hasReviveQueue(reviveQueueId)) return { end: 0, count: 0 };
-    return { end: this.store(request, topic, group, queueId, ack, offsets), count };
+    return { end: this.store(topic, group, queueId, ack, offsets), count };
   }
 
   /** CHANGE_MESSAGE_INVISIBLETIME. The message gets a new checkpoint, so its receipt handle changes. */
@@ -110,14 +108,6 @@ export class AckRequests {
     // Within the millisecond of the pop both check points would have one id, and the ack of the old one would end the new one too.
     const popTime = now <= handle.popTime && handle.popTime - now < MAX_AHEAD_MS ? handle.popTime + 1 : now;
     const user = tenants.userOf(request);
-    tenants.timers.requireRoom(user, popTime + invisibleTime, true);
-    // Before any other change: the request is repeated if the message must be downloaded.
-    tenants.timers.add(
-      user,
-      popTime + invisibleTime,
-      () => nameWeight(topic, group) * renewalWeight(this.deps, topic, queueId, offset),
-    );
-    this.chargeAck(request, handle, nameWeight(topic, group));
     const id = { topic, group, queueId, startOffset: offset, popTime, brokerName };
     const longer = { ...handle, startOffset: offset, popTime, invisibleTime, queueId, queueOffset: offset };
     const end = points.putRenewal({ ...id, invisibleTime, offsets: [offset], rePutTimes: 0, suspend, user }, longer);
@@ -157,17 +147,6 @@ export class AckRequests {
     );
   }
 
-  /** An ack waits in the timer slot that its handle names, and handles can be forged. */
-  private chargeAck(
-    request: RemotingCommand,
-    handle: Pick<PopHandle, 'popTime' | 'invisibleTime'>,
-    count: number,
-  ): void {
-    const { tenants } = this.deps;
-    const error = tenants.timers.complete(tenants.userOf(request), handle.popTime + handle.invisibleTime, count);
-    if (error !== undefined) throw error;
-  }
-
   private handleOf(extraInfo: string): PopHandle {
     const handle = parsePopHandle(extraInfo);
     if (handle !== undefined && this.deps.validator.hasReviveQueue(handle.reviveQueueId))
@@ -180,14 +159,12 @@ export class AckRequests {
 
   /** @returns the ack's log end offset; 0 if it was merged in the buffer */
   private store(
-    request: RemotingCommand,
     topic: string,
     group: string,
     queueId: number,
     handle: Pick<PopHandle, 'startOffset' | 'popTime' | 'invisibleTime' | 'reviveQueueId'>,
     offsets: readonly number[],
   ): number {
-    this.chargeAck(request, handle, nameWeight(topic, group) * offsets.length);
     const { startOffset, popTime } = handle;
     const ack = { topic, group, queueId, startOffset, popTime, brokerName: this.deps.brokerName, offsets };
     const end = this.deps.points.ack(ack, handle.reviveQueueId, handle.popTime + handle.invisibleTime);

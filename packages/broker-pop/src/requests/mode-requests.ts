@@ -13,7 +13,7 @@ export interface ModeDeps {
   readonly clientsOf: (group: string) => readonly string[] | undefined;
   readonly topics: { get(name: string): unknown };
   readonly groups: { find(name: string, charges: Charges): unknown };
-  readonly limits: Pick<BrokerCore['limits'], 'of' | 'changes'>;
+  readonly limits: Pick<BrokerCore['limits'], 'of'>;
 }
 
 export interface ModeSettings {
@@ -47,11 +47,8 @@ export class ModeRequests {
     return reply({}, { messageQueueAssignments });
   };
 
-  /** SET_MESSAGE_REQUEST_MODE. Paced, because each change rewrites the file of all modes. */
-  readonly set = (incoming: Incoming<typeof Requests.SetMessageRequestMode>): Promise<Response> =>
-    this.deps.limits.changes.run(incoming, () => this.change(incoming));
-
-  private async change({ body, request }: Incoming<typeof Requests.SetMessageRequestMode>): Promise<Response> {
+  /** SET_MESSAGE_REQUEST_MODE */
+  readonly set = async ({ body, request }: Incoming<typeof Requests.SetMessageRequestMode>): Promise<Response> => {
     const { topic, consumerGroup, mode, popShareQueueNum } = body;
     if (topic.startsWith(RETRY_PREFIX))
       throw new RequestRejected(ResponseCode.NO_PERMISSION, 'retry topic is not allowed to set mode');
@@ -62,7 +59,7 @@ export class ModeRequests {
       throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, 'subscription group does not exist');
     await this.deps.modes.set({ topic, consumerGroup, mode, popShareQueueNum }, charges.user);
     return { code: ResponseCode.SUCCESS };
-  }
+  };
 
   /** GET_ALL_MESSAGE_REQUEST_MODE */
   readonly all = (): Response => ({ code: ResponseCode.SUCCESS, body: writeJson(this.deps.modes.toJson()) });

@@ -1,3 +1,4 @@
+import { silentLimits } from '@batonmq/host/internals';
 import { commandOf } from '@batonmq/remoting/internals';
 import { SuspendedPops } from '../long-polling/suspended-pops';
 import { NotificationRequests } from './notification-requests';
@@ -5,7 +6,10 @@ import { NotificationRequests } from './notification-requests';
 it('answers suspended notifications without visiting their queues when the broker stops being master', () => {
   const clock = { wallMs: () => 0, monotonicMs: () => 0 };
   const limits = { popPollingSize: 10, maxPopPollingSize: 10, popLongPollingForceNotifyInterval: 0 };
-  const suspendedNotifications = new SuspendedPops({ clock, timers: { after: () => () => {} } }, () => limits);
+  const suspendedNotifications = new SuspendedPops(
+    { clock, limits: silentLimits(), timers: { after: () => () => {} } },
+    () => limits,
+  );
   const [sources, respond] = [jest.fn(() => []), jest.fn()];
   new NotificationRequests({
     clock,

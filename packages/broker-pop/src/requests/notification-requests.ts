@@ -73,9 +73,11 @@ export class NotificationRequests {
         peer.fail(request, error);
       }
     };
-    const reserve = () => this.deps.tenants.payerOf(request, peer).tryReserve(entryBytes(request));
-    const pop = { topic, group, queueId, wake, reserve, isOpen: () => !peer.closed, matchesTags: () => true };
-    return this.deps.suspendedNotifications.suspend(pop, waitMs) ? undefined : notificationResponse(false, true);
+    const [payer, bytes] = [this.deps.tenants.payerOf(request), entryBytes(request)];
+    const pop = { topic, group, queueId, wake, payer, bytes, isOpen: () => !peer.closed, matchesTags: () => true };
+    return this.deps.suspendedNotifications.suspend(pop, waitMs) === undefined
+      ? undefined
+      : notificationResponse(false, true);
   }
 
   private hasMessage({ topic: requested, consumerGroup: group, queueId: id, order, attemptId }: Header): boolean {

@@ -19,12 +19,11 @@ import {
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
-import { entryBytes } from '@batonmq/remoting/internals';
+import { entryBytes, type Reservation } from '@batonmq/remoting/internals';
 import { keyOf } from '../in-flight/in-flight-batches';
 import type { SuspendedPops } from '../long-polling/suspended-pops';
 import type { PopAccumulator, PopCall } from '../read/pop-accumulator';
 import type { TopicPopper } from '../read/topic-popper';
-import { checkpointWeight, nameWeight } from '../revive/checkpoint-weight';
 import type { RetryTopics } from '../revive/retry-topics';
 import type { RequestValidator } from './request-validator';
 import { lockBytes, type OrderInfo } from '../ordered/order-info';
@@ -82,7 +81,7 @@ export class PopRequests {
   constructor(private readonly deps: PopRequestDeps) {
     const { tenants, orderInfo } = deps;
     this.locks = tenants.share({
-      limit: 'the bytes of FIFO locks',
+      limit: 'fifoLocks',
       maxEntries: () => MAX_FIFO_LOCK_BYTES,
       size: () => orderInfo.bytes,
       entriesOf: (key) => orderInfo.bytesOf(key),
@@ -140,10 +139,12 @@ export class PopRequests {
     if (popped.rest > 0) suspended.wakeOne(topic, group, queueId);
     if (!call.order) return responseOf(ResponseCode.SUCCESS, call, popped);
     const withdraw = (): void => popped.locked.forEach((id) => ordered.withdraw(topic, group, id, call.popTime));
-    const held = this.deps.tenants.holderOf(request, peer).tryReserve(entryBytes(request) + popped.bytes);
-    if (held === undefined) {
+    let held: Reservation;
+    try {
+      held = this.deps.tenants.holderOf(request).reserve(entryBytes(request) + popped.bytes);
+    } catch (error) {
       withdraw();
-      throw new RequestRejected(ResponseCode.SYSTEM_BUSY, 'too many popped messages wait for their FIFO locks; retry');
+      throw error;
     }
     // The consumer may start only when every possible next master knows of its lock.
     this.deps.whenConfirmed(logEnd, (problem) => {
@@ -157,18 +158,10 @@ export class PopRequests {
     return undefined;
   }
 
-  /** Charges the user for what follows after the invisible time: the checkpoint, and an ack or a retry of each message. */
+  /** Also holds a place for the retry topic, which is needed after the invisible time. */
   private popWithRetries(call: PopCall, charges: Charges): PopAccumulator {
-    const { topicPopper, retryTopics, tenants } = this.deps;
-    const dueMs = call.popTime + call.invisibleTime;
-    tenants.timers.requireRoom(charges.user, dueMs);
+    const { topicPopper, retryTopics } = this.deps;
     const popped = topicPopper.pop(call);
-    if (popped.count > 0)
-      tenants.timers.add(
-        charges.user,
-        dueMs,
-        () => nameWeight(call.topic, call.group) * checkpointWeight(popped.messages, popped.rereadBytes),
-      );
     charges.expectTopic(retryTopics.of(call.topic, call.group)[0], call.invisibleTime, popped.count > 0);
     return popped;
   }
@@ -196,12 +189,15 @@ export class PopRequests {
       });
     const pop = {
       ...{ topic, group, queueId, wake },
-      reserve: () => this.deps.tenants.payerOf(request, peer).tryReserve(entryBytes(request)),
+      payer: this.deps.tenants.payerOf(request),
+      bytes: entryBytes(request),
       isOpen: () => !peer.closed,
       matchesTags: (tagsCode: number) => filter?.matchesTags?.(tagsCode) !== false,
     };
     const untilFree = Math.max(1, blockedUntil - clock.wallMs());
-    return suspended.suspend(pop, Math.min(waitMs, untilFree)) ? undefined : ResponseCode.POLLING_FULL;
+    const limit = suspended.suspend(pop, Math.min(waitMs, untilFree));
+    if (limit === undefined) return undefined;
+    throw new RequestRejected(ResponseCode.POLLING_FULL, `[LIMIT ${limit}] too many requests are waiting for messages`);
   }
 
   private callOf(header: Header, filter: MessageFilter | undefined, charges: Charges): PopCall {

@@ -1,7 +1,7 @@
 import { NotLoaded } from '@batonmq/broker/internals';
 import { Redelivery } from './redelivery';
 
-function failingWith(error: Error, overrun?: number) {
+function failingWith(error: Error) {
   const warn = jest.fn();
   const putPoint = jest.fn(() => 1);
   const table = { get: () => ({}), deletedAt() {} };
@@ -15,7 +15,6 @@ function failingWith(error: Error, overrun?: number) {
     offsets: { lastReset() {} },
     readers: [{ getMessages }],
     points: { putPoint },
-    tenants: { timers: { postpone: () => 1000, retryOverrun: () => overrun } },
     onLoaded() {},
   };
   const settings = { skipWhenCKRePutReachMaxTimes: true, useSeparateRetryQueue: false, timerMaxDelaySec: 7200 };
@@ -53,11 +52,4 @@ it('splits only the consecutive messages of its checkpoint from an inner batch',
   const { getMessages, reviveAt } = failingWith(new Error('damaged'));
   reviveAt(0);
   expect(getMessages).toHaveBeenCalledWith('Orders', 0, 0, 2, 1);
-});
-
-it("postpones a retry beyond its user's share without reading it or using up an attempt", () => {
-  const { getMessages, putPoint, reviveAt } = failingWith(new Error('damaged'), 128);
-  reviveAt(0);
-  expect(getMessages).not.toHaveBeenCalled();
-  expect(putPoint).toHaveBeenCalledWith(expect.objectContaining({ offsets: [0], rePutTimes: 17 }), 0);
 });

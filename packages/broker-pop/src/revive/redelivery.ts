@@ -10,7 +10,6 @@ import type { GroupOffsets } from '../in-flight/in-flight-batches';
 import type { PopCounts } from '../pop-metrics';
 import type { MessagesRead, QueueReader } from '../read/message-reader';
 import { reviveTime, type CheckPoint } from '../records/check-point';
-import { nameWeight, retryWeight } from './checkpoint-weight';
 import { toRetryMessage } from './retry-message';
 import type { RetryTopicDeps, RetryTopics } from './retry-topics';
 
@@ -21,7 +20,6 @@ export interface RedeliveryDeps extends Pick<RetryTopicDeps, 'topics' | 'groups'
   readonly readers: readonly QueueReader[];
   readonly offsets: GroupOffsets & History['offsets'];
   readonly limits: Pick<BrokerCore['limits'], 'of'>;
-  readonly tenants: Pick<BrokerCore['tenants'], 'timers'>;
   readonly retryTopics: RetryTopics;
   readonly points: CheckpointWriter;
   readonly counts: PopCounts;
@@ -64,10 +62,6 @@ const BYTES_PER_TICK = 1 << 20;
 const MS_PER_TICK = 10;
 /** What handling a checkpoint or a message costs besides its bytes. */
 export const ENTRY_COST = 1024;
-/** In a timer share, a failed attempt counts as one message per this cost, as if all its bytes were properties. */
-const COST_PER_MESSAGE = 256;
-/** And this many more for its error, and for the new checkpoint's way through the timer. */
-const FAILURE_WEIGHT = 16;
 
 /** A user can make thousands of its retries fail per second. */
 const WARNINGS_PER_SECOND = 20;
@@ -79,8 +73,6 @@ const SPLIT_AT_ONCE = 32;
 export class Redelivery {
   count = 0;
   private spentBytes = 0;
-  /** `spentBytes` before the current message. */
-  private attemptFrom = 0;
   private turnEndsMs = Infinity;
   /** The next messages of the inner batch that a checkpoint has read. */
   private readonly split = new WeakMap<CheckPoint, StoredMessage[]>();
@@ -112,12 +104,8 @@ export class Redelivery {
    *   or the message is being loaded
    */
   revive(expired: ExpiredCheckpoint, offset: number, reviveQueueId: number, time: Time): number | undefined {
-    this.attemptFrom = this.spentBytes;
     this.spend(ENTRY_COST);
     if (this.isObsolete(expired, offset)) return 0;
-    const weight = this.deps.tenants.timers.retryOverrun(expired.point.user, reviveTime(expired.point));
-    if (weight !== undefined)
-      return this.reschedule(expired.point, offset, reviveQueueId, { seconds: 1, weight }, time);
     try {
       const outcome = this.copy(expired, offset);
       return typeof outcome === 'string' ? this.postpone(expired.point, offset, reviveQueueId, outcome, time) : outcome;
@@ -160,9 +148,6 @@ export class Redelivery {
     const { store, host, topics, offsets, retryTopics, makeTopic, counts } = this.deps;
     const { topic, group, queueId } = point;
     const message = this.read(point, offset);
-    this.deps.tenants.timers.retried(point.user, reviveTime(point), () =>
-      retryWeight(this.spentBytes - this.attemptFrom, message),
-    );
     if (message === undefined) {
       host.log.warn({ topic, queueId, offset, group }, 'an unacked message is no longer in the store');
       return 0;
@@ -198,7 +183,6 @@ export class Redelivery {
     const known = this.split.get(point)?.find(({ queueOffset }) => queueOffset === offset);
     this.spend(known?.totalSize ?? 0);
     if (known !== undefined) return known;
-    // The pop was charged only for the messages of its checkpoint.
     let count = 1;
     while (count < SPLIT_AT_ONCE && point.offsets.includes(offset + count)) count++;
     let isDamaged = false;
@@ -241,22 +225,11 @@ export class Redelivery {
     const backoff = BACKOFF_SECONDS[Math.min(rePutTimes, BACKOFF_SECONDS.length - 1)] as number;
     // The load continues, and usually ends within a second.
     const seconds = Math.min(backoff, isLoading ? 2 ** rePutTimes : Infinity, this.settings().timerMaxDelaySec);
-    const weight = nameWeight(topic, group) * Math.ceil((this.spentBytes - this.attemptFrom) / COST_PER_MESSAGE);
-    return this.reschedule({ ...point, rePutTimes: rePutTimes + 1 }, offset, reviveQueueId, { seconds, weight }, time);
-  }
-
-  /** Gives one message a new checkpoint, within its user's share. */
-  private reschedule(
-    point: CheckPoint,
-    offset: number,
-    reviveQueueId: number,
-    { seconds, weight }: { seconds: number; weight: number },
-    time: Time,
-  ): number | undefined {
-    const { points, tenants } = this.deps;
-    const invisibleTime = tenants.timers.postpone(point.user, seconds * 1000, FAILURE_WEIGHT + weight);
-    const times = { popTime: time.now().wallMs, invisibleTime };
-    const end = points.putPoint({ ...point, ...times, startOffset: offset, offsets: [offset] }, reviveQueueId);
+    const times = { popTime: time.now().wallMs, invisibleTime: seconds * 1000, rePutTimes: rePutTimes + 1 };
+    const end = this.deps.points.putPoint(
+      { ...point, ...times, startOffset: offset, offsets: [offset] },
+      reviveQueueId,
+    );
     return typeof end === 'string' ? undefined : end;
   }
 }

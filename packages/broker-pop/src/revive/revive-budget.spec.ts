@@ -24,7 +24,6 @@ function fixture(popTime: number, { bytes = 1 << 20, storedBytes = bytes, ms = 0
   const getMessages = jest.fn(() => ((nowMs += ms), { messages: [recordOf(Buffer.alloc(bytes), '')], storedBytes }));
   const table = { get: () => ({}), deletedAt() {} };
   const shared = {
-    tenants: { timers: { retryOverrun() {}, retried() {} } },
     host: { log: { warn() {} } },
     topics: table,
     groups: table,

@@ -1,4 +1,3 @@
-import { nodeHost, silentLog } from '@batonmq/host';
 import { pair } from '@batonmq/message';
 import { Fixture, message, removeTempRoots, tempRoot } from '../../test/store-fixture';
 import { Dispatcher } from './dispatcher';
@@ -22,26 +21,8 @@ it.each([
   expect(ticks.size).toBe(2);
 });
 
-it('charges a writer more turns than the dispatch of its keys takes', async () => {
-  const host = nodeHost(silentLog);
-  let charged = 0;
-  Object.defineProperty(host.network, 'timeShares', { value: { charge: (turns: number) => (charged += turns) } });
-  const { store } = await Fixture.open(tempRoot(), { mappedFileSizeCommitLog: 4 << 20, maxIndexNum: 60_000 }, host);
-  const runs = jest.spyOn(Dispatcher.prototype, 'run');
-  const properties = pair('KEYS', `${'k'.repeat(99)} `.repeat(300));
-  for (let i = 0; i < 40; i++) store.put(message('T', 0, 'x', { properties }));
-  await store.whenDispatched(store.log.maxOffset());
-  const ticks = runs.mock.calls.length;
-  await store.stop();
-  expect(ticks).toBeGreaterThan(3);
-  expect(charged).toBeGreaterThan(ticks);
-});
-
-it('creates few batch queues per tick, and charges their writer', async () => {
-  const host = nodeHost(silentLog);
-  let charged = 0;
-  Object.defineProperty(host.network, 'timeShares', { value: { charge: (turns: number) => (charged += turns) } });
-  const { store } = await Fixture.open(tempRoot(), { isBatchTopic: () => true }, host);
+it('creates few batch queues per tick', async () => {
+  const { store } = await Fixture.open(tempRoot(), { isBatchTopic: () => true });
   const runs = jest.spyOn(Dispatcher.prototype, 'run');
   const ticks = new Set<number>();
   store.onArrival(() => ticks.add(runs.mock.calls.length));
@@ -49,5 +30,4 @@ it('creates few batch queues per tick, and charges their writer', async () => {
   await store.whenDispatched(store.log.maxOffset());
   await store.stop();
   expect(ticks.size).toBe(3);
-  expect(charged).toBeGreaterThan(3);
 });

@@ -6,5 +6,5 @@ export const LIST_BYTE_COST = 16;
 export const NEW_BATCH_QUEUE_COST = 128 << 10;
 
 /** An upper bound on the event-loop ticks that the dispatch of records takes. Usually a small fraction. */
-export const dispatchTicks = (recordBytes: number, propertyBytes: number, startsBatchQueue: boolean): number =>
-  (recordBytes + LIST_BYTE_COST * propertyBytes + (startsBatchQueue ? NEW_BATCH_QUEUE_COST : 0)) / DISPATCH_PER_TICK;
+export const dispatchTicks = (recordBytes: number, propertyBytes: number): number =>
+  (recordBytes + LIST_BYTE_COST * propertyBytes) / DISPATCH_PER_TICK;

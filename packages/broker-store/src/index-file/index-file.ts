@@ -15,6 +15,13 @@ const READ_ENTRIES = 8192;
 export type EntrySum = readonly [count: number, crc: number];
 const NO_SUM: EntrySum = [1, 0];
 
+/** The progress of a query along the hash chains of all files. */
+export interface ChainWalk {
+  stepsLeft: number;
+  /** Set when the steps have run out. The next query with this walk continues there. */
+  next?: { readonly file: IndexFile; readonly entry: number } | undefined;
+}
+
 /**
  * An on-disk hash table from message keys to physical offsets. The active file keeps its slots in memory and writes
  * them when it is full or on clean shutdown. After a crash the slots are rebuilt from the entries.
@@ -318,13 +325,24 @@ export class IndexFile {
    * Visits the physical offsets of entries with this hash and a time in [begin, end], newest first. Entry times have
    * one-second resolution.
    * @param visit returns false to stop
-   * @param mayStep called before each entry of the hash chain; returns false to stop
+   * @param walk where to begin, and how far to go
+   * @returns false if it stopped before the end of the hash chain
    */
-  query(hash: number, begin: number, end: number, visit: (phy: number) => boolean, mayStep = () => true): boolean {
+  query(
+    hash: number,
+    begin: number,
+    end: number,
+    visit: (phy: number) => boolean,
+    walk: ChainWalk = { stepsLeft: Infinity },
+  ): boolean {
     const entry = Buffer.alloc(ENTRY_BYTES);
-    let number = this.slotOf(hash);
+    let number = walk.next?.entry ?? this.slotOf(hash);
+    walk.next = undefined;
     while (number > 0 && number < this.count) {
-      if (!mayStep()) return false;
+      if (walk.stepsLeft-- <= 0) {
+        walk.next = { file: this, entry: number };
+        return false;
+      }
       const { source, at } = this.entry(number, entry);
       const time = this.beginTimestamp + source.readInt32BE(at + 12) * 1000;
       if (time + 1000 < begin) break;

@@ -4,7 +4,7 @@ import { type RecordHeader, SYS_FLAG } from '@batonmq/message';
 import { indexHash, javaHashOfBytes, type PropertyOffsets } from '@batonmq/message/internals';
 import type { RecordIndexer } from '../dispatch/dispatcher';
 import type { Topic } from '../queue/queue-table';
-import { type EntrySum, IndexFile } from './index-file';
+import { IndexFile, type ChainWalk, type EntrySum } from './index-file';
 import { nextIndexName } from './index-name';
 
 const SPACE = 0x20;
@@ -276,11 +276,12 @@ export class IndexService implements RecordIndexer {
   }
 
   /** Visits matching physical offsets, newest first, until `visit` or `mayStep` (see `IndexFile.query`) returns false. */
-  query(hash: number, begin: number, end: number, visit: (phy: number) => boolean, mayStep?: () => boolean): void {
-    for (let i = this.list.length - 1; i >= 0; i--) {
+  query(hash: number, begin: number, end: number, visit: (phy: number) => boolean, walk?: ChainWalk): void {
+    const first = walk?.next === undefined ? this.list.length - 1 : this.list.indexOf(walk.next.file);
+    for (let i = first; i >= 0; i--) {
       const file = this.list[i] as IndexFile;
       if (i === this.list.length - 1 && !this.trusted) file.prepare(false);
-      if (file.beginTimestamp <= end && file.endTimestamp >= begin && !file.query(hash, begin, end, visit, mayStep))
+      if (file.beginTimestamp <= end && file.endTimestamp >= begin && !file.query(hash, begin, end, visit, walk))
         return;
       if (file.beginTimestamp < begin) return;
     }

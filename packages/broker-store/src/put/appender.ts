@@ -58,10 +58,6 @@ const MAX_IDS_LENGTH = 250_000;
 export class Appender {
   /** storeTimestamp of the last record; it never decreases along the log. */
   lastTimestamp = 0;
-  /** The size of the properties that the last successful put appended. */
-  lastPropertyBytes = 0;
-  /** Whether it was the first of a batch queue. */
-  lastStartedBatchQueue = false;
   private stamped = false;
   /** How far the wall clock lags the latest storeTimestamp. */
   private behindMs = 0;
@@ -132,8 +128,6 @@ export class Appender {
       timestamp,
     );
     log.advance(segment, encoder.size);
-    this.lastPropertyBytes = encoder.propertiesBytes;
-    this.lastStartedBatchQueue = plan.batch && queue?.nextOffset === 0;
     if (queue !== undefined) queue.nextOffset += plan.messages;
     lmq?.names.forEach((name, i) => this.queues.lmq.assign(name, (lmq.offsets[i] as number) + 1, log.end));
     return new PutResult('PUT_OK', offset, log.end, queueOffset, timestamp, this.idPrefix);
@@ -161,8 +155,6 @@ export class Appender {
     const timestamp = this.stamp();
     const offsets: number[] = [];
     const reader = new ClientBatchReader(batch.body);
-    this.lastPropertyBytes = 0;
-    this.lastStartedBatchQueue = plan.batch && queue.nextOffset === 0;
     while (reader.next() === 'message') {
       this.measureOne(batch, plan, reader);
       const crc = this.checksums.crc32(batch.body.subarray(reader.bodyStart, reader.bodyEnd)) & 0x7fff_ffff;
@@ -181,7 +173,6 @@ export class Appender {
         timestamp,
       );
       log.advance(segment, encoder.size);
-      this.lastPropertyBytes += encoder.propertiesBytes;
       queue.nextOffset++;
     }
     return new PutResult('PUT_OK', offsets[0] as number, this.log.end, first, timestamp, this.idPrefix, offsets);

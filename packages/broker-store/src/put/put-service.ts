@@ -1,5 +1,4 @@
 import { StoreError } from '../errors';
-import { dispatchTicks } from '../dispatch/dispatch-cost';
 import { Listeners } from '../dispatch/dispatcher';
 import { LogFlusher } from '../log/log-flusher';
 import { OffsetWaiters } from '../log/offset-waiters';
@@ -12,7 +11,6 @@ import { type BatchInput, type MessageInput, type PutResult, putFailure } from '
 export class PutService {
   /** Notified with the log end once per tick in which the log grew. */
   readonly appended: Listeners<[maxOffset: number]>;
-  readonly puts: Listeners<[bytes: number, endOffset: number, isReserved: boolean]>;
   readonly flusher: LogFlusher;
   putCount = 0;
   putBytes = 0;
@@ -31,7 +29,6 @@ export class PutService {
     const { host, options, commitLog } = deps;
     this.sync = options.flushDiskType === 'SYNC_FLUSH';
     this.appended = new Listeners(host.log);
-    this.puts = new Listeners(host.log);
     this.flusher = new LogFlusher(
       host,
       commitLog,
@@ -53,9 +50,7 @@ export class PutService {
     const unavailable = this.state.notWritableReason(true);
     if (unavailable !== undefined) return putFailure('SERVICE_NOT_AVAILABLE', unavailable);
     if (!this.tickScheduler.pending) this.tickScheduler.schedule();
-    const result = this.deps.appender.put(message);
-    if (result.status === 'PUT_OK') this.puts.call(result.endOffset - result.physicalOffset, result.endOffset, true);
-    return result;
+    return this.deps.appender.put(message);
   }
 
   putBatch(batch: BatchInput): PutResult {
@@ -67,16 +62,9 @@ export class PutService {
 
   private counted(result: PutResult): PutResult {
     if (result.status === 'PUT_OK') {
-      const { host, appender } = this.deps;
-      const bytes = result.endOffset - result.physicalOffset;
       this.putCount++;
-      this.putBytes += bytes;
-      // All consumers wait for the dispatcher, so one user may keep it busy in at most half of the ticks.
-      host.network.timeShares?.charge(
-        2 * dispatchTicks(bytes, appender.lastPropertyBytes, appender.lastStartedBatchQueue),
-      );
+      this.putBytes += result.endOffset - result.physicalOffset;
       if (!this.tickScheduler.pending) this.tickScheduler.schedule();
-      this.puts.call(bytes, result.endOffset, false);
     } else {
       this.putRejected++;
     }

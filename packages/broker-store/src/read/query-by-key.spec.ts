@@ -41,7 +41,7 @@ it('verifies the topic, key and rollback status of each index hit', async () => 
 });
 
 describe('behind the colliding keys of another topic', () => {
-  async function hidden(count: number, bodyBytes: number, keys: number) {
+  async function hidden(count: number, bodyBytes: number, keys: number, resumes = false) {
     const sizes = { mappedFileSizeCommitLog: 16 << 20, maxMessageSize: 2 << 20, maxIndexNum: 60_000 };
     const { store } = await Fixture.open(tempRoot(), sizes);
     store.put(message('Aa', 0, 'wanted', { properties: 'KEYS\u0001k\u0002' }));
@@ -49,7 +49,8 @@ describe('behind the colliding keys of another topic', () => {
       store.put(message('BB', 0, Buffer.alloc(bodyBytes), { properties: `KEYS\u0001${'k '.repeat(keys)}\u0002` }));
       await store.whenDispatched(store.log.maxOffset());
     }
-    const { records, isTruncated } = store.queryByKey('Aa', 'k', 9, 0, 2 ** 50);
+    const first = store.queryByKey('Aa', 'k', 9, 0, 2 ** 50);
+    const { records, isTruncated } = (resumes && first.resume?.()) || first;
     await store.stop();
     return [records.length, isTruncated];
   }
@@ -60,6 +61,10 @@ describe('behind the colliding keys of another topic', () => {
 
   it('limits the entries that it reads in all files, and says so', async () => {
     expect(await hidden(11, 1, 10_000)).toEqual([0, true]);
+  });
+
+  it('continues where that step has stopped', async () => {
+    expect(await hidden(11, 1, 10_000, true)).toEqual([1, false]);
   });
 
   it('finds a message that is not indexed yet', async () => {

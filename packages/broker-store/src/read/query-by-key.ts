@@ -1,9 +1,10 @@
 import { decodeMessage, decodeProperties, PROPERTY, SYS_FLAG } from '@batonmq/message';
 import { indexHash, javaHash } from '@batonmq/message/internals';
+import type { ChainWalk } from '../index-file/index-file';
 import type { IndexService } from '../index-file/index-service';
 import type { RecordReader } from './record-reader';
 
-/** Entries of hash chains, in all files, after which a query gives up. */
+/** Entries of hash chains, in all files, that one step of a query visits. */
 const MAX_STEPS = 100_000;
 /** Bytes of colliding records after which a query gives up. */
 const MAX_WASTED_BYTES = 32 << 20;
@@ -20,6 +21,8 @@ export interface KeyQueryResult {
   readonly records: Buffer[];
   /** The search reached a limit other than `maxNum`, so older matches may exist even if `records` is empty. */
   readonly isTruncated: boolean;
+  /** Set if the search stopped only to keep this step short. It takes the next step, and returns all matches so far. */
+  readonly resume?: (() => KeyQueryResult) | undefined;
   readonly indexLastUpdateTimestamp: number;
   readonly indexLastUpdatePhyoffset: number;
 }
@@ -68,8 +71,6 @@ export function queryByKey(
   const records: Buffer[] = [];
   const seen = new Set<number>();
   const budget = new KeyQueryBudget(topic);
-  let steps = 0;
-  const isSpent = (): boolean => budget.isSpent || steps > MAX_STEPS;
   const visit = (phy: number): boolean => {
     if (seen.has(phy)) return true;
     seen.add(phy);
@@ -79,16 +80,21 @@ export function queryByKey(
       records.push(record);
       budget.match(record);
     } else budget.miss(record);
-    return records.length < maxNum && !isSpent();
+    return records.length < maxNum && !budget.isSpent;
   };
-  if (maxNum > 0) index?.query(hash, begin, end, visit, () => ++steps <= MAX_STEPS);
-  records.reverse();
-  return {
-    records,
-    isTruncated: records.length < maxNum && isSpent(),
-    indexLastUpdateTimestamp: index?.lastTimestamp ?? 0,
-    indexLastUpdatePhyoffset: index?.lastPhyOffset ?? 0,
+  const step = (from: ChainWalk['next']): KeyQueryResult => {
+    const walk: ChainWalk = { stepsLeft: MAX_STEPS, next: from };
+    if (maxNum > 0) index?.query(hash, begin, end, visit, walk);
+    const isUnfinished = walk.stepsLeft < 0;
+    return {
+      records: [...records].reverse(),
+      isTruncated: records.length < maxNum && (budget.isSpent || isUnfinished),
+      resume: isUnfinished ? () => step(walk.next) : undefined,
+      indexLastUpdateTimestamp: index?.lastTimestamp ?? 0,
+      indexLastUpdatePhyoffset: index?.lastPhyOffset ?? 0,
+    };
   };
+  return step(undefined);
 }
 
 function costOf(record: Buffer, topic: string): number {

@@ -38,7 +38,7 @@ export async function findByKey(
         if (location.chunk !== chunk && !needs(maxNum)) return found;
         chunk = location.chunk;
         const block = await reader.block(segment, location);
-        await reader.nextTurn();
+        await reader.nextTick();
         found.push(...matchesIn(block, query, budget));
         found = found.sort((a, b) => logOffsetOf(a) - logOffsetOf(b)).slice(-maxNum);
       }

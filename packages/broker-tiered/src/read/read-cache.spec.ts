@@ -1,24 +1,25 @@
+import { silentLimits } from '@batonmq/host/internals';
 import { TieredError } from '../errors';
 import { ReadCache } from './read-cache';
 
 const never = (): Promise<never> => new Promise(() => {});
 
 it('evicts the least recently used values to stay within its limit', async () => {
-  const cache = new ReadCache(35_000);
+  const cache = new ReadCache(35_000, silentLimits());
   for (const key of ['a', 'b', 'c', 'a', 'd']) await cache.load(key, 10_000, async () => key);
   expect(['a', 'b', 'c', 'd'].map((key) => cache.get(key))).toEqual(['a', undefined, 'c', 'd']);
   expect(cache.bytes).toBeLessThanOrEqual(35_000);
 });
 
 it("keeps the few values of one account while another's pass through", async () => {
-  const cache = new ReadCache(100_000);
+  const cache = new ReadCache(100_000, silentLimits());
   cache.set('span', 'kept', 1000, 'modest');
   for (let key = 0; key < 100; key++) await cache.load(`${key}`, 10_000, async () => key, 'greedy');
   expect([cache.get('span'), cache.get('0'), cache.get('99')]).toEqual(['kept', undefined, 99]);
 });
 
 it('counts downloads in progress, and rejects those that do not fit', async () => {
-  const cache = new ReadCache(35_000);
+  const cache = new ReadCache(35_000, silentLimits());
   cache.set('old', 'value', 10_000);
   void cache.load('a', 30_000, never);
   expect([cache.get('old'), cache.bytes, cache.hasSpareCapacity()]).toEqual([undefined, 30_000, false]);
@@ -26,7 +27,7 @@ it('counts downloads in progress, and rejects those that do not fit', async () =
 });
 
 it('shares a download, and repeats one that failed', async () => {
-  const cache = new ReadCache(35_000);
+  const cache = new ReadCache(35_000, silentLimits());
   const fetch = jest.fn().mockRejectedValueOnce(new Error('down')).mockResolvedValue('value');
   const results = await Promise.allSettled([cache.load('a', 1, fetch), cache.load('a', 1, fetch)]);
   expect([results.map(({ status }) => status), cache.bytes]).toEqual([['rejected', 'rejected'], 0]);
@@ -35,14 +36,14 @@ it('shares a download, and repeats one that failed', async () => {
 });
 
 it.each([1, 1 << 20])('leaves room for other topics when one floods it with downloads of %i B', async (bytes) => {
-  const cache = new ReadCache(64 << 20);
+  const cache = new ReadCache(64 << 20, silentLimits());
   for (let i = 0; i < 1024; i++) cache.load(`a${i}`, bytes, () => new Promise(() => {}), 'A').catch(() => {});
   expect(cache.hasSpareCapacity('B', bytes)).toBe(true);
   expect(await cache.load('b', bytes, () => Promise.resolve('read'), 'B')).toBe('read');
 });
 
 it('runs few downloads of one account at a time, and lets another overtake the rest', async () => {
-  const cache = new ReadCache(64 << 20);
+  const cache = new ReadCache(64 << 20, silentLimits());
   let open = (_: string): void => {};
   const gate = new Promise<string>((resolve) => (open = resolve));
   const fetch = jest.fn(() => gate);
@@ -58,7 +59,7 @@ it('runs few downloads of one account at a time, and lets another overtake the r
 });
 
 it('fails waiting downloads at the first timeout', async () => {
-  const cache = new ReadCache(64 << 20);
+  const cache = new ReadCache(64 << 20, silentLimits());
   const fetch = jest.fn().mockRejectedValue(new TieredError('TIERED_UNAVAILABLE', 'no response'));
   await Promise.allSettled(Array.from({ length: 500 }, (_, key) => cache.load(`${key}`, 1, fetch, 'A')));
   expect(fetch).toHaveBeenCalledTimes(16);

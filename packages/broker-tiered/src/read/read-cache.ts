@@ -1,6 +1,6 @@
-import { codeOf } from '@batonmq/host';
+import { codeOf, type Limits } from '@batonmq/host';
 import { ChurnMap } from '@batonmq/host/internals';
-import { SharedCount } from '@batonmq/remoting/internals';
+import { Pool } from '@batonmq/remoting/internals';
 import { TieredError } from '../errors';
 
 /** Charged for each entry's key and bookkeeping. */
@@ -37,23 +37,28 @@ export class ReadCache {
   private readonly bytesByAccount = new Map<string | undefined, number>();
   private readonly loads = new Map<string, Promise<unknown>>();
   private storedBytes = 0;
-  private readonly loadingBytes = new SharedCount();
+  private readonly loadingBytes: Pool;
   private readonly lanes = new Map<string | undefined, Lane>();
 
-  constructor(private readonly maxBytes: number) {}
+  constructor(
+    private readonly maxBytes: number,
+    private readonly limits: Limits,
+  ) {
+    this.loadingBytes = new Pool(limits, 'tieredReadCacheSize', maxBytes);
+  }
 
   get bytes(): number {
-    return this.storedBytes + this.loadingBytes.total;
+    return this.storedBytes + this.loadingBytes.used;
   }
 
   /** Whether reading ahead would leave enough room for reads that a client waits for. */
   hasSpareCapacity(account?: string, bytes = 0): boolean {
     const { running = 0, bytes: held = 0, waiting = [] } = this.lanes.get(account) ?? {};
-    const { total } = this.loadingBytes;
+    const { used } = this.loadingBytes;
     if (waiting.length > 0 || running >= ACCOUNT_LOADS - RESERVED_LOADS || this.loads.size >= MAX_LOADS / 16)
       return false;
     // One account can hold half, which must not end the reading ahead of others.
-    return total < this.maxBytes / 4 || held + bytes <= (this.maxBytes - total) / 8;
+    return used < this.maxBytes / 4 || held + bytes <= (this.maxBytes - used) / 8;
   }
 
   /** Whether the value is present or being loaded. */
@@ -79,7 +84,7 @@ export class ReadCache {
 
   /**
    * Returns the cached value, or loads it once for all concurrent callers. Failures are not cached.
-   * @param account gets a few downloads at a time, and at most half of the free bytes. The caller limits how many wait
+   * @param account gets a few downloads at a time, and most of the free bytes. The caller limits how many wait
    * @throws TieredError TIERED_BUSY; the error of `fetch`
    */
   async load<T>(key: string, bytes: number, fetch: () => Promise<T>, account?: string): Promise<T> {
@@ -91,13 +96,14 @@ export class ReadCache {
       return new Promise((resolve, fail) =>
         lane.waiting.push({ bytes, start: () => resolve(this.load(key, bytes, fetch, account)), fail }),
       );
-    if (
-      this.loads.size >= MAX_LOADS ||
-      (this.loads.size > 0 && !this.loadingBytes.allows(account, this.maxBytes, bytes))
-    )
-      throw new TieredError('TIERED_BUSY', 'too many downloads from the object store are in progress', {
-        hint: 'try again, or raise tieredReadCacheSize',
-      });
+    if (this.loads.size >= MAX_LOADS || (this.loads.size > 0 && !this.loadingBytes.hasRoom(account, bytes)))
+      throw new TieredError(
+        'TIERED_BUSY',
+        this.limits.reached('tieredReadCacheSize', account, 'too many downloads from the object store are in progress'),
+        {
+          hint: 'try again, or raise tieredReadCacheSize',
+        },
+      );
     this.makeRoom(bytes);
     this.loadingBytes.add(account, bytes);
     this.lanes.set(account, lane);
@@ -124,7 +130,7 @@ export class ReadCache {
   }
 
   private mustWait({ running }: Lane, account: string | undefined, bytes: number): boolean {
-    return running >= ACCOUNT_LOADS || (running > 0 && !this.loadingBytes.allows(account, this.maxBytes, bytes));
+    return running >= ACCOUNT_LOADS || (running > 0 && !this.loadingBytes.hasRoom(account, bytes));
   }
 
   private makeRoom(bytes: number): void {

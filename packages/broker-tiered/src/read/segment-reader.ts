@@ -1,4 +1,5 @@
-import type { Host } from '@batonmq/host';
+import type { Timers } from '@batonmq/host';
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import type { Bucket } from '../bucket';
 import type { RemoteSegment } from '../catalog';
 import { corruptObject } from '../errors';
@@ -18,8 +19,6 @@ import {
 import type { Extent } from '../object-store';
 import type { ReadCache } from './read-cache';
 
-type TimeShares = Host['network']['timeShares'];
-
 /** Parsed JSON takes about this many times the size of its text. */
 const JSON_FACTOR = 4;
 
@@ -37,17 +36,17 @@ export class SegmentReader {
     private readonly bucket: Bucket,
     readonly cache: ReadCache,
     readonly account?: string,
-    private readonly shares?: TimeShares,
+    private readonly timers?: Pick<Timers, 'endOfTick'>,
   ) {}
 
-  /** A reader whose downloads and CPU time take the share of a user or topic. */
-  chargedTo(account: string, shares: TimeShares): SegmentReader {
-    return new SegmentReader(this.bucket, this.cache, account, shares);
+  /** A reader whose downloads take the share of a user or topic. */
+  chargedTo(account: string, timers: Pick<Timers, 'endOfTick'>): SegmentReader {
+    return new SegmentReader(this.bucket, this.cache, account, timers);
   }
 
-  /** Work that follows a download is otherwise charged to nobody, and runs at once for all who waited for it. */
-  nextTurn(): Promise<void> | undefined {
-    return this.account === undefined ? undefined : this.shares?.turn(this.account);
+  /** A search can visit thousands of cached blocks without any I/O. */
+  nextTick(): Promise<void> | undefined {
+    return this.timers && yieldToEventLoop(this.timers);
   }
 
   header(segment: RemoteSegment): Promise<IndexHeader> {
@@ -57,7 +56,7 @@ export class SegmentReader {
   /** The runs of a queue, in order. All callers share them. */
   async runs(segment: RemoteSegment, queueName: string): Promise<readonly Run[]> {
     // Before the download, because thousands of waiting reads must not each hold a page outside the cache.
-    await this.nextTurn();
+    await this.nextTick();
     const extent = runPageOf(segment.folder + segment.index, await this.header(segment), queueName);
     return (await this.runPage(segment, extent)).get(queueName) ?? [];
   }
@@ -72,7 +71,7 @@ export class SegmentReader {
     const path = segment.folder + segment.index;
     const extent = keyPages[new Paging(path, keyPages.length).ofKey(hash)] as Extent;
     const page = await this.load(pageKey(segment, extent), extent[1], () => this.frame(path, extent));
-    await this.nextTurn();
+    await this.nextTick();
     return blocksWithKey(page, hash);
   }
 

@@ -14,5 +14,5 @@ it('answers a query by key while another topic floods it with queries and reads'
     ...Array.from({ length: 4096 }, async () => archive.queue('A', 0)?.offsetByTime(0)),
   ]);
   expect(await query('B')).toEqual([]);
-  expect((await flood).filter(({ status }) => status === 'fulfilled')).toHaveLength(2048);
+  expect((await flood).filter(({ status }) => status === 'fulfilled')).toHaveLength(3584);
 });

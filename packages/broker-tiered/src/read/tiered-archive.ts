@@ -1,7 +1,6 @@
 import { NotLoaded, type Archive, type ArchivedQueue, type BrokerCore, type KeyQuery } from '@batonmq/broker/internals';
 import type { KeyQueryBudget } from '@batonmq/broker-store/internals';
-import { RequestRejected, ResponseCode } from '@batonmq/remoting';
-import { SharedCount } from '@batonmq/remoting/internals';
+import { Pool } from '@batonmq/remoting/internals';
 import type { Catalog } from '../catalog';
 import { logOffsetOf } from '../format/block';
 import type { Health } from '../health';
@@ -19,22 +18,20 @@ const BY_OFFSET = '';
 /** Serves the messages that the local log no longer has from the object store. */
 export class TieredArchive implements Archive {
   private readonly deps: QueueReaderDeps;
-  private readonly keyQueries = new SharedCount();
-  private readonly waiting = new SharedCount();
+  private readonly keyQueries: Pool;
+  private readonly waiting: Pool;
 
   constructor(
-    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics'>,
+    private readonly core: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'tenants'>,
     { catalog, reader, health }: { catalog: Catalog; reader: SegmentReader; health: Health },
   ) {
+    this.keyQueries = new Pool(core.host.limits, 'tieredQueries', MAX_KEY_QUERIES);
+    this.waiting = new Pool(core.host.limits, 'tieredReads', MAX_WAITING);
     const watched = async <T>(account: string, read: (reader: SegmentReader) => Promise<T>): Promise<T> => {
-      if (!this.waiting.allows(account, MAX_WAITING))
-        throw new RequestRejected(
-          ResponseCode.SYSTEM_BUSY,
-          `${this.waiting.total} reads wait for the object store; try again`,
-        );
+      this.waiting.requireRoom(account);
       this.waiting.add(account, 1);
       try {
-        return await read(reader.chargedTo(account, core.host.network.timeShares));
+        return await read(reader.chargedTo(account, core.host.timers));
       } catch (error) {
         health.failed('read', error);
         throw error;
@@ -42,8 +39,8 @@ export class TieredArchive implements Archive {
         this.waiting.add(account, -1);
       }
     };
-    // Where users take turns, one of them must not get a share for each of its topics through the broker's own reads.
-    const accountOf = (topic: string): string => (core.host.network.timeShares === undefined ? topic : BY_OFFSET);
+    // With access control, a user must not get a share for each of its topics through the broker's own reads.
+    const accountOf = (topic: string): string => (core.tenants.access === undefined ? topic : BY_OFFSET);
     this.deps = { store: core.store, catalog, reader, watched, accountOf };
   }
 
@@ -71,11 +68,7 @@ export class TieredArchive implements Archive {
     // What the broker looks up in its own topics is pending, and so in the local log.
     if (this.core.topics.isClosed(query.topic)) return [];
     const account = query.user ?? query.topic;
-    if (!this.keyQueries.allows(account, MAX_KEY_QUERIES))
-      throw new RequestRejected(
-        ResponseCode.SYSTEM_BUSY,
-        `${this.keyQueries.total} queries by key are running; try again`,
-      );
+    this.keyQueries.requireRoom(account);
     const segments = this.deps.catalog.segments.filter(({ end }) => end <= below);
     this.keyQueries.add(account, 1);
     return this.deps

@@ -110,7 +110,12 @@ async function restore(core: BrokerCore, bucket: Bucket, options: RestoreOptions
   await core.start();
   try {
     installTables(core, point);
-    await copyLog(core, new SegmentReader(bucket, new ReadCache(config.tieredReadCacheSize)), local, options);
+    await copyLog(
+      core,
+      new SegmentReader(bucket, new ReadCache(config.tieredReadCacheSize, host.limits)),
+      local,
+      options,
+    );
     await store.restoreQueueEnds(snapshot.queueEnds);
     for (const [topic, group, queues] of restoredOffsets(snapshot.offsets, covered?.offsets ?? []))
       for (const [queueId, offset] of queues) core.offsets.commit(topic, group, queueId, offset);

@@ -2,7 +2,7 @@ import { ResponseCode, type Peer, type RemotingCommand, type Response } from '@b
 import { NotLoaded, readThrough } from './archive';
 
 /** Starts three requests that wait for the same load. @returns the response codes, and the number of reads */
-async function afterLoad(state: (responses: number) => Pick<Peer, 'busy' | 'closed' | 'inTurn'>, remark = '') {
+async function afterLoad(state: (responses: number) => Pick<Peer, 'busy' | 'closed'>, remark = '') {
   const codes: number[] = [];
   const peer = {
     ...state(0),
@@ -32,12 +32,6 @@ it('stops reading once the responses fill the connection', async () => {
 
 it('takes no messages for a client that has disconnected', async () => {
   expect(await afterLoad(() => ({ busy: false, closed: true }))).toMatchObject({ reads: 0 });
-});
-
-it("repeats reads in their user's turns", async () => {
-  const inTurn = jest.fn();
-  expect(await afterLoad(() => ({ busy: false, closed: false, inTurn }))).toMatchObject({ reads: 0 });
-  expect(inTurn).toHaveBeenCalledTimes(3);
 });
 
 it('charges the load to the user of the connection', async () => {

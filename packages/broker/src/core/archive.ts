@@ -2,7 +2,7 @@ import type { GetResult, MessageFilter } from '@batonmq/broker-store';
 import type { KeyKind, KeyQueryBudget } from '@batonmq/broker-store/internals';
 import { BatonError } from '@batonmq/host';
 import { ResponseCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
-import { contentBytesOf, inTurn } from '@batonmq/remoting/internals';
+import { contentBytesOf } from '@batonmq/remoting/internals';
 
 /** Each attempt follows a successful load, so this is reached only if the archive's cache is far too small. */
 const MAX_ATTEMPTS = 32;
@@ -102,7 +102,7 @@ export function readThrough(read: Read, handle: (isRepeat: boolean) => Outcome, 
     const repeat = (): Outcome =>
       peer.closed || peer.busy ? tryAgain() : readThrough(read, handle, tryAgain, attempt + 1);
     error.loaded.then(
-      () => inTurn(peer, () => respond(read, repeat)),
+      () => respond(read, repeat),
       (failure: unknown) => peer.fail(request, failure),
     );
     return undefined;

@@ -16,7 +16,7 @@ import { MetricRegistry } from '@batonmq/metrics';
 import { standardRequests, type RequestCatalog } from '@batonmq/protocol';
 import { internalAddressFallback } from '@batonmq/protocol/internals';
 import { RemotingClient, RequestRouter } from '@batonmq/remoting';
-import { newRequestBudget } from '@batonmq/remoting/internals';
+import { clientMemoryOf } from '@batonmq/remoting/internals';
 import { BrokerError } from '../errors';
 import { StateRuntime } from '../state/state-runtime';
 import { ClientRegistry } from './clients/client-registry';
@@ -171,19 +171,17 @@ export class BrokerCore implements Lifecycle {
       isLiteTopic: (topic) => this.topics.get(topic)?.attributes['message.type'] === 'LITE',
     });
     this.rates = new Rates(host, this.traffic);
+    this.tenants = new Tenants(host, catalog);
     this.queues = new Queues(
       host.timers,
       this.store,
       (topic) => this.topics.deletedAt(topic),
-      (request) => this.tenants.userOf(request),
+      (request) => this.tenants.holderOf(request),
     );
-    this.tenants = new Tenants(config.maxClientStateBytes, clock);
-    this.tenants.timers.isNewBatchQueue = (topic, queueId) =>
-      hasBatchQueues(this.topics.get(topic)) && this.store.maxOffsetInQueue(topic, queueId) === 0;
     this.clients = new ClientRegistry(clock, groupNotifier(host, this), this.config);
-    this.locks = new QueueLocks(clock);
+    this.locks = new QueueLocks(host);
     const fallback = internalAddressFallback(host.timers, (address) => internalAddresses.lookup(address));
-    this.remoting = new RemotingClient(host, { fallback, requestBudget: newRequestBudget() });
+    this.remoting = new RemotingClient(host, { fallback, requestBudget: clientMemoryOf(host).output });
     const internalAddresses: InternalAddresses = new InternalAddresses(this);
     this.admission = new Admission(this);
     const { group, replication } = replicaGroupOf(host, this.config, this.store, this.remoting);

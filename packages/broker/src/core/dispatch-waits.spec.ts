@@ -1,5 +1,6 @@
+import { silentLimits } from '@batonmq/host/internals';
 import { ResponseCode } from '@batonmq/remoting';
-import { commandOf } from '@batonmq/remoting/internals';
+import { Pool, commandOf } from '@batonmq/remoting/internals';
 import { DispatchWaits } from './dispatch-waits';
 
 const request = commandOf({ code: 0 });
@@ -9,6 +10,7 @@ function stalled() {
   const [timeouts, truncations] = [new Set<() => void>(), new Set<(end: number) => void>()];
   let dispatch = (): void => {};
   const dispatched = new Promise<void>((resolve) => (dispatch = resolve));
+  const pool = new Pool(silentLimits(), 'memory.requests', 64 << 20);
   const waits = new DispatchWaits(
     { after: (_, task) => (timeouts.add(task), () => timeouts.delete(task)) },
     {
@@ -17,6 +19,7 @@ function stalled() {
       whenDispatched: () => dispatched,
       onTruncate: (listener) => (truncations.add(listener), () => truncations.delete(listener)),
     },
+    () => pool.payer(undefined),
   );
   return { waits, timeouts, truncations, dispatch };
 }
@@ -46,7 +49,7 @@ describe('DispatchWaits', () => {
     const { waits, timeouts, truncations, dispatch } = stalled();
     const large = commandOf({ code: 0, body: Buffer.allocUnsafe(40 << 20) });
     const first = waits.until(100, large);
-    expect(() => waits.until(100, large)).toThrow('too many requests');
+    expect(() => waits.until(100, large)).toThrow('[LIMIT memory.requests]');
     dispatch();
     await first;
     expect([timeouts.size, truncations.size]).toEqual([0, 0]);

@@ -1,11 +1,10 @@
 import type { MessageStore } from '@batonmq/broker-store';
 import type { Host } from '@batonmq/host';
 import { RequestRejected, ResponseCode, type RemotingCommand } from '@batonmq/remoting';
-import { SharedCount, accessKeyOf, contentBytesOf } from '@batonmq/remoting/internals';
+import { contentBytesOf, type Payer } from '@batonmq/remoting/internals';
 
 /** Longer than a master takes by default to remove an unresponsive slave, which holds back dispatch until then. */
 const TIMEOUT_MS = 30_000;
-const MAX_BYTES = 64 << 20;
 /** Estimated memory of a waiting request, without its content. */
 const OVERHEAD_BYTES = 2048;
 
@@ -17,12 +16,10 @@ const busy = (reason: string): RequestRejected => new RequestRejected(ResponseCo
 
 /** Holds requests that name a record which is stored, and possibly acknowledged, but not in its queue yet. */
 export class DispatchWaits {
-  private readonly bytes = new SharedCount();
-
   constructor(
     private readonly timers: Pick<Host['timers'], 'after'>,
     private readonly store: Store,
-    private readonly userOf = accessKeyOf,
+    private readonly holderOf: (request: RemotingCommand) => Payer,
   ) {}
 
   /**
@@ -33,11 +30,7 @@ export class DispatchWaits {
   until(offset: number, request: RemotingCommand): Promise<void> | undefined {
     const { store, timers } = this;
     if (offset < store.dispatchedOffset() || offset >= store.log.maxOffset()) return undefined;
-    const bytes = OVERHEAD_BYTES + contentBytesOf(request);
-    const user = this.userOf(request);
-    if (!this.bytes.allows(user, MAX_BYTES, bytes))
-      throw busy('too many requests wait for their messages to be dispatched');
-    this.bytes.add(user, bytes);
+    const reservation = this.holderOf(request).reserve(OVERHEAD_BYTES + contentBytesOf(request));
     return new Promise((resolve, reject) => {
       const fail = (reason: string): void => reject(busy(`the message at offset ${offset} ${reason}`));
       const cancelTimer = timers.after(TIMEOUT_MS, () => fail(`was not dispatched within ${TIMEOUT_MS} ms`));
@@ -47,7 +40,7 @@ export class DispatchWaits {
       void store
         .whenDispatched(offset + 1)
         .finally(() => {
-          this.bytes.add(user, -bytes);
+          reservation.release();
           cancelTimer();
           unsubscribe();
         })

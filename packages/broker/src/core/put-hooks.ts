@@ -1,4 +1,4 @@
-import { type MessageInput, type PutResult } from '@batonmq/broker-store';
+import type { MessageInput, PutResult } from '@batonmq/broker-store';
 import { ResponseCode, type ExtFields, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { Payer } from '@batonmq/remoting/internals';
 import { SYS_FLAG } from '@batonmq/message';
@@ -13,8 +13,6 @@ export interface PutMessageHook {
   readonly triggerProperties: readonly string[];
   /** @returns a replacement message, the same object to leave it unchanged, or an error response */
   place(message: MessageInput): MessageInput | Response;
-  /** When a redirected message will be delivered, in epoch ms; undefined if this hook does not delay it. */
-  dueMsOf?(placed: MessageInput): number | undefined;
   /**
    * Charges the sender for what a client's redirected message will occupy. Called just before it is stored.
    * @returns a function that takes the result of the put, or undefined if a later hook rejects the message;
@@ -92,11 +90,6 @@ export class PutHooks {
       if (placed !== message) return placed;
     }
     return message;
-  }
-
-  /** See `PutMessageHook.dueMsOf`. */
-  dueMsOf(placed: MessageInput): number | undefined {
-    return this.hooks.map((hook) => hook.dueMsOf?.(placed)).find((dueMs) => dueMs !== undefined);
   }
 
   /** Stores a client's redirected message with `put`. @throws RequestRejected as `PutMessageHook.charge` */

@@ -1,9 +1,11 @@
 import type { GetResult, MessageFilter, MessageStore } from '@batonmq/broker-store';
 import { KeyQueryBudget, type KeyQueryResult } from '@batonmq/broker-store/internals';
 import type { Host } from '@batonmq/host';
+import { TaskScheduler, type Steps } from '@batonmq/host/internals';
 import { decodeMessage } from '@batonmq/message';
 import type { UntrustedOffset } from '@batonmq/message/internals';
-import type { RemotingCommand } from '@batonmq/remoting';
+import { RequestRejected, ResponseCode, type Peer, type RemotingCommand } from '@batonmq/remoting';
+import { entryBytes, type Payer } from '@batonmq/remoting/internals';
 import { BrokerError } from '../errors';
 import { NotLoaded, type Archive, type ArchivedQueue, type KeyQuery } from './archive';
 import { DispatchWaits } from './dispatch-waits';
@@ -31,14 +33,16 @@ export class Queues {
   private archive: Archive | undefined;
 
   private readonly dispatchWaits: DispatchWaits;
+  private readonly longQueries: TaskScheduler;
 
   constructor(
     timers: Host['timers'],
     private readonly store: MessageStore,
     private readonly deletedAt: (topic: string) => number | undefined,
-    userOf: (request: RemotingCommand) => string | undefined,
+    private readonly holderOf: (request: RemotingCommand) => Payer,
   ) {
-    this.dispatchWaits = new DispatchWaits(timers, store, userOf);
+    this.dispatchWaits = new DispatchWaits(timers, store, holderOf);
+    this.longQueries = new TaskScheduler(timers);
   }
 
   /** The commit log offset of the oldest record that can be read, locally or from the archive. */
@@ -185,10 +189,33 @@ export class Queues {
     return this.dispatchWaits.until(physicalOffset, request);
   }
 
-  /** See `MessageStore.queryByKey`. @returns a promise only if it has to search the archive */
-  queryByKey(query: KeyQuery): KeyQueryResult | Promise<KeyQueryResult> {
+  /** See `MessageStore.queryByKey`. @returns a promise only if it takes several steps, or has to search the archive */
+  queryByKey(query: KeyQuery, request: RemotingCommand, peer: Peer): KeyQueryResult | Promise<KeyQueryResult> {
+    const indexed = this.queryIndex(query);
+    if (indexed.resume === undefined) return this.withArchived(query, indexed);
+    // It starts again when the earlier long queries have ended, so that it holds no matches while it waits.
+    const reservation = this.holderOf(request).reserve(entryBytes(request));
+    return this.longQueries
+      .run(this.queryInSteps(query, peer))
+      .finally(() => reservation.release())
+      .then((found) => this.withArchived(query, found as KeyQueryResult));
+  }
+
+  private queryIndex({ topic, key, maxNum, beginMs, endMs, kind }: KeyQuery): KeyQueryResult {
+    return this.store.queryByKey(topic, key, maxNum, beginMs, endMs, kind);
+  }
+
+  private *queryInSteps(query: KeyQuery, peer: Peer): Steps<KeyQueryResult> {
+    for (let step = () => this.queryIndex(query); !peer.closed; yield) {
+      const found = step();
+      if (found.resume === undefined) return found;
+      step = found.resume;
+    }
+    throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'the client has disconnected');
+  }
+
+  private withArchived(query: KeyQuery, indexed: KeyQueryResult): KeyQueryResult | Promise<KeyQueryResult> {
     const { store, archive } = this;
-    const indexed = store.queryByKey(query.topic, query.key, query.maxNum, query.beginMs, query.endMs, query.kind);
     const local = { ...indexed, records: indexed.records.filter(this.isCurrent) };
     const limit = Math.min(query.maxNum, store.options.maxMsgsNumBatch);
     const isComplete = local.records.length >= (query.isUnique ? 1 : limit);

@@ -1,12 +1,11 @@
-import type { Clock } from '@batonmq/host';
-import { ChurnMap, copyString } from '@batonmq/host/internals';
-import { RequestRejected, ResponseCode } from '@batonmq/remoting';
-import { SharedCount } from '@batonmq/remoting/internals';
+import type { Host } from '@batonmq/host';
+import { ChurnMap, copyString, type LimitName } from '@batonmq/host/internals';
+import { LimitExceeded, Pool } from '@batonmq/remoting/internals';
 
 /** A table whose rows outlive the requests that create them. A large row counts as several entries. */
 export interface SharedTableDefinition {
   /** Names the limit in a rejection. */
-  readonly limit: string;
+  readonly limit: LimitName;
   maxEntries(): number;
   /** The entries of the whole table, or a lower bound. Rows that nobody is charged for still take room. */
   size(): number;
@@ -29,12 +28,11 @@ const CHECKED_PER_CHARGE = 4;
 const CHECKED_WHEN_FULL = 10_000;
 
 /**
- * Applies a `SharedCount` to a table. A row is charged to the user who last made it grow. Charges are compared with
+ * Applies a `Pool` to a table. A row is charged to the user who last made it grow. Charges are compared with
  * the table in passing, so no way of deleting a row has to release one. Create it with `core.tenants.share`.
  */
 export class SharedTable {
-  rejections = 0;
-  private readonly count = new SharedCount();
+  private readonly pool: Pool;
   private readonly charges = new ChurnMap<string, Charge>();
   private unchecked = this.charges.entries();
   private checkedMs = -Infinity;
@@ -43,10 +41,12 @@ export class SharedTable {
   private recountAtMs = -Infinity;
 
   constructor(
-    private readonly clock: Pick<Clock, 'monotonicMs'>,
+    private readonly host: Pick<Host, 'clock' | 'limits'>,
     private readonly isEnabled: () => boolean,
     private readonly table: SharedTableDefinition,
-  ) {}
+  ) {
+    this.pool = new Pool(host.limits, table.limit, 0);
+  }
 
   /**
    * Call before rows are created or changed. Charges for all of them or none, and always succeeds if none grows.
@@ -61,18 +61,15 @@ export class SharedTable {
       ([key, entries]) => entries > Math.min(this.table.entriesOf(key), this.charges.get(key)?.entries ?? Infinity),
     );
     if (grown.length === 0) return true;
-    const nowMs = this.clock.monotonicMs();
-    if (!this.hasRoom(user, grown) && !(this.checkMany(nowMs) && this.hasRoom(user, grown))) {
-      this.rejections += 1;
-      return false;
-    }
+    const nowMs = this.host.clock.monotonicMs();
+    if (!this.hasRoom(user, grown) && !(this.checkMany(nowMs) && this.hasRoom(user, grown))) return false;
     for (const [key, wanted] of grown) {
       const earlier = this.charges.get(key);
       // Only `check` lowers a charge: the earlier change may still take effect.
       const entries = earlier?.user === user ? Math.max(wanted, earlier.entries) : wanted;
-      if (earlier !== undefined) this.count.add(earlier.user, -earlier.entries);
+      if (earlier !== undefined) this.pool.add(earlier.user, -earlier.entries);
       else this.uncharged -= this.table.entriesOf(key);
-      this.count.add(user, entries);
+      this.pool.add(user, entries);
       const keepUntilMs = Math.max(earlier?.keepUntilMs ?? 0, nowMs + dueInMs + KEEP_MS);
       this.charges.set(earlier === undefined ? copyString(key) : key, { user, entries, keepUntilMs });
     }
@@ -83,9 +80,8 @@ export class SharedTable {
   /** Like `tryCharge`. @throws RequestRejected SYSTEM_BUSY */
   charge(...wanted: Parameters<SharedTable['tryCharge']>): void {
     if (this.tryCharge(...wanted)) return;
-    const limit = `${this.table.limit} (${this.table.maxEntries()})`;
-    const remark = `[MEMORY]system busy: a user may hold no more of ${limit} than remains free; delete what is unused`;
-    throw new RequestRejected(ResponseCode.SYSTEM_BUSY, remark);
+    const reason = `the table has no room for this user within its ${this.table.maxEntries()} entries`;
+    throw new LimitExceeded(this.host.limits, this.table.limit, wanted[0], reason);
   }
 
   /** Whether somebody has been charged for a row, which may not exist yet. */
@@ -105,8 +101,9 @@ export class SharedTable {
       growth += earlier?.user === user ? Math.max(0, entries - earlier.entries) : entries;
     }
     if (growth === 0) return true;
-    this.uncharged = Math.max(0, this.uncharged, this.table.size() - this.count.total);
-    return this.count.allows(user, this.table.maxEntries() - this.uncharged, growth);
+    this.uncharged = Math.max(0, this.uncharged, this.table.size() - this.pool.used);
+    this.pool.capacity = this.table.maxEntries() - this.uncharged;
+    return this.pool.hasRoom(user, growth);
   }
 
   /** @returns false if it is too early */
@@ -133,7 +130,7 @@ export class SharedTable {
       const [key, charge] = next;
       if (nowMs < charge.keepUntilMs) continue;
       const entries = Math.min(charge.entries, this.table.entriesOf(key));
-      this.count.add(charge.user, entries - charge.entries);
+      this.pool.add(charge.user, entries - charge.entries);
       charge.entries = entries;
       if (entries === 0) this.charges.delete(key);
     }

@@ -1,3 +1,4 @@
+import { silentLimits } from '@batonmq/host/internals';
 import { SharedTable } from './shared-table';
 import { groupEntries, offsetEntries, topicEntries } from './table-entries';
 
@@ -13,8 +14,12 @@ it('leaves room for the widest topic in half of the default limit', () => {
 });
 
 it.each(['\ufffd', '\ud800'])('does not replace a charge with a smaller one for %j', (name) => {
-  const definition = { limit: 'rows', maxEntries: () => 20, size: () => 0, entriesOf: () => 0 };
-  const table = new SharedTable({ monotonicMs: () => 0 }, () => true, definition);
+  const definition = { limit: 'maxTopicEntries' as const, maxEntries: () => 11, size: () => 0, entriesOf: () => 0 };
+  const table = new SharedTable(
+    { clock: { monotonicMs: () => 0, wallMs: () => 0 }, limits: silentLimits() },
+    () => true,
+    definition,
+  );
   table.charge('user', [['\ud800', 9]]);
   table.charge('user', [[name, 1]]);
   expect(table.tryCharge('user', [['other', 2]])).toBe(false);

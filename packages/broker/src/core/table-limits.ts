@@ -1,12 +1,12 @@
 import { isLmqTopic } from '@batonmq/broker-store/internals';
-import { ChurnSet } from '@batonmq/host/internals';
+import { ChurnSet, type LimitName } from '@batonmq/host/internals';
+import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
 import { ResponseCode, type RemotingCommand, type RequestRejected } from '@batonmq/remoting';
 import type { BrokerCore } from './core';
 import type { SubscriptionGroup } from './groups/subscription-groups';
 import type { Tombstones } from './metadata/tombstones';
 import { resetKey, type StartOffset } from './offsets/consumer-offsets';
 import type { SharedTable } from './shared-table';
-import { TableChanges } from './table-changes';
 import {
   OFFSET_ENTRY_BYTES,
   RESET_ENTRIES,
@@ -18,10 +18,7 @@ import {
 } from './table-entries';
 import type { TopicConfig } from './topics/topic-config';
 
-type Deps = Pick<
-  BrokerCore,
-  'host' | 'config' | 'store' | 'queues' | 'tenants' | 'topics' | 'groups' | 'offsets' | 'locks'
->;
+type Deps = Pick<BrokerCore, 'config' | 'store' | 'queues' | 'tenants' | 'topics' | 'groups' | 'offsets' | 'locks'>;
 
 /** Pairs of a group and a topic that it may not read. */
 const MAX_FORBIDDEN = 200_000;
@@ -29,10 +26,21 @@ const MAX_FORBIDDEN = 200_000;
 /** Of topics, and of groups: so many more than `maxTopicEntries`, up to the maximum. */
 const EXTRA_DELETIONS = 20_000;
 const MAX_DELETIONS = 200_000;
+/** One for retries, one for pop retries and one for dead letters. */
+const TOPICS_PER_GROUP = 3;
+/** Each deleted name is searched for in all tables. */
+const ROWS_PER_SLICE = 1_000_000;
+const MAX_NAMES_PER_SLICE = 64;
 
-/** The shares of users in the broker's own tables (docs/limits.md). They apply only with access control. */
+const isOfGroup = ({ topicName }: TopicConfig): boolean =>
+  topicName.startsWith(RETRY_PREFIX) || topicName.startsWith(DLQ_PREFIX);
+const rowOf = (topic: TopicConfig) => [topic.topicName, topicEntries(topic)] as const;
+
+/** The shares of users in the broker's own tables (docs/quotas.md). They apply only with access control. */
 export class TableLimits {
   readonly topics: SharedTable;
+  /** Retry and dead-letter topics. They are created during an outage, so other topics must not take their room. */
+  readonly retryTopics: SharedTable;
   readonly groups: SharedTable;
   readonly forbidden: SharedTable;
   /** Its keys are those of offset rows and of resets. */
@@ -40,7 +48,6 @@ export class TableLimits {
   /** A key is the name of one LMQ, or the prefix of the lite topics or cursors that are charged together. */
   readonly lmqs: SharedTable;
   readonly deletions: Readonly<Record<'topics' | 'groups', SharedTable>>;
-  readonly changes: TableChanges;
   /** Capabilities add what certain topics cost them. Each throws RequestRejected SYSTEM_BUSY. */
   readonly topicCharges: ((user: string | undefined, topics: readonly TopicConfig[]) => void)[] = [];
   /** By prefix: the new LMQs that the store does not count yet. */
@@ -48,11 +55,6 @@ export class TableLimits {
 
   constructor(private readonly deps: Deps) {
     const { config, store, tenants, topics, groups, offsets } = deps;
-    this.changes = new TableChanges(
-      deps.host,
-      tenants,
-      () => topics.size + groups.size + offsets.size + offsets.resets.size + deps.locks.weight,
-    );
     const share = (
       limit: `max${'Topic' | 'Group' | 'Offset' | 'Lmq'}Entries`,
       size: () => number,
@@ -69,17 +71,23 @@ export class TableLimits {
     });
     topics.onDeleted((name) => widest.delete(name));
     this.deletions = {
-      topics: this.keep('deleted topics', topics.tombstones),
-      groups: this.keep('deleted groups', groups.tombstones),
+      topics: this.keep('deletedTopics', topics.tombstones),
+      groups: this.keep('deletedGroups', groups.tombstones),
     };
-    const extraEntries = topics.table.weigh((topic) =>
-      topics.isSystem(topic.topicName) ? 0 : topicEntries(topic) - 1,
-    );
+    const weightOf = (topic: TopicConfig): number => (topics.isSystem(topic.topicName) ? 1 : topicEntries(topic));
+    const entriesOf = (name: string): number =>
+      topicEntries(topics.get(name), Math.max(store.queueCountOf(name), widest.get(name) ?? 0));
     this.topics = share(
       'maxTopicEntries',
-      () => topics.size + extraEntries(),
-      (name) => topicEntries(topics.get(name), Math.max(store.queueCountOf(name), widest.get(name) ?? 0)),
+      topics.table.weigh((topic) => (isOfGroup(topic) ? 0 : weightOf(topic))),
+      entriesOf,
     );
+    this.retryTopics = tenants.share({
+      limit: 'retryTopics',
+      maxEntries: () => config.maxTopicEntries + TOPICS_PER_GROUP * groups.size,
+      size: topics.table.weigh((topic) => (isOfGroup(topic) ? weightOf(topic) : 0)),
+      entriesOf,
+    });
     this.groups = share('maxGroupEntries', groups.table.weigh(groupEntries), (name) => groupEntries(groups.get(name)));
     this.offsets = share(
       'maxOffsetEntries',
@@ -92,7 +100,7 @@ export class TableLimits {
       (key) => (isLmqTopic(key) ? Number(store.lmqs.get(key) !== undefined) : store.lmqs.count(key.slice(1))),
     );
     this.forbidden = tenants.share({
-      limit: 'forbidden topics',
+      limit: 'forbiddenTopics',
       maxEntries: () => MAX_FORBIDDEN,
       size: groups.forbidden.table.weigh((row) => Object.keys(row).length),
       entriesOf: (group) => Object.keys(groups.forbidden.table.get(group) ?? {}).length,
@@ -103,16 +111,24 @@ export class TableLimits {
    * Keeps tombstones while the log or the archive has records that they invalidate. Otherwise one user's deletions would evict those of another,
    * whose old offsets would then apply to a new topic of the same name.
    */
-  private keep(what: string, tombstones: Tombstones): SharedTable {
+  private keep(limit: LimitName, tombstones: Tombstones): SharedTable {
     const { config, queues, tenants } = this.deps;
     const isKept = (offset = -1): boolean => offset >= queues.minLogOffset;
     tombstones.keptFrom = () => (tenants.access === undefined ? Infinity : queues.minLogOffset);
     return tenants.share({
-      limit: `${what} in the commit log`,
+      limit,
       maxEntries: () => Math.min(config.maxTopicEntries + EXTRA_DELETIONS, MAX_DELETIONS),
       size: () => [...tombstones.table.confirmed.values()].filter(isKept).length,
       entriesOf: (name) => Number(isKept(tombstones.table.get(name))),
     });
+  }
+
+  /** Splits the names that a request deletes. Every replica applies one part between two messages, so it must be quick. */
+  *deletionSlices(names: readonly string[]): Generator<readonly string[]> {
+    const { topics, groups, offsets, locks } = this.deps;
+    const rows = topics.size + groups.size + offsets.size + offsets.resets.size + locks.weight;
+    const size = Math.min(Math.ceil(ROWS_PER_SLICE / rows), MAX_NAMES_PER_SLICE);
+    for (let at = 0; at < names.length; at += size) yield names.slice(at, at + size);
   }
 
   /** @param request an admitted one. Without it, the charges go to one share for all that the broker creates by itself */
@@ -122,15 +138,14 @@ export class TableLimits {
 
   /**
    * Call in the tick that appends the first record of an LMQ, before it does.
-   * @returns how many LMQs with this prefix there will be
    * @throws RequestRejected SYSTEM_BUSY
    */
-  chargeLmq(user: string | undefined, prefix: string, name: string): number {
+  chargeLmq(user: string | undefined, prefix: string, name: string): void {
     const { store, tenants } = this.deps;
+    if (tenants.access === undefined) return;
     const names = this.undispatched.get(prefix) ?? new ChurnSet<string>();
     const count = store.lmqs.count(prefix) + names.size;
-    if (names.has(name)) return count;
-    if (tenants.access === undefined) return count + 1;
+    if (names.has(name)) return;
     this.lmqs.charge(user, [[`*${prefix}`, count + 1]]);
     this.undispatched.set(prefix, names.add(name));
     const release = (): void => {
@@ -139,7 +154,6 @@ export class TableLimits {
     void Promise.resolve()
       .then(() => store.whenDispatched(store.log.maxOffset()))
       .then(release, release);
-    return count + 1;
   }
 }
 
@@ -157,10 +171,8 @@ export class Charges {
 
   topics(topics: readonly TopicConfig[]): void {
     for (const charge of this.limits.topicCharges) charge(this.user, topics);
-    this.limits.topics.charge(
-      this.user,
-      topics.map((topic) => [topic.topicName, topicEntries(topic)]),
-    );
+    this.limits.topics.charge(this.user, topics.filter((topic) => !isOfGroup(topic)).map(rowOf));
+    this.limits.retryTopics.charge(this.user, topics.filter(isOfGroup).map(rowOf));
   }
 
   /**
@@ -169,7 +181,7 @@ export class Charges {
    *   earlier request held is lost in a failover
    */
   expectTopic(name: string, dueInMs: number, isLikely: boolean): void {
-    const { topics } = this.limits;
+    const { retryTopics: topics } = this.limits;
     if (this.deps.tenants.access !== undefined && (isLikely || topics.lacksRoomForOwn(RETRY_TOPIC_ENTRIES)))
       topics.tryCharge(this.user, [[name, 1]], dueInMs);
   }

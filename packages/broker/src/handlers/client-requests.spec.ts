@@ -1,3 +1,4 @@
+import { silentLimits } from '@batonmq/host/internals';
 import { RequestCode, RequestRouter, writeJson, type Peer, type RemotingCommand } from '@batonmq/remoting';
 import type { SubscriptionGroups } from '../core/groups/subscription-groups';
 import { MessageFilters } from '../core/filters/message-filters';
@@ -25,7 +26,7 @@ describe('a heartbeat of a consumer', () => {
     routeClientRequests(
       router,
       {
-        tenants: new Tenants(1 << 20, { monotonicMs: () => 0, wallMs: () => 0 }),
+        tenants: new Tenants({ limits: silentLimits(), clock: { monotonicMs: () => 0, wallMs: () => 0 } }),
         limits: { of: () => ({ topics: () => {} }) } as never,
         clients,
         role,

@@ -24,7 +24,7 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
   router.handle(Requests.Heartbeat, ({ body, peer, request, reply }) => {
     const accepts = (consumer: ConsumerData): boolean => acceptConsumer(deps, consumer, deps.limits.of(request));
     const { language, version } = request;
-    const [principal, payer] = [tenants.principalOf(request, peer), tenants.payerOf(request, peer)];
+    const [principal, payer] = [tenants.principalOf(request, peer), tenants.payerOf(request)];
     const [clientAddress, isProxy] = [ForwardingHeader.field(request, 'bornAt'), isSignedByNode(request)];
     clients.heartbeat(body, { peer, language, version, principal, payer, clientAddress, isProxy }, accepts);
     // Always report a change. Otherwise clients omit subscriptions from later heartbeats, which would clear them here.
@@ -66,13 +66,13 @@ export function routeClientRequests(router: RequestRouter, deps: ClientRequestDe
     return reply({}, { connectionSet: connectionList(members.values()) });
   });
 
-  router.handle(Requests.LockBatchMq, ({ body, request, peer, reply }) => {
+  router.handle(Requests.LockBatchMq, ({ body, request, reply }) => {
     if (!deps.role.isMaster)
       throw new RequestRejected(ResponseCode.SYSTEM_BUSY, '[REJECTREQUEST]system busy: only the master grants locks');
     const { consumerGroup, clientId, mqSet } = body;
     // No budget may refuse a renewal, so nothing else of the parsed body waits for the replicas.
     const queues = mqSet.map(({ topic, brokerName, queueId }) => ({ topic, brokerName, queueId }));
-    const granted = locks.lock(consumerGroup, clientId, queues, tenants.payerOf(request, peer));
+    const granted = locks.lock(consumerGroup, clientId, queues, tenants.payerOf(request));
     return granted.then((lockOKMQSet) => reply({}, { lockOKMQSet }));
   });
 

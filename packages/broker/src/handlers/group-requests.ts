@@ -1,6 +1,12 @@
 import { groupNameProblem, topicNameProblem } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
-import { RequestRejected, ResponseCode, type RequestRouter, type Response } from '@batonmq/remoting';
+import {
+  RequestRejected,
+  ResponseCode,
+  type RemotingCommand,
+  type RequestRouter,
+  type Response,
+} from '@batonmq/remoting';
 import type { BrokerCore } from '../core/core';
 import { subscriptionGroup, type SubscriptionGroup } from '../core/groups/subscription-groups';
 import { MAX_RETRY_QUEUES } from '../core/topics/topic-config';
@@ -8,18 +14,17 @@ import { ifRoom } from '../core/table-limits';
 import { fullTableResponse } from '../core/replicated-table';
 import { pageResponse } from '../core/table-pages';
 import { masterOnly } from './topic-requests';
-import type { Sender } from '../core/tenants';
 
 export type GroupRequestDeps = Pick<
   BrokerCore,
-  'host' | 'topics' | 'groups' | 'offsetChanges' | 'role' | 'metadataLog' | 'limits'
+  'host' | 'topics' | 'groups' | 'offsetChanges' | 'role' | 'metadataLog' | 'limits' | 'tenants'
 >;
 
 /** As JSON. A page of 2,000 groups must fit in a frame. */
 const MAX_GROUP_BYTES = 8000;
 /** A list is validated in one piece. It has room for 2,000 groups with usual settings. */
 const MAX_LIST_BYTES = 1_500_000;
-/** Every replica applies so much of a user's list between two messages. */
+/** Every replica applies so much of a list between two messages. */
 const PART_BYTES = 128 << 10;
 /** RocketMQ's settings have four levels. */
 const MAX_GROUP_DEPTH = 8;
@@ -32,7 +37,7 @@ function isStorable(value: unknown, depth = MAX_GROUP_DEPTH): boolean {
 
 /** Consumer groups (broker.md 4). @source AdminBrokerProcessor */
 export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps): void {
-  const { host, topics, groups, offsetChanges, role, metadataLog, limits } = deps;
+  const { host, topics, groups, offsetChanges, role, metadataLog, limits, tenants } = deps;
   /** A group from a Java broker may have any name. */
   const requireValidName = (name: string): void => {
     const problem = groups.get(name) === undefined ? groupNameProblem(name) : undefined;
@@ -60,66 +65,65 @@ export function routeGroupRequests(router: RequestRouter, deps: GroupRequestDeps
     }
     return group;
   };
-  const update = async (values: readonly unknown[], sender: Sender): Promise<Response> => {
+  const update = async (values: readonly unknown[], request: RemotingCommand): Promise<Response> => {
     masterOnly(role);
     const list = { bytes: 0 };
-    const charges = limits.of(sender.request);
+    const charges = limits.of(request);
     const parts: SubscriptionGroup[][] = [];
     for (const value of values) (parts[Math.floor(list.bytes / PART_BYTES)] ??= []).push(parse(value, list));
-    const commit = (wanted: readonly SubscriptionGroup[]): Promise<void> => {
-      charges.groups(wanted);
-      return metadataLog.commit(wanted.map((group) => groups.update(group)));
-    };
-    if (parts.length > 1 && charges.user !== undefined) await limits.changes.runEach(sender, parts, commit);
-    else await commit(parts.flat());
-    return { code: ResponseCode.SUCCESS };
-  };
-  router.handle(Requests.UpdateAndCreateSubscriptionGroup, ({ body, request, peer }) =>
-    update([body], { request, peer }),
-  );
-  router.handle(Requests.UpdateAndCreateSubscriptionGroupList, ({ body, request, peer }) =>
-    update(body.groupConfigList, { request, peer }),
-  );
-
-  const remove = async (sender: Sender, names: readonly string[], cleanOffset: boolean): Promise<Response> => {
-    masterOnly(role);
-    if (names.length === 0) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, 'the list of groups is empty');
-    for (const name of names) requireValidName(name);
-    await limits.changes.runEach(sender, limits.changes.slices(sender, names), (slice) => {
-      limits.of(sender.request).deletions('groups', slice);
-      return metadataLog.commit([
-        ...groups.deletion(...slice),
-        ...(cleanOffset ? offsetChanges.removal(...slice) : []),
-      ]);
+    await tenants.holding(request, async () => {
+      for (const part of parts) {
+        charges.groups(part);
+        await metadataLog.commit(part.map((group) => groups.update(group)));
+      }
     });
     return { code: ResponseCode.SUCCESS };
   };
-  router.handle(Requests.DeleteSubscriptionGroup, ({ header, request, peer }) =>
-    remove({ request, peer }, [header.groupName], header.cleanOffset),
-  );
-  router.handle(Requests.DeleteSubscriptionGroupList, ({ body, request, peer }) =>
-    remove({ request, peer }, [...new Set(body.groupNameList)], body.cleanOffset),
+  router.handle(Requests.UpdateAndCreateSubscriptionGroup, ({ body, request }) => update([body], request));
+  router.handle(Requests.UpdateAndCreateSubscriptionGroupList, ({ body, request }) =>
+    update(body.groupConfigList, request),
   );
 
-  router.handle(
-    Requests.UpdateAndGetGroupForbidden,
-    async ({ header: { group, topic, readable }, request, peer, reply }) => {
-      // Each record has the group's whole row.
-      if (readable !== undefined)
-        await limits.changes.run({ request, peer }, async () => {
-          masterOnly(role);
-          if (!readable) requireValidName(group);
-          const problem = readable || topics.get(topic) ? undefined : topicNameProblem(topic);
-          if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
-          if (!readable && groups.forbidden.isReadable(group, topic)) {
-            const count = Object.keys(groups.forbidden.table.get(group) ?? {}).length;
-            limits.forbidden.charge(limits.of(request).user, [[group, count + 1]]);
-          }
-          await metadataLog.commit([groups.forbidden.change(group, topic, readable)]);
-        });
-      return reply({}, { group, topic, readable: groups.forbidden.isReadable(group, topic) });
-    },
+  const remove = async (
+    request: RemotingCommand,
+    names: readonly string[],
+    cleanOffset: boolean,
+  ): Promise<Response> => {
+    masterOnly(role);
+    if (names.length === 0) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, 'the list of groups is empty');
+    for (const name of names) requireValidName(name);
+    await tenants.holding(request, async () => {
+      for (const slice of limits.deletionSlices(names)) {
+        limits.of(request).deletions('groups', slice);
+        await metadataLog.commit([
+          ...groups.deletion(...slice),
+          ...(cleanOffset ? offsetChanges.removal(...slice) : []),
+        ]);
+      }
+    });
+    return { code: ResponseCode.SUCCESS };
+  };
+  router.handle(Requests.DeleteSubscriptionGroup, ({ header, request }) =>
+    remove(request, [header.groupName], header.cleanOffset),
   );
+  router.handle(Requests.DeleteSubscriptionGroupList, ({ body, request }) =>
+    remove(request, [...new Set(body.groupNameList)], body.cleanOffset),
+  );
+
+  router.handle(Requests.UpdateAndGetGroupForbidden, async ({ header: { group, topic, readable }, request, reply }) => {
+    if (readable !== undefined) {
+      masterOnly(role);
+      if (!readable) requireValidName(group);
+      const problem = readable || topics.get(topic) ? undefined : topicNameProblem(topic);
+      if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
+      if (!readable && groups.forbidden.isReadable(group, topic)) {
+        const count = Object.keys(groups.forbidden.table.get(group) ?? {}).length;
+        limits.forbidden.charge(limits.of(request).user, [[group, count + 1]]);
+      }
+      await metadataLog.commit([groups.forbidden.change(group, topic, readable)]);
+    }
+    return reply({}, { group, topic, readable: groups.forbidden.isReadable(group, topic) });
+  });
 
   router.handle(
     Requests.GetAllSubscriptionGroupConfig,

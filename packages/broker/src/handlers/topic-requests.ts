@@ -21,11 +21,20 @@ import {
   toTopicConfig,
   type TopicConfig,
 } from '../core/topics/topic-config';
-import type { Sender } from '../core/tenants';
 
 export type TopicRequestDeps = Pick<
   BrokerCore,
-  'host' | 'config' | 'topics' | 'groups' | 'offsets' | 'metadataLog' | 'snapshots' | 'registration' | 'role' | 'limits'
+  | 'host'
+  | 'config'
+  | 'topics'
+  | 'groups'
+  | 'offsets'
+  | 'metadataLog'
+  | 'snapshots'
+  | 'registration'
+  | 'role'
+  | 'limits'
+  | 'tenants'
 >;
 
 /** Bounded because clients enumerate all queues of a topic. */
@@ -66,8 +75,12 @@ export function routeTopicRequests(router: RequestRouter, deps: TopicRequestDeps
     );
   });
 
-  router.handle(Requests.DeleteTopicInBroker, (incoming) => deleteTopics(deps, incoming, [incoming.header.topic]));
-  router.handle(Requests.DeleteTopicInBrokerList, (incoming) => deleteTopics(deps, incoming, incoming.body.topicList));
+  router.handle(Requests.DeleteTopicInBroker, (incoming) =>
+    deleteTopics(deps, incoming.request, [incoming.header.topic]),
+  );
+  router.handle(Requests.DeleteTopicInBrokerList, (incoming) =>
+    deleteTopics(deps, incoming.request, incoming.body.topicList),
+  );
 
   router.handle(Requests.GetAllTopicConfig, ({ header: { metadataQuery: query, ...page }, request }) => {
     if (query !== undefined) {
@@ -97,7 +110,11 @@ export function routeTopicRequests(router: RequestRouter, deps: TopicRequestDeps
 }
 
 /** Deletes none of the topics if one of them may not be deleted. @throws RequestRejected */
-async function deleteTopics(deps: TopicRequestDeps, sender: Sender, names: readonly string[]): Promise<Response> {
+async function deleteTopics(
+  deps: TopicRequestDeps,
+  request: RemotingCommand,
+  names: readonly string[],
+): Promise<Response> {
   masterOnly(deps.role);
   if (names.length === 0) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, 'the list of topics is empty');
   for (const topic of names) {
@@ -107,15 +124,17 @@ async function deleteTopics(deps: TopicRequestDeps, sender: Sender, names: reado
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `the topic "${topic}" cannot be deleted`);
     rejectSharedRetryTopic(deps, topic);
   }
-  const { changes } = deps.limits;
+  const { limits, tenants } = deps;
   function* slices(): Generator<readonly string[]> {
-    for (const some of changes.slices(sender, names)) yield* changes.slices(sender, deps.topics.withDependents(some));
+    for (const some of limits.deletionSlices(names)) yield* limits.deletionSlices(deps.topics.withDependents(some));
   }
-  await changes.runEach(sender, slices(), (slice) => {
-    // Another group may have begun to use it in the meantime.
-    for (const topic of slice) if (names.includes(topic)) rejectSharedRetryTopic(deps, topic);
-    deps.limits.of(sender.request).deletions('topics', slice);
-    return deps.topics.delete(slice);
+  await tenants.holding(request, async () => {
+    for (const slice of slices()) {
+      // Another group may have begun to use it in the meantime.
+      for (const topic of slice) if (names.includes(topic)) rejectSharedRetryTopic(deps, topic);
+      limits.of(request).deletions('topics', slice);
+      await deps.topics.delete(slice);
+    }
   });
   return { code: ResponseCode.SUCCESS };
 }

@@ -6,7 +6,7 @@ const MAX_BYTES_BEHIND_DISPATCH = 2 << 20;
 
 /**
  * What a background task has appended that is not yet confirmed and dispatched. All sends and consumers wait behind it.
- * Valid for one period as master. For requests, see `WriteWindows`.
+ * Valid for one period as master.
  */
 export class WriteBacklog {
   private readonly ranges: { readonly bytes: number; readonly end: number }[] = [];

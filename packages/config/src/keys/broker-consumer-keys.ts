@@ -34,24 +34,19 @@ export const brokerConsumerKeys = {
   realTimeNotifyConsumerChange: flag(true, { doc: 'sends membership notifications immediately' }),
   maxTopicEntries: int(600_000, {
     min: 1,
-    doc: 'topics, weighted by queues and attributes; applies with access control, and one user gets at most half',
+    doc: 'topics, weighted by queues and attributes; applies with access control',
   }),
   maxGroupEntries: int(400_000, {
     min: 1,
-    doc: 'consumer groups, weighted by the size of their settings; applies with access control, and one user gets at most half',
+    doc: 'consumer groups, weighted by the size of their settings; applies with access control',
   }),
   maxOffsetEntries: int(4_000_000, {
     min: 1,
-    doc: 'consumer offsets, one entry per 96 B and 16 per reset queue; applies with access control, and one user gets at most half',
+    doc: 'consumer offsets, one entry per 96 B and 16 per reset queue; applies with access control',
   }),
   maxLmqEntries: int(8_000_000, {
     min: 1,
-    doc: 'LMQs, lite topics and their cursors; applies with access control, and one user gets at most half',
-  }),
-  maxClientStateBytes: long(256 * 1024 * 1024, {
-    min: 65_536,
-    unit: 'B',
-    doc: 'memory for registrations, subscriptions, long polls, locks and open transactions; one user or connection gets at most half',
+    doc: 'LMQs, lite topics and their cursors; applies with access control',
   }),
   channelExpiredTimeout: long(120000, {
     min: 1,

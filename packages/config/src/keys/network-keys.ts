@@ -1,4 +1,4 @@
-import { choice, flag, int, optionalFlag, optionalText, text } from '../key-spec';
+import { choice, flag, int, long, optionalFlag, optionalText, text } from '../key-spec';
 
 /**
  * TLS, PROXY protocol and connection limits. The `tls.*` keys are system properties in RocketMQ; BatonMQ also reads them
@@ -67,6 +67,11 @@ export const networkKeys = {
   }),
   trustedProxies: text('', {
     doc: 'addresses and networks (such as 10.0.0.0/8) whose PROXY headers are trusted, separated by ;',
+  }),
+  maxClientMemoryBytes: long(0, {
+    min: 0,
+    unit: 'B',
+    doc: 'memory for the buffers, requests and state of clients, shared by the workers of a proxy; 0: half of the memory of the container or machine, at most 3 GiB per process',
   }),
   maxConnections: int(0, {
     min: 0,

@@ -31,7 +31,7 @@ export const timerKeys = {
   timerCongestNumEachSlot: int(2147483647, {
     min: 1,
     unit: 'messages',
-    doc: 'messages per slot above which flow control applies; with access control, per user',
+    doc: 'messages per slot above which flow control applies',
   }),
   timerEnableCheckMetrics: flag(true, { doc: 'recounts the timer metrics once a day' }),
   timerCheckMetricsWhen: text('05', { unit: 'hour of the day', doc: 'hour of the timer metrics recount' }),

@@ -6,7 +6,10 @@ import { endpoint, noInput, text } from './endpoint';
 import { allMasters, applyToEach } from './targets';
 
 const SUBJECT_PREFIX = 'User:';
+const REQUEST_CODE_NOT_SUPPORTED = 3;
 const userType = v.picklist(['Normal', 'Super']);
+/** 0 is unlimited, and -1 the default. */
+const rate = v.pipe(v.number(), v.safeInteger(), v.minValue(-1));
 const actionName = v.picklist(['All', 'Pub', 'Sub', 'Create', 'Update', 'Delete', 'Get', 'List']);
 
 /** RocketMQ brokers do not replicate users, so slaves get each change too. */
@@ -27,6 +30,11 @@ function checkIsNotSigner({ user }: Workspace, username: string): void {
   });
 }
 
+/** RocketMQ brokers have no quotas. */
+function ifUnsupported(error: unknown): undefined {
+  if (responseCodeOf(error) !== REQUEST_CODE_NOT_SUPPORTED) throw error;
+}
+
 export const accessQueries = {
   /** As one broker has them. Undefined if it has no user management. */
   access: endpoint(noInput, async ({ admin }) => {
@@ -35,6 +43,7 @@ export const accessQueries = {
     try {
       const [users, acls] = await Promise.all([admin.access.users(broker.address), admin.access.acls(broker.address)]);
       const accounts = {
+        quotas: await admin.access.quotas(broker.address).catch(ifUnsupported),
         // Brokers send the passwords to a Super user.
         users: users.map(({ username, userType, userStatus }) => ({ username, userType, userStatus })),
         policies: acls.flatMap(({ subject, policies }) =>
@@ -89,6 +98,21 @@ export const accessActions = {
       return onAllBrokers(workspace, (access, address) => access.createAcl(address, acl));
     },
   ),
+
+  saveQuota: endpoint(
+    v.strictObject({ username: text, sentMessages: rate, sentBytes: rate, readBytes: rate, changes: rate }),
+    async (workspace, quota) => {
+      await applyToEach(await allMasters(workspace), ({ address }) =>
+        workspace.admin.access.updateQuota(address, quota),
+      );
+    },
+  ),
+
+  deleteQuota: endpoint(v.strictObject({ username: text }), async (workspace, { username }) => {
+    await applyToEach(await allMasters(workspace), ({ address }) =>
+      workspace.admin.access.deleteQuota(address, username),
+    );
+  }),
 
   deletePolicy: endpoint(v.strictObject({ username: text, resource: text }), (workspace, { username, resource }) =>
     onAllBrokers(workspace, (access, address) => access.deleteAcl(address, SUBJECT_PREFIX + username, resource)),

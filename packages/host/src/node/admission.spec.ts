@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
-import { silentLog } from './log';
-import { Admission, type AdmissionLimits } from './admission';
+import { silentLimits } from '../limits';
+import { Admission } from './admission';
 
 function arrive(admission: Admission, descriptor: number, remoteAddress = '10.0.0.1') {
   const socket = Object.assign(new EventEmitter(), { remoteAddress, _handle: { fd: descriptor }, destroy: () => {} });
@@ -13,7 +13,7 @@ describe('connection admission', () => {
     ['a quarter of few descriptors is kept for files', 64, 47, 48],
     ['never more than 1,024', 1_000_000, 998_975, 998_976],
   ])('%s', (_name, maxDescriptors, last, tooHigh) => {
-    const admission = new Admission({}, silentLog, maxDescriptors);
+    const admission = new Admission({}, silentLimits(), maxDescriptors);
     expect([arrive(admission, last).isIn, arrive(admission, tooHigh).isIn, arrive(admission, 10).isIn]).toEqual([
       true,
       false,
@@ -21,14 +21,12 @@ describe('connection admission', () => {
     ]);
   });
 
-  it('logs a burst of rejections once', () => {
-    const lines: unknown[] = [];
-    const limits: AdmissionLimits = { maxConnections: 1 };
-    const admission = new Admission(limits, { ...silentLog, warn: (fields) => void lines.push(fields) }, 1024);
+  it('counts rejections', () => {
+    const limits = silentLimits();
+    const admission = new Admission({ maxConnections: 1 }, limits, 1024);
     const first = arrive(admission, 10);
     for (let count = 0; count < 100; count += 1) expect(arrive(admission, 11).isIn).toBe(false);
-    expect(lines).toEqual([{ address: '10.0.0.1', reason: '1 connections are open', rejected: 1 }]);
-    expect(admission.overLimit).toBe(100);
+    expect(limits.counts()).toEqual([{ limit: 'maxConnections', user: '', count: 100 }]);
     first.leave();
     expect(arrive(admission, 11).isIn).toBe(true);
   });

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
-import type { Logger } from '../host';
+import type { LimitName } from '../limit-names';
+import type { Limits } from '../limits';
 import { InboundConnections } from './inbound-connections';
 import { WaitingInput } from './waiting-input';
 
@@ -15,40 +16,30 @@ export interface AdmissionLimits {
 /** A quarter of the file descriptors, up to this many, is reserved for files and outbound connections. */
 const MAX_RESERVED_DESCRIPTORS = 1024;
 
-const TOO_FEW_DESCRIPTORS = 'too few file descriptors are left (see ulimit -n)';
-
-const REPORT_EVERY_MS = 10_000;
-
 /** Enforces connection limits. Rejected connections are closed immediately. */
 export class Admission {
-  /** All connections that were rejected or closed. */
-  overLimit = 0;
   /** Whether `share` has been called. */
   isShared = false;
-  readonly waitingInput = new WaitingInput(
-    () => performance.now(),
-    (owner) =>
-      this.report({ holder: String(owner) }, 'closing connections of a user whose waiting input exceeds the limit'),
-  );
+  readonly waitingInput: WaitingInput;
   private readonly byAddress = new Map<string, number>();
   private readonly open = new InboundConnections<Socket>();
-  private rejected = 0;
-  private reportedMs = -Infinity;
 
   constructor(
-    private readonly limits: AdmissionLimits,
-    private readonly log: Logger,
+    private readonly options: AdmissionLimits,
+    private readonly limits: Limits,
     private maxDescriptors?: number,
-  ) {}
+  ) {
+    this.waitingInput = new WaitingInput(limits, () => performance.now());
+  }
 
   /**
    * @param isProxy defers the per-address check until {@link admitFrom} is called with the client address
    * @returns false if the connection was rejected and closed
    */
   admit(socket: Socket, isProxy = false): boolean {
-    const reason = this.rejectionReason(socket);
+    const limit = this.exceededLimit(socket);
     if (!isProxy && !this.admitFrom(socket, undefined)) return false;
-    if (reason !== undefined && !this.makeRoom(reason)) return this.reject(socket, socket.remoteAddress ?? '?', reason);
+    if (limit !== undefined && !this.makeRoom(limit)) return this.reject(socket, socket.remoteAddress ?? '?', limit);
     this.open.add(socket, `${socket.remoteAddress}:${socket.remotePort}`);
     socket.once('close', () => this.open.delete(socket));
     return true;
@@ -66,7 +57,7 @@ export class Admission {
 
   /** Checks the descriptors after an outbound connection: a proxy opens some for each remoting client. */
   connected(socket: Socket): void {
-    if (this.isShared && this.lacksDescriptors(socket)) this.makeRoom(TOO_FEW_DESCRIPTORS);
+    if (this.isShared && this.lacksDescriptors(socket)) this.makeRoom('openFiles');
   }
 
   /** Applies the per-address limit. @param announced the `ip:port` from a trusted PROXY header */
@@ -75,8 +66,8 @@ export class Admission {
     // Dual-stack listeners report IPv4 clients as IPv4-mapped IPv6 addresses.
     const address = given.replace(/^::ffff:/, '');
     const fromThere = this.byAddress.get(address) ?? 0;
-    if (fromThere >= (this.limits.maxConnectionsPerAddress ?? Infinity))
-      return this.reject(socket, address, `${fromThere} connections from this address are open`);
+    if (fromThere >= (this.options.maxConnectionsPerAddress ?? Infinity))
+      return this.reject(socket, address, 'maxConnectionsPerAddress');
     this.byAddress.set(address, fromThere + 1);
     if (announced !== undefined) this.open.add(socket, announced);
     socket.once('close', () => {
@@ -88,25 +79,25 @@ export class Admission {
   }
 
   /** A new connection's user is known only after its first request, so others have to make room for it. */
-  private makeRoom(reason: string): boolean {
-    const { holder, connections } = this.isShared ? this.open.takeExcess() : { holder: '', connections: [] };
+  private makeRoom(limit: LimitName): boolean {
+    if (!this.isShared) return false;
+    const { holder, isUser, connections } = this.open.takeExcess();
     for (const socket of connections) {
       socket.destroy();
-      this.report({ holder, reason }, 'closing connections of the user or address that has most');
+      this.limits.reached(limit, isUser ? holder : undefined, `closing a connection of ${holder}, which has most`);
     }
     return connections.length > 0;
   }
 
-  private reject(socket: Socket, address: string, reason: string): false {
+  private reject(socket: Socket, address: string, limit: LimitName): false {
     socket.destroy();
-    this.report({ address, reason }, 'rejecting connections');
+    this.limits.reached(limit, undefined, `rejecting a connection from ${address}`);
     return false;
   }
 
-  private rejectionReason(socket: Socket): string | undefined {
-    const { size } = this.open;
-    if (size >= (this.limits.maxConnections ?? Infinity)) return `${size} connections are open`;
-    return this.lacksDescriptors(socket) ? TOO_FEW_DESCRIPTORS : undefined;
+  private exceededLimit(socket: Socket): LimitName | undefined {
+    if (this.open.size >= (this.options.maxConnections ?? Infinity)) return 'maxConnections';
+    return this.lacksDescriptors(socket) ? 'openFiles' : undefined;
   }
 
   private lacksDescriptors(socket: Socket): boolean {
@@ -114,17 +105,6 @@ export class Admission {
     const descriptor = (socket as { _handle?: { fd?: number } })._handle?.fd ?? -1;
     const limit = (this.maxDescriptors ??= descriptorLimit());
     return descriptor >= limit - Math.min(MAX_RESERVED_DESCRIPTORS, limit >> 2);
-  }
-
-  /** Logs rejections at a limited rate. */
-  private report(fields: Record<string, string>, message: string): void {
-    this.overLimit += 1;
-    this.rejected += 1;
-    const now = performance.now();
-    if (now - this.reportedMs < REPORT_EVERY_MS) return;
-    this.reportedMs = now;
-    this.log.warn({ ...fields, rejected: this.rejected }, message);
-    this.rejected = 0;
   }
 }
 

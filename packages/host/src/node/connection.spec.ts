@@ -2,15 +2,14 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { silentLog } from '..';
+import { silentLimits } from '../limits';
 import { NodeConnection } from './connection';
 import { WaitingInput } from './waiting-input';
 
 const fakeShares = () => ({
-  owner: undefined,
   run: jest.fn(),
   turn: jest.fn(),
   charge: jest.fn(),
-  suspend: jest.fn(),
   requestTick: jest.fn(),
 });
 
@@ -82,7 +81,7 @@ it('reads few tiny chunks ahead of their turns, and delivers all in order', asyn
     isReading = true;
   };
   const socket = Object.assign(new Duplex({ read }), { setNoDelay() {} });
-  const budget = new WaitingInput(() => 0, jest.fn());
+  const budget = new WaitingInput(silentLimits(4 * 2 ** 30), () => 0);
   const connection = new NodeConnection(socket as unknown as Socket, silentLog, undefined, budget);
   const run = (owner: unknown, task: () => unknown): void => void setImmediate(() => task() && run(owner, task));
   const turns = { shares: { ...fakeShares(), run }, ownerOf: () => 'shop', lengthOf: () => 1 };
@@ -98,13 +97,17 @@ describe('input that waits for its turn', () => {
   const HALF = Buffer.alloc(64 << 20);
   let nowMs = 0;
   let budget: WaitingInput;
-  beforeEach(() => (budget = new WaitingInput(() => nowMs, jest.fn())));
+  beforeEach(() => (budget = new WaitingInput(silentLimits(4 * 2 ** 30), () => nowMs)));
 
-  async function send(user: string, bytes = HALF) {
+  async function send(owner: string, bytes = HALF) {
     const socket = Object.assign(new Duplex({ read() {} }), { setNoDelay() {} });
     const connection = new NodeConnection(socket as unknown as Socket, silentLog, undefined, budget);
     const shares = fakeShares();
-    const turns = { shares, ownerOf: () => user, lengthOf: () => bytes.length };
+    const turns = {
+      shares,
+      ownerOf: () => (owner === 'user' ? owner : Symbol.for(owner)),
+      lengthOf: () => bytes.length,
+    };
     const closed = new Promise((close) => connection.receive({ data() {}, close, turns }));
     socket.push(bytes);
     await once(socket, 'data');
@@ -112,7 +115,7 @@ describe('input that waits for its turn', () => {
   }
   const isClosed = ({ connection }: { connection: NodeConnection }): boolean => connection.closed;
 
-  it('is limited per user, unless it is small', async () => {
+  it('is limited per kind of anonymous connection, unless it is small', async () => {
     const all = [await send('a'), await send('a'), await send('a'), await send('a', Buffer.alloc(99)), await send('b')];
     expect(all.map(isClosed)).toEqual([false, false, true, false, false]);
   });
@@ -132,10 +135,14 @@ describe('input that waits for its turn', () => {
   it('moves to the user of a paused connection', async () => {
     const { connection, turns, takeTurn } = await send('new');
     connection.pause();
-    turns.ownerOf = () => 'a';
+    turns.ownerOf = () => 'user';
     takeTurn();
-    const all = [await send('new'), await send('new'), await send('a'), await send('a')];
-    expect(all.map(isClosed)).toEqual([false, false, false, true]);
+    const all = [await send('new'), await send('new')];
+    expect(all.map(isClosed)).toEqual([false, false]);
+  });
+
+  it("never closes a user's connection", async () => {
+    expect([await send('user'), await send('user'), await send('user')].map(isClosed)).toEqual([false, false, false]);
   });
 
   it('is not kept by the reason for the close', async () => {

@@ -16,7 +16,10 @@ const FREE_INPUT_BYTES = 8 << 10;
 /** What a paused socket can still read into its own buffer. */
 const READ_AHEAD_BYTES = 64 << 10;
 /** Shared, because thousands of connections can get it in one tick. */
-const NO_ROOM = new HostError('CONNECTION_CLOSED', "too much input waits for this user's turn");
+const NO_ROOM = new HostError(
+  'CONNECTION_CLOSED',
+  '[LIMIT memory.anonymous] too much unauthenticated input is waiting',
+);
 
 /**
  * Adapts a Node.js socket to Connection. `pending` buffers undelivered data: bytes received before handlers were set,
@@ -213,7 +216,7 @@ export class NodeConnection implements Connection {
   private chargeInput(): void {
     const { owner, pending } = this;
     const bytes = pending.reduce((sum, { length }) => sum + length, 0);
-    if (bytes <= FREE_INPUT_BYTES || owner === undefined) this.budget?.release(this);
+    if (bytes <= FREE_INPUT_BYTES || typeof owner !== 'symbol') this.budget?.release(this);
     else this.budget?.hold(this, owner, bytes + (pending.length > 1 ? READ_AHEAD_BYTES : 0));
   }
 

@@ -61,6 +61,6 @@ describe('inbound connections at the limit', () => {
     const open = new InboundConnections<string>();
     open.add('one', accepted);
     open.identify(reported, 'shop');
-    expect(open.takeExcess()).toEqual({ holder: 'shop', connections: ['one'] });
+    expect(open.takeExcess()).toEqual({ holder: 'shop', isUser: true, connections: ['one'] });
   });
 });

@@ -57,13 +57,13 @@ export class InboundConnections<T> {
   }
 
   /** Removes and returns connections to close: at least one, if any is open. `holder` is their user or address. */
-  takeExcess(): { holder: string; connections: T[] } {
+  takeExcess(): { holder: string; isUser: boolean; connections: T[] } {
     const count = Math.min(MAX_BATCH, Math.ceil(this.size * BATCH_SHARE));
     const anonymous = this.byUser.get(undefined) ?? new Set<T>();
-    const excess =
-      anonymous.size > this.size * ANONYMOUS_SHARE ? this.ofAnonymous(anonymous, count) : this.ofUser(count);
+    const isUser = anonymous.size <= this.size * ANONYMOUS_SHARE;
+    const excess = isUser ? this.ofUser(count) : this.ofAnonymous(anonymous, count);
     for (const connection of excess.connections) this.delete(connection);
-    return excess;
+    return { ...excess, isUser };
   }
 
   /** The newest ones of the user who has most, but at most half of them. */

@@ -26,12 +26,14 @@ export const nodeCompression: Compression = {
   deflate: (bytes, level) => zlibModule().deflateSync(bytes, { level }),
 };
 
+/** A container's memory limit may be lower than the physical memory. */
+export const totalMemoryBytes = (): number => Math.min(os.totalmem(), process.constrainedMemory() || Infinity);
+
 export function nodeMachine(): Machine {
   return {
     pid: process.pid,
     hostName: os.hostname(),
-    // A container's memory limit may be lower than the physical memory.
-    totalMemoryBytes: Math.min(os.totalmem(), process.constrainedMemory() || Infinity),
+    totalMemoryBytes: totalMemoryBytes(),
     homeDir: homeDir(),
     address: firstAddress(),
     bootId: bootId(),

@@ -13,9 +13,11 @@ import type {
   TimeShares,
   TlsServerOptions,
 } from '../host';
+import type { Limits } from '../limits';
 import { Admission, type AdmissionLimits } from './admission';
 import { nodeClock, nodeScheduler } from './clock';
 import { NodeConnection } from './connection';
+import { nodeLimits } from './node-limits';
 import type { PassedSockets } from './passed-sockets';
 import { openSocket, overrideRemoteAddress, type HandshakeDeps } from './handshake';
 import { socketTls } from './socket-tls';
@@ -29,6 +31,8 @@ const timeShares = new NodeTimeShares(nodeClock, nodeScheduler);
 
 /** TLS, PROXY protocol and connection limit settings for {@link nodeNetwork}. */
 export interface NetworkOptions extends AdmissionLimits {
+  /** Pass those of the host, so that its metrics include the connection limits. */
+  readonly limits?: Limits | undefined;
   /** The settings applied by `tls: 'host'`. Default: plaintext. */
   readonly tls?: HostTls | undefined;
   /**
@@ -56,7 +60,7 @@ export class NodeNetwork implements Network {
   constructor(
     private readonly log: Logger,
     private readonly options: NetworkOptions = {},
-    private readonly admission = new Admission(options, log),
+    private readonly admission = new Admission(options, options.limits ?? nodeLimits(log)),
   ) {
     this.trusted = networksOf(options.trustedProxies ?? []);
   }
@@ -169,10 +173,6 @@ export class NodeNetwork implements Network {
   /** Wraps a socket from `listenForSockets`. @param announced the client address from a trusted PROXY header */
   connectionOf(socket: Socket, announced?: string): NodeConnection {
     return new NodeConnection(socket, this.log, announced, this.admission.waitingInput);
-  }
-
-  connectionsOverLimit(): number {
-    return this.admission.overLimit;
   }
 
   connect(address: ConnectAddress): Promise<Connection> {

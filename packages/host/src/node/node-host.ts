@@ -6,6 +6,7 @@ import { consoleLog } from './log';
 import { nodeCipher } from './cipher';
 import { nodeChecksums, nodeCompression, nodeMachine } from './machine';
 import { NodeNetwork } from './network';
+import { nodeLimits } from './node-limits';
 import { nodeWatchdog } from './watchdog';
 
 /**
@@ -16,12 +17,14 @@ import { nodeWatchdog } from './watchdog';
  * host.files.replace('/var/lib/app/state.json', '{}');
  */
 export function nodeHost(log: Logger = consoleLog()): Host {
+  const limits = nodeLimits(log);
   return {
     clock: nodeClock,
     timers: nodeTimers(log),
     random: nodeRandom,
     files: new NodeFiles(),
-    network: new NodeNetwork(log),
+    network: new NodeNetwork(log, { limits }),
+    limits,
     checksums: nodeChecksums,
     compression: nodeCompression,
     cipher: nodeCipher,

@@ -59,12 +59,6 @@ it('skips the turns that a task was charged for, and charges nobody outside a ta
   expect(await workByTick()).toEqual(['Aa', 'b', 'Bc', 'd']);
 });
 
-it('pauses a user after the turns that it skips for long deferred work', async () => {
-  const { shares, work, workByTick } = setUp();
-  for (const name of 'ab') shares.run('user', () => (work(name, 0), shares.charge(30)));
-  expect((await workByTick()).indexOf('b')).toBe(80);
-});
-
 it('alternates between the tasks of a user that have more work', async () => {
   const { shares, work, workByTick } = setUp();
   for (const name of 'ab') {
@@ -79,38 +73,6 @@ it('does not charge a suspension of the process in full', async () => {
   shares.run('user', () => work('a', 60_000));
   shares.run('user', () => work('b', 1));
   expect((await workByTick()).indexOf('b')).toBe(50);
-});
-
-it.each([
-  ['user', 4],
-  ['other', 30],
-  [Symbol('background'), 4],
-])('pauses a user after a task of 40 ms only if another user is active: %s', async (earlier, tick) => {
-  const { shares, work, workByTick } = setUp();
-  shares.run(earlier, () => work('x', 0));
-  shares.run('user', () => work('a', 40));
-  shares.run('user', () => work('b', 1));
-  expect((await workByTick()).indexOf('b')).toBe(tick);
-});
-
-it('pauses a user who is alone after a task of over 200 ms', async () => {
-  const { shares, work, workByTick } = setUp();
-  for (const name of 'ab') shares.run('user', () => work(name, 210));
-  expect((await workByTick()).indexOf('b')).toBe(50);
-});
-
-it('serves only others while a user is suspended, and lets the event loop idle', async () => {
-  const { shares, work, workByTick } = setUp();
-  const resumes: (() => void)[] = [];
-  shares.run('writer', () => (work('a', 1), resumes.push(shares.suspend(), shares.suspend()) === 2));
-  shares.run('other', () => work('X', 1));
-  expect(await workByTick()).toEqual(['aX']);
-  for (const resume of [resumes[0], resumes[0]]) resume?.();
-  expect((await workByTick()).join('')).toBe('');
-  resumes[1]?.();
-  expect((await workByTick()).join('')).toBe('a');
-  shares.run('writer', () => work('b', 1));
-  expect((await workByTick()).join('')).toBe('');
 });
 
 it('leaves work outside the turns as much time as the turns took, if it asks for it', async () => {

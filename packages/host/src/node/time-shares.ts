@@ -1,31 +1,18 @@
-import type { Cancel, Clock, Scheduler, TimeShares, TimeOwner } from '../host';
+import type { Clock, Scheduler, TimeShares, TimeOwner } from '../host';
 
 /** After this much of one event-loop tick, an owner's further tasks wait for the next. */
 const SHARE_MS = 10;
 /** A task that seems to take longer was interrupted, for example by a suspension of the process. */
 const MAX_CHARGE_MS = 500;
-/**
- * A longer task is followed by a pause of its owner. Skipped turns pass in microseconds while others wait for the network,
- * so each of their round trips would meet the next long task.
- */
-const LONG_TASK_MS = 200;
-const PAUSE_MS = 50;
-/** For this long after a task of another user, every task that exceeds a share is followed by a pause. */
-const CONTENTION_MS = 100;
 
 interface Account {
   readonly owner: TimeOwner;
-  /** Monotonic time before which it gets no further share. */
-  resumesMs: number;
   /** Includes what earlier ticks have exceeded their share by. */
   usedMs: number;
-  /** It was charged for long work that runs later, so its pause begins after the turns that it skips. */
-  owesPause: boolean;
-  suspensions: number;
   readonly tasks: (() => boolean | void)[];
 }
 
-const hasTime = ({ usedMs, suspensions }: Account): boolean => usedMs < SHARE_MS && suspensions === 0;
+const hasTime = ({ usedMs }: Account): boolean => usedMs < SHARE_MS;
 
 /**
  * Deficit round robin over the time of the event loop. One task runs at a time, and is measured until the microtask queue is
@@ -42,26 +29,16 @@ export class NodeTimeShares implements TimeShares {
   private isTickRequested = false;
   /** When the first task since the last refill began, and how long all of them took. */
   private readonly round = { beganMs: 0, busyMs: 0 };
-  /** The last task of a user, and when the last one of any other user ended. */
-  private readonly last = { user: '', endMs: -Infinity, otherEndMs: -Infinity };
 
   constructor(
     private readonly clock: Pick<Clock, 'monotonicMs'>,
     private readonly scheduler: Scheduler,
   ) {}
 
-  get owner(): TimeOwner | undefined {
-    return this.running?.owner;
-  }
-
   run(owner: TimeOwner, task: () => boolean | void): void {
     this.scheduleRefill();
     let account = this.accounts.get(owner);
-    if (account === undefined)
-      this.accounts.set(
-        owner,
-        (account = { owner, resumesMs: 0, usedMs: 0, owesPause: false, suspensions: 0, tasks: [] }),
-      );
+    if (account === undefined) this.accounts.set(owner, (account = { owner, usedMs: 0, tasks: [] }));
     if (account.tasks.push(task) === 1) this.offer(account);
   }
 
@@ -70,19 +47,7 @@ export class NodeTimeShares implements TimeShares {
   }
 
   charge(turns: number): void {
-    if (this.running === undefined) return;
-    this.running.usedMs += turns * SHARE_MS;
-    this.running.owesPause ||= turns * SHARE_MS > LONG_TASK_MS;
-  }
-
-  suspend(): Cancel {
-    let account = this.running;
-    if (account !== undefined) account.suspensions += 1;
-    return () => {
-      if (account !== undefined) account.suspensions -= 1;
-      account = undefined;
-      this.scheduleRefill();
-    };
+    if (this.running !== undefined) this.running.usedMs += turns * SHARE_MS;
   }
 
   requestTick(): void {
@@ -119,26 +84,12 @@ export class NodeTimeShares implements TimeShares {
     account.usedMs += tookMs;
     if (this.round.busyMs === 0) this.round.beganMs = this.beganMs;
     this.round.busyMs += tookMs;
-    account.resumesMs = nowMs + this.pauseAfterTask(account.owner, nowMs);
     const isExhausted = !hasTime(account);
     if (!this.hasMoreWork) tasks.shift();
     else if (isExhausted) tasks.push(...tasks.splice(0, 1));
     if (isExhausted || tasks.length === 0) this.ready.shift();
     if (this.ready.length > 0) this.beginTask(nowMs);
   };
-
-  private pauseAfterTask(owner: TimeOwner, nowMs: number): number {
-    const { last, beganMs } = this;
-    const otherEndMs = owner === last.user ? last.otherEndMs : last.endMs;
-    const isContended = beganMs - otherEndMs < CONTENTION_MS;
-    if (typeof owner === 'string') {
-      last.user = owner;
-      last.endMs = nowMs;
-      last.otherEndMs = otherEndMs;
-    }
-    const tookMs = nowMs - beganMs;
-    return isContended || tookMs > LONG_TASK_MS ? Math.min(PAUSE_MS, Math.max(0, tookMs - SHARE_MS)) : 0;
-  }
 
   /** No account is ready here: the tasks of one run without returning to the event loop. */
   private readonly refill = (): void => {
@@ -148,13 +99,7 @@ export class NodeTimeShares implements TimeShares {
     if (isDeferred) return this.scheduleRefill();
     this.round.busyMs = 0;
     for (const [owner, account] of this.accounts) {
-      if (account.suspensions > 0) continue;
-      if (account.owesPause && account.usedMs < 2 * SHARE_MS) {
-        account.owesPause = false;
-        account.resumesMs = nowMs + PAUSE_MS;
-      }
-      // The turns that pass during a pause count as skipped.
-      account.usedMs = Math.max(nowMs < account.resumesMs ? SHARE_MS : 0, account.usedMs - SHARE_MS);
+      account.usedMs = Math.max(0, account.usedMs - SHARE_MS);
       if (account.tasks.length > 0) this.offer(account);
       if (account.tasks.length > 0 || account.usedMs > 0) this.scheduleRefill();
       else this.accounts.delete(owner);

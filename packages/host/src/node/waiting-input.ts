@@ -1,6 +1,5 @@
-import type { TimeOwner } from '../host';
+import type { Limits } from '../limits';
 
-const MAX_BYTES = 128 << 20;
 /** Input that has waited so long makes room for new input. Otherwise stalled connections could fill a shared owner's budget for good. */
 const STALE_MS = 1000;
 
@@ -10,7 +9,7 @@ interface Holder {
 }
 
 interface Account {
-  readonly owner: TimeOwner;
+  readonly owner: symbol;
   bytes: number;
   /** Oldest first. */
   readonly charges: Set<Charge>;
@@ -24,30 +23,30 @@ interface Charge {
 }
 
 /**
- * Limits the input that waits for each owner's turn. Node.js reads every socket that has data before it can be paused, so
- * backpressure sets no total.
+ * Limits the input of unauthenticated connections that waits for a turn. Node.js reads every socket that has data before it
+ * can be paused, so backpressure sets no total. The connections of users are only paused: `maxConnections` bounds their total.
  */
 export class WaitingInput {
-  private readonly accounts = new Map<TimeOwner, Account>();
+  private readonly accounts = new Map<symbol, Account>();
   private readonly charges = new WeakMap<Holder, Charge>();
 
   constructor(
+    private readonly limits: Limits,
     private readonly nowMs: () => number,
-    private readonly onEvicted: (owner: TimeOwner) => void,
   ) {}
 
   /** Replaces the holder's charge. Beyond the limit, evicts the owner's stale holders, and then this one. */
-  hold(holder: Holder, owner: TimeOwner, bytes: number): void {
+  hold(holder: Holder, owner: symbol, bytes: number): void {
     const known = this.charges.get(holder);
     const charge = known?.account.owner === owner ? known : this.open(holder, owner);
     const { account } = charge;
     account.bytes += bytes - charge.bytes;
     charge.bytes = bytes;
-    while (account.bytes > MAX_BYTES) {
+    while (account.bytes > this.limits.bytesOf('memory.anonymous')) {
       const [oldest = charge] = account.charges;
       const evicted = this.nowMs() - oldest.sinceMs >= STALE_MS ? oldest.holder : holder;
       this.release(evicted);
-      this.onEvicted(owner);
+      this.limits.reached('memory.anonymous', undefined, 'closing a connection that has not authenticated');
       evicted.evict();
     }
   }
@@ -62,7 +61,7 @@ export class WaitingInput {
     if (account.charges.size === 0) this.accounts.delete(account.owner);
   }
 
-  private open(holder: Holder, owner: TimeOwner): Charge {
+  private open(holder: Holder, owner: symbol): Charge {
     this.release(holder);
     const account = this.accounts.get(owner) ?? { owner, bytes: 0, charges: new Set() };
     const charge = { holder, account, sinceMs: this.nowMs(), bytes: 0 };

@@ -2,7 +2,7 @@ import { monitoringConfig, readConfig } from '@batonmq/config';
 import type { Host, Lifecycle } from '@batonmq/host';
 import { missingPeer } from '@batonmq/host/internals';
 import { MetricRegistry, type Metric, type Labels } from '@batonmq/metrics';
-import { LoopDelay, readPairs } from '@batonmq/metrics/internals';
+import { LoopDelay, limitMetrics, readPairs } from '@batonmq/metrics/internals';
 import type { Properties } from '../launch';
 import { version } from '../version';
 import { OperatorPort } from './operator-port';
@@ -91,11 +91,11 @@ export function monitoringOf(
   return [...watchers, ...components, health];
 }
 
-/** The event loop delay, memory and connection limit of this process. The delay is measured between `start` and `stop`. */
+/** The event loop delay, memory and limits of this process. The delay is measured between `start` and `stop`. */
 export function processMetrics(host: Host): Lifecycle & { readonly metrics: readonly Metric[] } {
   const delay = new LoopDelay(host);
   return {
-    metrics: [delay.metric, memory(host), connectionLimit(host)],
+    metrics: [delay.metric, memory(host), ...limitMetrics(host.limits)],
     start: async () => delay.start(),
     stop: async () => delay.stop(),
   };
@@ -104,15 +104,6 @@ export function processMetrics(host: Host): Lifecycle & { readonly metrics: read
 const memory = ({ machine }: Host): Metric => ({
   ...{ name: 'batonmq_resident_memory', kind: 'gauge', unit: 'bytes', help: 'resident memory of this process' },
   read: () => machine.residentBytes(),
-});
-
-const connectionLimit = ({ network }: Host): Metric => ({
-  ...{
-    name: 'batonmq_connections_over_limit_total',
-    kind: 'counter',
-    help: 'connections rejected or closed by a limit',
-  },
-  read: () => network.connectionsOverLimit?.() ?? 0,
 });
 
 /** Loads a component lazily, so that it costs no startup time when unused. */

@@ -1,7 +1,7 @@
 import type { Host, Lifecycle } from '@batonmq/host';
 import { PassedSockets } from '@batonmq/host/internals';
 import type { Composition, Properties } from '../launch';
-import { networkFor } from '../network';
+import { networkFor, withLimits } from '../network';
 import type { SupervisedAddresses } from './listeners';
 import type { ChildCommand } from './restarting-child';
 import { Supervisor } from './supervisor';
@@ -36,8 +36,9 @@ export function supervise(
   command = ownCommand(),
 ): Composition & Pick<Host, 'network'> & { isReady(): boolean } {
   const fallbackSockets = new PassedSockets(addresses.ports);
-  const network = networkFor(host, properties, fallbackSockets);
-  const fallback = supervised.fallback({ ...host, network }, properties);
+  const limited = withLimits(host, properties);
+  const network = networkFor(limited, properties, fallbackSockets);
+  const fallback = supervised.fallback({ ...limited, network }, properties);
   const options = { ...addresses, ...command };
   const supervisor = new Supervisor(host.log, options, fallbackSockets, (byChild) => fallback.brokerServes(byChild));
   return { components: [fallback, supervisor], ready: () => [], network, isReady: () => supervisor.isReady };

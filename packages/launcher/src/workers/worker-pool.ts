@@ -66,7 +66,7 @@ class WorkerPool implements Lifecycle {
 
   constructor(host: Host, properties: Properties, options: WorkerOptions, killAfterMs: number) {
     const limits = admissionFor(host, properties);
-    const admission = new Admission(limits, host.log);
+    const admission = new Admission(limits, host.limits);
     // Only a worker reads the PROXY header, which has the client's address.
     const defersAddressLimit = limits.trustedProxies.length > 0;
     this.listeners = new Listeners(host.log, options, (port, socket) => {

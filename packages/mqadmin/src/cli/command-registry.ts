@@ -193,6 +193,11 @@ export const commandRegistry: Readonly<Record<string, readonly Entry[]>> = {
       listAcl: 'list ACLs',
       copyAcl: 'copy ACLs to another broker',
     }),
+    ...from(() => require('../access/quotas'), {
+      updateQuota: 'limit the rates of a user, or of every user',
+      deleteQuota: 'remove the quota of a user',
+      listQuota: 'list quotas',
+    }),
   ],
   Exports: [
     ...from(() => require('../export/exports'), {

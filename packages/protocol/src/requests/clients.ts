@@ -18,6 +18,7 @@ import { ifNamed, onGroup, onTopic, readAllTopics, readCluster } from '../permis
 
 export const Heartbeat = defineRequest({
   code: RequestCode.HEART_BEAT,
+  kind: 'control',
   body: jsonBody(heartbeatData),
   response: {
     header: {
@@ -35,6 +36,7 @@ export const Heartbeat = defineRequest({
 
 export const UnregisterClient = defineRequest({
   code: RequestCode.UNREGISTER_CLIENT,
+  kind: 'control',
   header: {
     clientID: text(),
     producerGroup: optional(text()),
@@ -56,6 +58,7 @@ export const CheckClientConfig = defineRequest({
 
 export const GetConsumerListByGroup = defineRequest({
   code: RequestCode.GET_CONSUMER_LIST_BY_GROUP,
+  kind: 'control',
   header: { consumerGroup: text() },
   response: { body: jsonBody(object({ consumerIdList: list(string) })) },
   servedBy: 'master',

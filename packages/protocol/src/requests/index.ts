@@ -10,6 +10,7 @@ export * from './broker-admin';
 export * from './container';
 export * from './replication';
 export * from './auth';
+export * from './quotas';
 export * from './registration';
 export * from './namesrv';
 export * from './controller';

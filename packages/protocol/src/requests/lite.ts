@@ -20,6 +20,7 @@ const MAX_NAMES = 100_000;
 
 export const PopLiteMessage = defineRequest({
   code: RequestCode.POP_LITE_MESSAGE,
+  kind: 'read',
   header: {
     clientId: text(),
     consumerGroup: text(),

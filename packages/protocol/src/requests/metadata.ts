@@ -25,6 +25,7 @@ const createTopicFields = {
 
 export const UpdateAndCreateTopic = defineRequest({
   code: RequestCode.UPDATE_AND_CREATE_TOPIC,
+  kind: 'change',
   header: createTopicFields,
   servedBy: 'broker',
   retry: 'never',
@@ -33,6 +34,7 @@ export const UpdateAndCreateTopic = defineRequest({
 
 export const UpdateAndCreateTopicList = defineRequest({
   code: RequestCode.UPDATE_AND_CREATE_TOPIC_LIST,
+  kind: 'change',
   body: jsonBody(object({ topicConfigList: list(topicConfig) }), 2000),
   servedBy: 'broker',
   retry: 'never',
@@ -41,6 +43,7 @@ export const UpdateAndCreateTopicList = defineRequest({
 
 export const UpdateAndCreateStaticTopic = defineRequest({
   code: RequestCode.UPDATE_AND_CREATE_STATIC_TOPIC,
+  kind: 'change',
   header: createTopicFields,
   body: jsonBody(
     object({
@@ -69,6 +72,7 @@ export const GetTopicConfig = defineRequest({
 
 export const DeleteTopicInBroker = defineRequest({
   code: RequestCode.DELETE_TOPIC_IN_BROKER,
+  kind: 'change',
   header: { topic: text() },
   // RocketMQ's tools send it to every replica and stop at the first rejection.
   servedBy: 'master',
@@ -79,6 +83,7 @@ export const DeleteTopicInBroker = defineRequest({
 /** Since RocketMQ 5.5.1. */
 export const DeleteTopicInBrokerList = defineRequest({
   code: RequestCode.DELETE_TOPIC_IN_BROKER_LIST,
+  kind: 'change',
   body: jsonBody(object({ topicList: list(string) }), 2000),
   servedBy: 'master',
   retry: 'never',
@@ -116,6 +121,7 @@ export const GetSystemTopicListFromBroker = defineRequest({
 
 export const UpdateAndCreateSubscriptionGroup = defineRequest({
   code: RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,
+  kind: 'change',
   body: jsonBody(groupConfig),
   servedBy: 'broker',
   retry: 'never',
@@ -124,6 +130,7 @@ export const UpdateAndCreateSubscriptionGroup = defineRequest({
 
 export const UpdateAndCreateSubscriptionGroupList = defineRequest({
   code: RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST,
+  kind: 'change',
   body: jsonBody(object({ groupConfigList: list(groupConfig) }), 2000),
   servedBy: 'broker',
   retry: 'never',
@@ -132,6 +139,7 @@ export const UpdateAndCreateSubscriptionGroupList = defineRequest({
 
 export const DeleteSubscriptionGroup = defineRequest({
   code: RequestCode.DELETE_SUBSCRIPTIONGROUP,
+  kind: 'change',
   header: {
     groupName: text(),
     cleanOffset: flag(false),
@@ -144,6 +152,7 @@ export const DeleteSubscriptionGroup = defineRequest({
 /** Since RocketMQ 5.5.1. */
 export const DeleteSubscriptionGroupList = defineRequest({
   code: RequestCode.DELETE_SUBSCRIPTION_GROUP_LIST,
+  kind: 'change',
   body: jsonBody(object({ groupNameList: list(string), cleanOffset: or(boolean, false) }), 2000),
   servedBy: 'broker',
   retry: 'never',
@@ -153,6 +162,7 @@ export const DeleteSubscriptionGroupList = defineRequest({
 /** Forbids or allows a group to read a topic. Without `readable`, it only reports the state. */
 export const UpdateAndGetGroupForbidden = defineRequest({
   code: RequestCode.UPDATE_AND_GET_GROUP_FORBIDDEN,
+  kind: 'change',
   header: { group: text(), topic: text(), readable: optional(flag(false)) },
   response: { body: jsonBody(object({ group: string, topic: string, readable: boolean })) },
   servedBy: 'broker',

@@ -11,6 +11,7 @@ import { onTopic, readAllTopics, readCluster, updateCluster } from '../permissio
 
 export const GetRouteInfoByTopic = defineRequest({
   code: RequestCode.GET_ROUTEINFO_BY_TOPIC,
+  kind: 'control',
   header: {
     topic: orElse(text(), 'null'),
     acceptStandardJsonOnly: optional(flag(false)),
@@ -26,6 +27,7 @@ export const GetRouteInfoByTopic = defineRequest({
 
 export const GetBrokerClusterInfo = defineRequest({
   code: RequestCode.GET_BROKER_CLUSTER_INFO,
+  kind: 'control',
   header: {
     /** BatonMQ extension: also returns each broker's `brokerIP2:listenPort`. */
     withInternalAddresses: optional(flag(false)),

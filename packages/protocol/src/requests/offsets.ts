@@ -11,6 +11,7 @@ import { ifNamed, onGroup, onTopic, readAllGroups, readCluster } from '../permis
 
 export const QueryConsumerOffset = defineRequest({
   code: RequestCode.QUERY_CONSUMER_OFFSET,
+  kind: 'control',
   header: {
     consumerGroup: text(),
     topic: text(),
@@ -26,6 +27,7 @@ export const QueryConsumerOffset = defineRequest({
 
 export const UpdateConsumerOffset = defineRequest({
   code: RequestCode.UPDATE_CONSUMER_OFFSET,
+  kind: 'control',
   header: {
     consumerGroup: text(),
     topic: text(),
@@ -87,6 +89,7 @@ export const GetEarliestMsgStoreTime = defineRequest({
 
 export const InvokeBrokerToResetOffset = defineRequest({
   code: RequestCode.INVOKE_BROKER_TO_RESET_OFFSET,
+  kind: 'change',
   header: {
     topic: text(),
     group: text(),
@@ -113,6 +116,7 @@ export const ResetConsumerClientOffset = defineRequest({
 
 export const CloneGroupOffset = defineRequest({
   code: RequestCode.CLONE_GROUP_OFFSET,
+  kind: 'change',
   header: { srcGroup: text(), destGroup: text(), topic: optional(text()), offline: optional(flag(false)) },
   servedBy: 'master',
   retry: 'never',

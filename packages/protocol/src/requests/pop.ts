@@ -24,6 +24,7 @@ const popMessageResponseFields = {
 
 export const PopMessage = defineRequest({
   code: RequestCode.POP_MESSAGE,
+  kind: 'read',
   header: {
     /** A negative queueId pops from all queues. */
     ...queue,
@@ -51,6 +52,7 @@ export const PopMessage = defineRequest({
 
 export const PeekMessage = defineRequest({
   code: RequestCode.PEEK_MESSAGE,
+  kind: 'read',
   header: { ...queue, maxMsgNums: int32() },
   response: { header: popMessageResponseFields, body: bytesBody },
   servedBy: 'replica',
@@ -61,6 +63,7 @@ export const PeekMessage = defineRequest({
 
 export const AckMessage = defineRequest({
   code: RequestCode.ACK_MESSAGE,
+  kind: 'control',
   header: {
     ...queue,
     extraInfo: text(),
@@ -75,6 +78,7 @@ export const AckMessage = defineRequest({
 
 export const BatchAckMessage = defineRequest({
   code: RequestCode.BATCH_ACK_MESSAGE,
+  kind: 'control',
   /** BatonMQ only: asks for `count`. */
   header: { wantsCount: sentAs('batonWantsCount', optional(flag(false))) },
   body: batchAckBody,
@@ -94,6 +98,7 @@ export const BatchAckMessage = defineRequest({
 
 export const ChangeMessageInvisibleTime = defineRequest({
   code: RequestCode.CHANGE_MESSAGE_INVISIBLETIME,
+  kind: 'control',
   header: {
     ...queue,
     extraInfo: text(),
@@ -149,6 +154,7 @@ export const PollingInfo = defineRequest({
 
 export const QueryAssignment = defineRequest({
   code: RequestCode.QUERY_ASSIGNMENT,
+  kind: 'control',
   body: jsonBody(
     object({
       topic: string,
@@ -172,6 +178,7 @@ export const QueryAssignment = defineRequest({
 
 export const SetMessageRequestMode = defineRequest({
   code: RequestCode.SET_MESSAGE_REQUEST_MODE,
+  kind: 'change',
   body: jsonBody(requestMode),
   servedBy: 'master',
   retry: 'never',

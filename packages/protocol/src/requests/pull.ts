@@ -41,6 +41,7 @@ const pullMessageResponseFields = {
 
 export const PullMessage = defineRequest({
   code: RequestCode.PULL_MESSAGE,
+  kind: 'read',
   header: pullMessageFields,
   response: { header: pullMessageResponseFields, body: bytesBody },
   servedBy: 'replica',
@@ -52,6 +53,7 @@ export const PullMessage = defineRequest({
 
 export const LitePullMessage = defineRequest({
   code: RequestCode.LITE_PULL_MESSAGE,
+  kind: 'read',
   header: pullMessageFields,
   response: { header: pullMessageResponseFields, body: bytesBody },
   servedBy: 'replica',
@@ -63,6 +65,7 @@ export const LitePullMessage = defineRequest({
 
 export const ConsumerSendMsgBack = defineRequest({
   code: RequestCode.CONSUMER_SEND_MSG_BACK,
+  kind: 'control',
   header: {
     offset: logOffset(),
     group: text(),
@@ -82,6 +85,7 @@ export const ConsumerSendMsgBack = defineRequest({
 
 export const LockBatchMq = defineRequest({
   code: RequestCode.LOCK_BATCH_MQ,
+  kind: 'control',
   body: jsonBody(queueLocks),
   response: { body: jsonBody(object({ lockOKMQSet: list(messageQueue) })) },
   servedBy: 'master',
@@ -93,6 +97,7 @@ export const LockBatchMq = defineRequest({
 
 export const UnlockBatchMq = defineRequest({
   code: RequestCode.UNLOCK_BATCH_MQ,
+  kind: 'control',
   body: jsonBody(queueLocks),
   servedBy: 'master',
   retry: 'idempotent',
@@ -103,6 +108,7 @@ export const UnlockBatchMq = defineRequest({
 
 export const QueryMessage = defineRequest({
   code: RequestCode.QUERY_MESSAGE,
+  kind: 'read',
   header: {
     topic: text(),
     key: text(),
@@ -126,6 +132,7 @@ export const QueryMessage = defineRequest({
 
 export const ViewMessageById = defineRequest({
   code: RequestCode.VIEW_MESSAGE_BY_ID,
+  kind: 'read',
   header: {
     offset: logOffset(),
     topic: optional(text()),

@@ -43,6 +43,7 @@ const sendResult = {
 
 export const SendMessage = defineRequest({
   code: RequestCode.SEND_MESSAGE,
+  kind: 'send',
   header: sendFields,
   body: bytesBody,
   response: { header: sendResult },
@@ -53,6 +54,7 @@ export const SendMessage = defineRequest({
 
 export const SendMessageV2 = defineRequest({
   code: RequestCode.SEND_MESSAGE_V2,
+  kind: 'send',
   header: shortSendFields,
   body: bytesBody,
   response: { header: sendResult },
@@ -63,6 +65,7 @@ export const SendMessageV2 = defineRequest({
 
 export const SendBatchMessage = defineRequest({
   code: RequestCode.SEND_BATCH_MESSAGE,
+  kind: 'send',
   header: shortSendFields,
   body: bytesBody,
   response: { header: sendResult },
@@ -73,6 +76,7 @@ export const SendBatchMessage = defineRequest({
 
 export const SendReplyMessage = defineRequest({
   code: RequestCode.SEND_REPLY_MESSAGE,
+  kind: 'send',
   header: sendFields,
   body: bytesBody,
   response: { header: sendResult },
@@ -85,6 +89,7 @@ export const SendReplyMessage = defineRequest({
 
 export const SendReplyMessageV2 = defineRequest({
   code: RequestCode.SEND_REPLY_MESSAGE_V2,
+  kind: 'send',
   header: shortSendFields,
   body: bytesBody,
   response: { header: sendResult },
@@ -109,6 +114,7 @@ export const PushReplyMessageToClient = defineRequest({
 
 export const RecallMessage = defineRequest({
   code: RequestCode.RECALL_MESSAGE,
+  kind: 'send',
   header: {
     producerGroup: optional(text()),
     topic: text(),
@@ -123,6 +129,7 @@ export const RecallMessage = defineRequest({
 
 export const EndTransaction = defineRequest({
   code: RequestCode.END_TRANSACTION,
+  kind: 'control',
   header: {
     producerGroup: text(),
     tranStateTableOffset: int64(),

@@ -1,18 +1,18 @@
 import { EventEmitter } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
-import { silentLog } from '@batonmq/host';
+import { silentLimits } from '@batonmq/host/internals';
+import { Pool } from '@batonmq/remoting/internals';
 import { BidirectionalCall } from './bidirectional-call';
-import { MemoryBudget } from './memory-budget';
 
 it('charges the command of a cancelled stream to its user until the method returns', async () => {
-  const budget = new MemoryBudget(silentLog, 10_000);
+  const budget = new Pool(silentLimits(), 'memory.state', 30_000);
   let finish = (): void => {};
   const receiver = jest.fn(() => new Promise<void>((resolve) => (finish = resolve)));
   const sendAndCancel = async (): Promise<void> => {
     const stream = Object.assign(new EventEmitter(), { closed: false, respond() {} });
-    const owner = { user: 'user', charge() {}, callClosed() {} };
+    const owner = { user: 'user', payer: () => budget.payer('user'), charge() {}, callClosed() {} };
     const method = { requestStream: true, open: async () => receiver } as const;
-    const call = new BidirectionalCall(owner as never, { stream, headerBytes: 0 } as never, method, budget);
+    const call = new BidirectionalCall(owner as never, { stream, headerBytes: 0 } as never, method);
     call.start();
     call.receive(Buffer.alloc(20_000));
     await setImmediate();

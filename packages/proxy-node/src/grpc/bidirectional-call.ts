@@ -1,7 +1,6 @@
 import { constants } from 'node:http2';
 import type { GrpcMethod, GrpcStream } from '@batonmq/proxy';
 import { GrpcError, frame } from './framing';
-import type { MemoryBudget } from './memory-budget';
 import { OutputBuffer } from './output-buffer';
 import { ServerCall, type CallOwner, type IncomingCall } from './server-call';
 
@@ -31,9 +30,8 @@ export class BidirectionalCall extends ServerCall implements GrpcStream {
     owner: CallOwner,
     incoming: IncomingCall,
     private readonly method: GrpcMethod & { readonly requestStream: true },
-    budget: MemoryBudget,
   ) {
-    super(owner, incoming, budget);
+    super(owner, incoming);
   }
 
   get unsentBytes(): number {

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { constants, type ClientHttp2Stream, type IncomingHttpHeaders } from 'node:http2';
 import { connect } from 'node:net';
 import { Duplex } from 'node:stream';
+import { silentLimits } from '@batonmq/host/internals';
 import { Client, Metadata, compressionAlgorithms, credentials, status, type ChannelOptions } from '@grpc/grpc-js';
 import { nodeHost, silentLog } from '@batonmq/host';
 import type { GrpcCall, GrpcMethod, GrpcStream } from '@batonmq/proxy';
@@ -32,7 +33,7 @@ async function start(hasUsers: boolean, settings: Partial<GrpcServerSettings> = 
   const keepalives: (() => void)[] = [];
   const every = (_periodMs: number, task: () => void) => (keepalives.push(task), () => {});
   const clock = { nowMs: 0, wallMs: () => 0, monotonicMs: (): number => clock.nowMs };
-  const host = { ...real, clock, timers: { ...real.timers, every } };
+  const host = { ...real, limits: silentLimits(256 << 20), clock, timers: { ...real.timers, every } };
   const [entered, opened, released] = [deferred<GrpcCall>(), deferred<GrpcStream>(), deferred()];
   const echoed: Buffer[] = [];
   const single = (respond: (call: GrpcCall, request: Buffer) => Promise<Buffer[]>): GrpcMethod => ({
@@ -207,8 +208,8 @@ describe.each(MODES)('deadlines and cancellation, %s', (_mode, setUp) => {
   it('cancelled calls whose methods still run limit further large requests', async () => {
     const { begin, release } = await setUp();
     const large = frame([Buffer.alloc(MAX_BYTES)]);
-    // The memory budget is 256 MB and one request.
-    for (let left = 66; left > 0; left -= 1) {
+    // More than `memory.requests`, and than `memory.anonymous`.
+    for (let left = 16; left > 0; left -= 1) {
       const stream = begin('/wait').resume();
       await new Promise<void>((resolve) => stream.end(large, resolve));
       await statusOf(begin('/echo').end(HELLO));

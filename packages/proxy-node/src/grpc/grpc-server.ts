@@ -1,13 +1,10 @@
 import type { Duplex } from 'node:stream';
 import type { Connection, Host } from '@batonmq/host';
 import type { GrpcMethods, GrpcTransport, ProxySettings } from '@batonmq/proxy';
+import { BufferBudget } from '@batonmq/remoting/internals';
 import { nodeNetworkOf, type Acceptor } from '../node-acceptor';
 import { FrameBoundaries } from './frame-boundaries';
-import { MemoryBudget } from './memory-budget';
 import { ServerConnection, type ConnectionDeps } from './server-connection';
-
-/** Memory budget of all calls, in addition to one request of the maximum size. */
-const MAX_HELD_BYTES = 256 * 1024 * 1024;
 
 /** Enough for the preface, the settings and a first call. */
 const FIRST_TURNS = 12;
@@ -28,13 +25,18 @@ export class GrpcServer implements GrpcTransport {
   private isStopping = false;
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network'>,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network' | 'limits'>,
     private readonly acceptor: Acceptor,
     private readonly config: GrpcServerSettings,
     methods: GrpcMethods,
   ) {
     const { grpcMaxInboundMessageSize: maxMessageBytes, grpcClientIdleTimeMills: idleMs } = config;
-    const budget = new MemoryBudget(host.log, MAX_HELD_BYTES + maxMessageBytes);
+    const { limits } = host;
+    // One request of the maximum size must fit beside the others.
+    const budget = limits.budget(
+      'memory.grpc',
+      (name, bytes) => new BufferBudget(limits, name, bytes + maxMessageBytes),
+    );
     this.deps = { host, methods, budget, maxMessageBytes, idleMs };
   }
 

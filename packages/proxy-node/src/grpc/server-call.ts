@@ -1,9 +1,9 @@
 import { constants, type IncomingHttpHeaders, type OutgoingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import { textOf, type Logger } from '@batonmq/host';
 import { GrpcStatus, type GrpcCall } from '@batonmq/proxy';
+import type { Payer, Reservation } from '@batonmq/remoting/internals';
 import { GrpcError, MessageReader, frame } from './framing';
 import { CONTENT_TYPE, failureTrailers } from './headers';
-import type { MemoryBudget } from './memory-budget';
 
 /** What a call needs from its connection. */
 export interface CallOwner {
@@ -15,6 +15,8 @@ export interface CallOwner {
   readonly maxMessageBytes: number;
   /** Charges memory to the connection, which may close it. @param bytes negative to release memory */
   charge(bytes: number): void;
+  /** Who is charged for the messages that methods are handling. Closing the connection would not release them. */
+  payer(isControl: boolean): Payer;
   callClosed(): void;
 }
 
@@ -50,17 +52,14 @@ export abstract class ServerCall implements GrpcCall {
   private readonly reader: MessageReader;
   private chargedBytes = 0;
   private readonly headerBytes: number;
-  /** Memory that the running method holds; 0 for a small request, whose number the method limits itself. */
-  private methodBytes = 0;
-  /** Set if the call closes while its method runs: who is charged for `methodBytes` from then on. */
-  private abandonedBy: { readonly user: string | undefined } | undefined = undefined;
+  /** The message that the running method holds. The method's own estimate covers a small one. */
+  private reservation: Reservation | undefined = undefined;
   /** Set when the call ends. */
   private trailers: OutgoingHttpHeaders | undefined = undefined;
 
   constructor(
     protected readonly owner: CallOwner,
     { stream, headers, headerBytes, deadlineMs }: IncomingCall,
-    private readonly budget: Pick<MemoryBudget, 'addAbandoned' | 'isExhaustedFor'>,
   ) {
     this.stream = stream;
     this.headers = headers;
@@ -140,25 +139,21 @@ export abstract class ServerCall implements GrpcCall {
   }
 
   /** Keeps `request` charged until `methodReturned`, even if the call closes. @throws GrpcError RESOURCE_EXHAUSTED */
-  protected methodStarts(request: Buffer): void {
+  protected methodStarts(request: Buffer, isControl = false): void {
     const bytes = this.headerBytes + request.length;
-    if (bytes > CALL_BYTES) {
-      if (this.budget.isExhaustedFor(this.owner.user))
-        throw new GrpcError('RESOURCE_EXHAUSTED', 'cancelled calls hold too much memory', { hint: 'retry later' });
-      this.methodBytes = bytes;
+    if (bytes <= CALL_BYTES) return;
+    try {
+      this.reservation = this.owner.payer(isControl).reserve(bytes);
+    } catch (cause) {
+      throw new GrpcError('RESOURCE_EXHAUSTED', textOf(cause), { cause });
     }
   }
 
   protected methodReturned(): void {
-    if (this.abandonedBy !== undefined) this.budget.addAbandoned(this.abandonedBy.user, -this.methodBytes);
-    this.methodBytes = 0;
+    this.reservation?.release();
   }
 
   protected closed(): void {
-    if (this.methodBytes > 0) {
-      this.abandonedBy = { user: this.owner.user };
-      this.budget.addAbandoned(this.owner.user, this.methodBytes);
-    }
     this.stream[CALL] = undefined;
     this.reader.clear();
     this.meter();

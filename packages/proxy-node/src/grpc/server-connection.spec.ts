@@ -1,19 +1,26 @@
 import { connect } from 'node:http2';
 import { Duplex, PassThrough } from 'node:stream';
 import { nodeHost, silentLog } from '@batonmq/host';
-import { MemoryBudget } from './memory-budget';
+import { silentLimits } from '@batonmq/host/internals';
+import { BufferBudget } from '@batonmq/remoting/internals';
 import { ServerConnection } from './server-connection';
 
 it('is charged for what closed calls have left in its socket, until that closes', async () => {
   const socket = new Duplex({ read() {}, write() {} });
-  const deps = { host: nodeHost(silentLog), methods: new Map(), maxMessageBytes: 1, idleMs: 60_000 };
-  const connection = new ServerConnection({ ...deps, budget: new MemoryBudget(silentLog, 8 << 20) }, socket);
+  const deps = {
+    host: nodeHost(silentLog),
+    methods: new Map(),
+    maxMessageBytes: 1,
+    idleMs: 60_000,
+  };
+  const budget = new BufferBudget(silentLimits(), 'memory.output', 8 << 20);
+  const connection = new ServerConnection({ ...deps, budget }, socket);
   socket.write(Buffer.alloc(1 << 20));
   connection.callClosed();
-  const { bytes } = connection;
+  const { used } = budget;
   connection.close();
   await connection.closed;
-  expect([bytes >> 20, connection.bytes]).toEqual([1, 0]);
+  expect([Math.round(used / 2 ** 20), budget.used]).toEqual([1, 0]);
 });
 
 it.each([
@@ -29,7 +36,13 @@ it.each([
   const timeShares = { charge, run: (_owner: unknown, task: () => void) => task() };
   const host = { ...nodeHost(silentLog), timers: { every, after: () => jest.fn() }, network: { timeShares } } as never;
   const methods = new Map();
-  const deps = { host, methods, maxMessageBytes: 1, idleMs: 60_000, budget: new MemoryBudget(silentLog, 8 << 20) };
+  const deps = {
+    host,
+    methods,
+    maxMessageBytes: 1,
+    idleMs: 60_000,
+    budget: new BufferBudget(silentLimits(), 'memory.output', 8 << 20),
+  };
   const connection = new ServerConnection(deps, socket);
   const createConnection = () => Duplex.from({ readable: down, writable: up });
   const client = connect('http://proxy', { createConnection }).on('error', () => {});

@@ -9,23 +9,26 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { textOf, type Cancel, type Host, type Logger } from '@batonmq/host';
 import { GrpcStatus, type GrpcMethods } from '@batonmq/proxy';
+import { BufferBudget, payerOfInput, type Payer } from '@batonmq/remoting/internals';
 import { BidirectionalCall } from './bidirectional-call';
 import { GrpcError } from './framing';
 import { CONTENT_TYPE, checkEncoding, failureTrailers, timeoutOf } from './headers';
-import type { ConnectionUsage, MemoryBudget } from './memory-budget';
 import { respondWithTrailers, type CallOwner, type ServerCall } from './server-call';
 import { SingleRequestCall } from './single-request-call';
 
 /** What all connections of a server share. */
 export interface ConnectionDeps {
-  readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network'>;
+  readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network' | 'limits'>;
   readonly methods: GrpcMethods;
-  readonly budget: MemoryBudget;
+  /** For open calls, their partial messages and their unread responses. */
+  readonly budget: BufferBudget;
   readonly maxMessageBytes: number;
   /** A connection without calls is closed after this long. */
   readonly idleMs: number;
 }
 
+/** Uncounted allowance per connection, enough for a few long polls. The connection count is limited separately. */
+const FREE_BYTES = 64 * 1024;
 /** The flow control window of a call, as in grpc-java. */
 const WINDOW_BYTES = 1024 * 1024;
 /** Of one call, decompressed: twice grpc-java's limit. It also excludes the names that V8 hashes only by their length. */
@@ -42,7 +45,7 @@ const SESSION_OPTIONS = {
     maxHeaderListSize: MAX_HEADER_BYTES,
     customSettings: { [NO_RFC7540_PRIORITIES]: 1 },
   },
-  // In MB. The MemoryBudget applies instead: this limit would reject the calls that follow one large response.
+  // In MB. `memory.grpc` applies instead: this limit would reject the calls that follow one large response.
   maxSessionMemory: 1_000_000,
 };
 /** Node.js replenishes it as data arrives, so it limits only the data in transit. */
@@ -58,14 +61,14 @@ const UNSUPPORTED_MEDIA_TYPE = 415;
 const ignore = (): void => {};
 
 /** One HTTP/2 connection of the gRPC server. */
-export class ServerConnection implements CallOwner, ConnectionUsage {
+export class ServerConnection implements CallOwner {
   readonly remote: string;
   readonly log: Logger;
   readonly maxMessageBytes: number;
   /** Resolves when the socket has closed. */
   readonly closed: Promise<void>;
   user: string | undefined = undefined;
-  bytes = 0;
+  private bytes = 0;
   private readonly session: ServerHttp2Session;
   private openCalls = 0;
   private socketBytes = 0;
@@ -122,7 +125,20 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
   }
 
   charge(bytes: number): void {
-    this.deps.budget.add(this, bytes);
+    this.bytes += bytes;
+    if (this.bytes > FREE_BYTES) this.deps.budget.hold(this, this.bytes - FREE_BYTES);
+    else this.deps.budget.release(this);
+  }
+
+  payer(isControl: boolean): Payer {
+    return payerOfInput(this.deps.host, this.user, isControl);
+  }
+
+  /** For `BufferBudget`. */
+  abort(): void {
+    // Its calls end asynchronously. Their remaining changes must not count again.
+    this.bytes = -Infinity;
+    this.close();
   }
 
   callClosed(): void {
@@ -135,7 +151,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
   }
 
   /** Like `close`, in this connection's turn. Safe while the input is being parsed. */
-  private abort(): void {
+  private closeSoon(): void {
     this.chargeEnd();
     setImmediate(() => this.close());
   }
@@ -165,9 +181,9 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     // A reset by the client is reported as an error, and then as `close`.
     stream.on('error', ignore);
     // The setting applies only once the client has acknowledged it.
-    if (headerBytes > MAX_HEADER_BYTES) return this.abort();
+    if (headerBytes > MAX_HEADER_BYTES) return this.closeSoon();
     // Node.js leaves such a stream open after its response, and buffers its input outside the budget.
-    if (headers[':method'] === 'HEAD') return this.abort();
+    if (headers[':method'] === 'HEAD') return this.closeSoon();
     if (stream.closed) return;
     // GOAWAY tells the client that this call has not run.
     if (this.isDraining) return void setImmediate(() => stream.close(constants.NGHTTP2_REFUSED_STREAM));
@@ -186,7 +202,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
 
   /** @throws GrpcError */
   private callOf(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, headerBytes: number): ServerCall {
-    const { host, methods, budget } = this.deps;
+    const { host, methods } = this.deps;
     const path = headers[':path'] ?? '';
     const method = methods.get(path);
     if (method === undefined) throw new GrpcError('UNIMPLEMENTED', `there is no method ${path}`);
@@ -194,8 +210,8 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     const timeoutMs = timeoutOf(headers);
     const deadlineMs = host.clock.monotonicMs() + timeoutMs;
     const incoming = { stream, headers, headerBytes, deadlineMs };
-    if (method.requestStream) return new BidirectionalCall(this, incoming, method, budget);
-    const call = new SingleRequestCall(this, incoming, method, budget);
+    if (method.requestStream) return new BidirectionalCall(this, incoming, method);
+    const call = new SingleRequestCall(this, incoming, method);
     if (this.user === undefined) method.identify?.(call);
     call.expireAfter(host, timeoutMs);
     return call;
@@ -206,7 +222,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
    * without an event, so it would never notice even the end of the socket.
    */
   private keepAlive(): void {
-    if (this.awaitsPingResponse || this.session.destroyed) return this.inTurn(() => this.abort());
+    if (this.awaitsPingResponse || this.session.destroyed) return this.inTurn(() => this.closeSoon());
     this.awaitsPingResponse = true;
     this.session.ping((error) => (this.awaitsPingResponse = error !== null));
   }
@@ -216,7 +232,7 @@ export class ServerConnection implements CallOwner, ConnectionUsage {
     const { host, idleMs } = this.deps;
     const idleForMs = this.openCalls > 0 ? 0 : host.clock.monotonicMs() - this.idleSinceMs;
     const isIdle = idleForMs >= idleMs;
-    if (isIdle && this.isDraining) return this.inTurn(() => this.abort());
+    if (isIdle && this.isDraining) return this.inTurn(() => this.closeSoon());
     if (isIdle) this.inTurn(() => this.drain());
     this.cancelIdleTimer = host.timers.after(isIdle ? idleMs : idleMs - idleForMs, () => this.checkIdle());
   }

@@ -1,7 +1,6 @@
 import type { Cancel, Host } from '@batonmq/host';
 import { GrpcStatus, type GrpcMethod } from '@batonmq/proxy';
 import { GrpcError } from './framing';
-import type { MemoryBudget } from './memory-budget';
 import { ServerCall, type CallOwner, type IncomingCall } from './server-call';
 
 /** Any number of calls can have the same deadline, and Node.js closes their streams later, outside the turn. */
@@ -39,9 +38,8 @@ export class SingleRequestCall extends ServerCall {
     owner: CallOwner,
     incoming: IncomingCall,
     private readonly method: GrpcMethod & { readonly requestStream: false },
-    budget: MemoryBudget,
   ) {
-    super(owner, incoming, budget);
+    super(owner, incoming);
   }
 
   /** Ends the call with DEADLINE_EXCEEDED after `timeoutMs`. */
@@ -59,7 +57,9 @@ export class SingleRequestCall extends ServerCall {
     const { request } = this;
     if (request === undefined) throw new GrpcError('UNIMPLEMENTED', 'expected one request message, found none');
     this.request = undefined;
-    this.methodStarts(request);
+    this.requestBytes = 0;
+    this.methodStarts(request, this.method.isControl);
+    this.meter();
     void this.respond(request);
   }
 

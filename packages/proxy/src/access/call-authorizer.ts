@@ -56,9 +56,7 @@ class CallWithCredentials implements Call {
   readonly version: string;
   readonly remote: string;
   readonly deadlineMs: number;
-  readonly nextTurn: Call['nextTurn'];
-  readonly parallelEntries: Call['parallelEntries'];
-  readonly running: Call['running'];
+  readonly memory: Call['memory'];
 
   constructor(
     private readonly call: Call,
@@ -71,9 +69,7 @@ class CallWithCredentials implements Call {
     this.version = call.version;
     this.remote = call.remote;
     this.deadlineMs = call.deadlineMs;
-    this.nextTurn = call.nextTurn;
-    this.parallelEntries = call.parallelEntries;
-    this.running = call.running;
+    this.memory = call.memory;
   }
 
   get cancelled(): boolean {

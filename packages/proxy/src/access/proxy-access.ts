@@ -6,13 +6,13 @@ import { ForwardingHeader } from '@batonmq/protocol/internals';
 import type { Credentials, RemotingCommand, RequestInterceptor } from '@batonmq/remoting';
 import {
   RequestSigner,
-  SharedCount,
   accessKeyOf,
+  clientMemoryOf,
   entryBytes,
   relayedRequest,
   setFields,
 } from '@batonmq/remoting/internals';
-import { turnOf, type Call } from '../call';
+import type { Call } from '../call';
 import type { Session } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import { StatusError } from '../errors';
@@ -20,9 +20,6 @@ import type { ProxySettings } from '../settings';
 import { ofSettings, receiveFrom, sendTo } from './call-permissions';
 import { ClientAuthenticator } from './client-authenticator';
 import { authKeysOf } from './own-credentials';
-
-/** For requests that wait for a refresh of the policies. Further ones are denied at once. */
-const MAX_WAITING_BYTES = 32 << 20;
 
 /**
  * Access control for the proxy, using the users stored on the brokers. It must run here because only the proxy sees the
@@ -33,7 +30,6 @@ export class ProxyAccess implements Lifecycle {
   /** For the remoting port. */
   readonly interceptor: RequestInterceptor;
   private readonly users: BrokerUsers;
-  private readonly waitingBytes = new SharedCount();
   private readonly node: NodeAccess;
   private readonly signer: RequestSigner;
 
@@ -75,13 +71,13 @@ export class ProxyAccess implements Lifecycle {
     const { interceptor, authorizer } = this.node;
     const account = this.accountOf(accessKeyOf(request));
     if (account === undefined || authorizer.allows(account, request, peer)) return interceptor(request, peer);
-    const [user, bytes] = [peer.user ?? '', entryBytes(request)];
-    if (!this.waitingBytes.allows(user, MAX_WAITING_BYTES, bytes)) return interceptor(request, peer);
-    this.waitingBytes.add(user, bytes);
+    // Without room to wait, the request is denied at once. Only a user may occupy that room.
+    if (typeof authorizer.signerOf(request) === 'string') return interceptor(request, peer);
+    const reservation = clientMemoryOf(this.host).requests.payer(account.user.username).tryReserve(entryBytes(request));
+    if (reservation === undefined) return interceptor(request, peer);
     return this.users
       .refresh()
-      .then(() => turnOf(this.host, peer.user))
-      .finally(() => this.waitingBytes.add(user, -bytes))
+      .finally(() => reservation.release())
       .then(() => interceptor(request, peer));
   };
 
@@ -95,7 +91,6 @@ export class ProxyAccess implements Lifecycle {
     let account = this.callerOf(call);
     if (!requests.every((request) => authorizer.allows(account, request, call))) {
       await this.users.refresh();
-      await call.nextTurn?.();
       account = this.callerOf(call);
     }
     for (const request of requests) {
@@ -146,11 +141,14 @@ export class ProxyAccess implements Lifecycle {
   }
 
   /**
-   * The credentials that a request was signed with; undefined unless the signature is valid. Admission does not prove
+   * The credentials that an admitted request was signed with; undefined unless the signature is valid. Admission does not prove
    * that: a whitelist admits requests whatever user they name.
    */
-  private verifiedSignerOf(request: RemotingCommand): Credentials | undefined {
-    const signer = this.node.authorizer.signerOf(request);
+  verifiedSignerOf(request: RemotingCommand): Credentials | undefined {
+    const { authorizer, settings } = this.node;
+    // Only the ACL files have whitelists of addresses, and a request with a whitelisted code has no origin.
+    const wasVerified = !settings.readsAclFiles && authorizer.originOf(request) !== undefined;
+    const signer = (wasVerified && this.accountOf(accessKeyOf(request))) || authorizer.signerOf(request);
     if (typeof signer === 'string' || !signer.user.password) return undefined;
     return { accessKey: signer.user.username, secretKey: signer.user.password };
   }
@@ -158,18 +156,15 @@ export class ProxyAccess implements Lifecycle {
   /**
    * Adds the client's address to a signed request, and signs it again as the same user. For permissions that only a broker
    * can check: it would otherwise see just the proxy's address, which may be whitelisted.
-   * @returns that user's credentials; undefined unless the signature was valid
+   * @param credentials the result of `verifiedSignerOf`
    */
-  addClientAddress(request: RemotingCommand, remote: string): Credentials | undefined {
-    const credentials = this.verifiedSignerOf(request);
-    if (credentials === undefined) return undefined;
+  addClientAddress(request: RemotingCommand, remote: string, credentials: Credentials): void {
     const origin = ForwardingHeader.encodeSome({ bornAt: remote, sentBy: credentials.accessKey });
     const outgoing = relayedRequest(request, origin);
     const { header } = this.signer.sign(credentials, outgoing);
     // Signing leaves some fields out.
-    setFields(request, Object.fromEntries(Object.keys(outgoing.header ?? {}).map((name) => [name, undefined])));
+    for (const name in outgoing.header) header[name] ??= undefined;
     setFields(request, header);
-    return credentials;
   }
 
   private callerOf({ credentials }: Call): Account {

@@ -1,15 +1,8 @@
 import { textOf, type Cancel, type Host } from '@batonmq/host';
-import { ChurnMap } from '@batonmq/host/internals';
+import { ChurnMap, yieldToEventLoop } from '@batonmq/host/internals';
 import type { Credentials } from '@batonmq/remoting';
-import {
-  SharedCount,
-  entryBytes,
-  retainedBytes,
-  type MemoryBudget,
-  type Reservation,
-} from '@batonmq/remoting/internals';
-import { clientKeyOf, turnOf, type Call } from '../call';
-import { StatusError } from '../errors';
+import { Pool, entryBytes, retainedBytes, type Reservation } from '@batonmq/remoting/internals';
+import { clientKeyOf, type Call } from '../call';
 import type { Settings } from '../proto/messaging.gen';
 
 /** The server's half of a telemetry stream. */
@@ -46,12 +39,11 @@ export interface Session {
 /** @param isSilent the client has timed out here, and may be connected to another proxy */
 type LeaveListener = (session: Session, isSilent: boolean) => void;
 
-const MAX_SESSIONS = 100_000;
 /** A user can have 50,000 sessions without a stream, and as many transactions to check. */
 const MAX_OFFERS = 64;
 const SWEEP_MS = 10_000;
-/** Not the users' own turns, which they could fill to put off a revocation. */
-const SWEEPER = Symbol('session sweep');
+/** A session can have thousands of topics to authorize again. */
+const SWEEP_STEP_MS = 10;
 
 /** A group's name has no space. */
 const memberKeyOf = (group: string, clientId: string): string => `${group} ${clientId}`;
@@ -60,7 +52,6 @@ const memberKeyOf = (group: string, clientId: string): string => `${group} ${cli
 export class Sessions {
   /** By client key. */
   private readonly known = new ChurnMap<string, Session>();
-  private readonly count = new SharedCount();
   /** Producers by topic. */
   private readonly producers = new ChurnMap<string, Map<string, Session>>();
   /** By `memberKeyOf`, because brokers and operators name no user. */
@@ -71,9 +62,9 @@ export class Sessions {
   private cancel: Cancel = () => {};
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network'>,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'log'>,
     private readonly idleTimeoutMs: number,
-    private readonly memory: MemoryBudget,
+    private readonly memory: Pool,
     /** Whether a session would still be authorized. One that is not is ended within ten seconds. */
     private readonly isAllowed: (session: Session) => boolean = () => true,
   ) {}
@@ -91,21 +82,15 @@ export class Sessions {
     this.leaveListeners.push(listener);
   }
 
-  /** @throws StatusError TOO_MANY_REQUESTS at the session limit or over the memory budget */
+  /** @throws RequestRejected SYSTEM_BUSY over the memory budget */
   register(call: Call, session: Pick<Session, 'settings' | 'group' | 'topics' | 'channel'>): void {
     const key = clientKeyOf(call);
     const { clientId, remote, credentials } = call;
-    if (!this.known.has(key) && !this.count.allows(credentials?.accessKey, MAX_SESSIONS)) {
-      throw new StatusError('TOO_MANY_REQUESTS', `a proxy allows ${MAX_SESSIONS} clients, and one user at most half`, {
-        hint: 'add another proxy',
-      });
-    }
     const before = this.known.get(key);
     const described = { ...session, key, clientId, remote, credentials };
     const bytes = entryBytes([key, clientId, session.settings, session.topics]);
     const reservation = this.reserve(described, bytes, before?.reservation);
-    if (before === undefined) this.count.add(credentials?.accessKey, 1);
-    else this.removeFromIndexes(before);
+    if (before !== undefined) this.removeFromIndexes(before);
     const entered = { ...described, bytes, reservation, seenMs: this.host.clock.monotonicMs() };
     this.known.set(key, entered);
     if (session.group === undefined) for (const topic of session.topics) this.produces(entered, topic);
@@ -120,12 +105,6 @@ export class Sessions {
     return [...(this.producers.get(topic)?.values() ?? [])];
   }
 
-  /** The user of one of the topic's producers, who trust each other. */
-  publisherOf(topic: string): string | undefined {
-    const [first] = this.producers.get(topic)?.values() ?? [];
-    return first?.credentials?.accessKey;
-  }
-
   /** Offers something to the producers of a topic, round-robin, until one takes it or `MAX_OFFERS` have not. */
   offerToProducers(topic: string, takes: (session: Session) => boolean): void {
     const ofTopic = this.producers.get(topic);
@@ -138,7 +117,7 @@ export class Sessions {
     }
   }
 
-  /** Records a topic that the producer did not declare in its settings. @throws StatusError TOO_MANY_REQUESTS */
+  /** Records a topic that the producer did not declare in its settings. @throws RequestRejected SYSTEM_BUSY */
   addProducerTopic(key: string, topic: string): void {
     const session = this.known.get(key);
     if (session === undefined || this.producers.get(topic)?.has(key)) return;
@@ -181,7 +160,6 @@ export class Sessions {
     const session = this.known.get(key);
     if (session === undefined) return false;
     this.known.delete(key);
-    this.count.add(session.credentials?.accessKey, -1);
     session.reservation.release();
     this.removeFromIndexes(session);
     for (const listener of this.leaveListeners) listener(session, isSilent);
@@ -189,15 +167,11 @@ export class Sessions {
   }
 
   private reserve(
-    { remote, credentials }: Pick<Session, 'remote' | 'credentials'>,
+    { credentials }: Pick<Session, 'credentials'>,
     bytes: number,
     replaces: Reservation | undefined,
   ): Reservation {
-    const reservation = this.memory.payer(credentials?.accessKey, remote).tryReserve(bytes, replaces);
-    if (reservation !== undefined) return reservation;
-    throw new StatusError('TOO_MANY_REQUESTS', `there is no room for ${bytes} B of settings`, {
-      hint: 'stop other clients of this user, add another proxy, or raise maxClientStateBytes',
-    });
+    return this.memory.payer(credentials?.accessKey, true).reserve(bytes, replaces);
   }
 
   private produces(session: Session, topic: string): void {
@@ -221,8 +195,12 @@ export class Sessions {
     if (this.isSweeping) return;
     this.isSweeping = true;
     const oldestMs = this.host.clock.monotonicMs() - this.idleTimeoutMs;
+    let yieldAtMs = this.host.clock.monotonicMs() + SWEEP_STEP_MS;
     for (const key of [...this.known.keys()]) {
-      await turnOf(this.host, SWEEPER);
+      if (this.host.clock.monotonicMs() > yieldAtMs) {
+        await yieldToEventLoop(this.host.timers);
+        yieldAtMs = this.host.clock.monotonicMs() + SWEEP_STEP_MS;
+      }
       const session = this.known.get(key);
       if (session === undefined) continue;
       try {

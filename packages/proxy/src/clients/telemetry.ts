@@ -1,4 +1,5 @@
 import type { Host } from '@batonmq/host';
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import { clientKeyOf, userOf, type Call } from '../call';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import { OK, StatusError, statusOf } from '../errors';
@@ -37,17 +38,16 @@ export class Telemetry {
     const session = this.sessions.of(clientKeyOf(call));
     if (session === undefined || !isNodeClient(call)) return;
     session.response = { id: (this.responses += 1), command: response };
-    this.resendLater(clientKeyOf(call), this.responses, call.nextTurn);
+    this.resendLater(clientKeyOf(call), this.responses);
   }
 
   /** The timers retain only the key: replaced settings are no longer charged to the memory budget. */
-  private resendLater(clientKey: string, id: number, nextTurn: Call['nextTurn']): void {
-    const resend = async (): Promise<void> => {
-      if (nextTurn !== undefined) await nextTurn();
+  private resendLater(clientKey: string, id: number): void {
+    const resend = (): void => {
       const { channel, response } = this.sessions.of(clientKey) ?? {};
       if (response?.id === id) channel?.send(response.command);
     };
-    for (const laterMs of RESEND_SETTINGS_MS) this.host.timers.after(laterMs, () => void resend());
+    for (const laterMs of RESEND_SETTINGS_MS) this.host.timers.after(laterMs, resend);
   }
 
   private async register(settings: Settings, call: Call, channel: TelemetryChannel): Promise<object> {
@@ -56,24 +56,19 @@ export class Telemetry {
     if (publishing) {
       const topics = publishing.topics.map(topicName);
       this.sessions.register(call, { settings, group: undefined, topics, channel });
-      void this.lookForTransactions(clientKeyOf(call), userOf(call), call.nextTurn);
+      void this.lookForTransactions(clientKeyOf(call), userOf(call));
       return producerSettings(settings, this.config);
     }
     if (subscription) {
       const group = groupName(subscription.group);
       const topics = subscription.subscriptions.map(({ topic }) => topicName(topic));
-      const known = await groupOfConsumer(
-        this.metadataCache,
-        userOf(call),
-        group,
-        settings.clientType,
-        topics[0],
-      ).catch((error: unknown) => {
-        // An error status fails the client's startup; after a plain stream error it reconnects forever (proxy.md 5.1).
-        if (isMismatch(error)) channel.send({ status: statusOf(error) });
-        throw error;
-      });
-      await call.nextTurn?.();
+      const known = await groupOfConsumer(this.metadataCache, group, settings.clientType, topics[0]).catch(
+        (error: unknown) => {
+          // An error status fails the client's startup; after a plain stream error it reconnects forever (proxy.md 5.1).
+          if (isMismatch(error)) channel.send({ status: statusOf(error) });
+          throw error;
+        },
+      );
       this.sessions.register(call, { settings, group, topics, channel });
       return consumerSettings(settings, isNodeClient(call) ? exponential(known) : known, this.config);
     }
@@ -81,14 +76,9 @@ export class Telemetry {
   }
 
   /**
-   * A restarted producer must receive checks for transactions that it began earlier. Each user looks up one topic at a time,
-   * which leaves its other lanes to its calls.
+   * A restarted producer must receive checks for transactions that it began earlier. Each user looks up one topic at a time.
    */
-  private async lookForTransactions(
-    clientKey: string,
-    user: string | undefined,
-    nextTurn: Call['nextTurn'],
-  ): Promise<void> {
+  private async lookForTransactions(clientKey: string, user: string | undefined): Promise<void> {
     const owner = user ?? clientKey;
     const running = this.lookups.get(owner);
     if (running !== undefined) return void running.set(clientKey, 0);
@@ -101,9 +91,8 @@ export class Telemetry {
       const topic = session?.group === undefined ? session?.topics[at] : undefined;
       if (topic === undefined) continue;
       waiting.set(key, at + 1);
-      if ((await this.metadataCache.typesOf(topic, user)).includes(MessageType.TRANSACTION))
-        this.transactions.add(topic);
-      await nextTurn?.();
+      if ((await this.metadataCache.typesOf(topic)).includes(MessageType.TRANSACTION)) this.transactions.add(topic);
+      await yieldToEventLoop(this.host.timers);
     }
     this.lookups.delete(owner);
   }

@@ -3,16 +3,14 @@ import { codeOf, type Host } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
 import { ForwardingHeader, releasePopped } from '@batonmq/protocol/internals';
 import type { Credentials, OutgoingRequest, RemotingClient, RemotingCommand } from '@batonmq/remoting';
-import { RequestSigner, SharedCount } from '@batonmq/remoting/internals';
+import { REQUEST_BYTES, RequestSigner, clientMemoryOf } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
-import { turnOf, userOf } from '../call';
+import { userOf } from '../call';
 import { StatusError } from '../errors';
 
 const RELEASE_MS = 3000;
-/** Abandoned pops being released, with up to 32 requests each. The messages of further ones stay invisible for their time. */
-const MAX_RELEASES = 2000;
-/** Requests that wait for a group that the name servers do not list. A client can invent such names, and they all retry together. */
-const MAX_UNLISTED = 4000;
+/** Releasing an abandoned pop takes a request per message. Without room, the messages stay invisible for their time. */
+const RELEASE_BYTES = 32 * REQUEST_BYTES;
 
 const noMaster = (brokerName: string): StatusError =>
   new StatusError('HA_NOT_AVAILABLE', `no broker is master of ${brokerName}`);
@@ -21,12 +19,10 @@ const noMaster = (brokerName: string): StatusError =>
 export class Brokers extends MasterTable {
   private readonly caller: MasterCaller;
   private readonly signer: RequestSigner;
-  private readonly unlisted = new SharedCount();
-  private readonly releases = new SharedCount();
   private readonly masterlessSinceMs = new Map<string, number>();
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'checksums' | 'random' | 'network'>,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'checksums' | 'random' | 'limits'>,
     private readonly client: RemotingClient,
     nameServers: NameServers,
     private readonly own?: Credentials,
@@ -34,7 +30,13 @@ export class Brokers extends MasterTable {
   ) {
     super(host.log, nameServers);
     this.signer = new RequestSigner(host.checksums);
-    this.caller = new MasterCaller(host, { backoffMs: [20, 400], watchMs: 1000, overdueWatchMs: 200, catalog });
+    this.caller = new MasterCaller(host, {
+      backoffMs: [20, 400],
+      watchMs: 1000,
+      overdueWatchMs: 200,
+      returnsLimits: true,
+      catalog,
+    });
     this.onNewMaster(() => {
       for (const name of this.masterlessSinceMs.keys()) if (this.hasMaster(name)) this.masterlessSinceMs.delete(name);
       this.caller.abandonReplaced();
@@ -60,11 +62,6 @@ export class Brokers extends MasterTable {
    */
   async invoke(brokerName: string, request: OutgoingRequest, context: CallContext): Promise<RemotingCommand> {
     const targetAt = (address: string | undefined) => (address === undefined ? undefined : { brokerName, address });
-    const waiter = this.cachedReplicas.has(brokerName) ? undefined : userOf(context);
-    if (waiter !== undefined) {
-      if (!this.unlisted.allows(waiter, MAX_UNLISTED)) throw noMaster(brokerName);
-      this.unlisted.add(waiter, 1);
-    }
     try {
       const { response } = await this.caller.invoke({
         client: this.clientFor(context),
@@ -73,15 +70,12 @@ export class Brokers extends MasterTable {
         target: () => targetAt(this.cachedMaster(brokerName)) ?? this.masterOf(brokerName).then(targetAt),
         request: () => request,
         mayRetry: () => context.mayRetry?.() !== false,
-        nextTurn: () => turnOf(this.host, userOf(context)),
         isAbandoned: () => context.isAbandoned?.() === true,
         onLateResponse: (sent, late) => this.release(brokerName, sent, late, context),
       });
       return response;
     } catch (error) {
       throw codeOf(error) === 'NO_ROUTE' ? noMaster(brokerName) : error;
-    } finally {
-      if (waiter !== undefined) this.unlisted.add(waiter, -1);
     }
   }
 
@@ -103,14 +97,13 @@ export class Brokers extends MasterTable {
   }
 
   private release(brokerName: string, request: OutgoingRequest, response: RemotingCommand, context: CallContext): void {
-    const user = userOf(context);
-    if (!this.releases.allows(user, MAX_RELEASES)) return;
-    this.releases.add(user, 1);
+    const reservation = clientMemoryOf(this.host).requests.payer(userOf(context)).tryReserve(RELEASE_BYTES);
+    if (reservation === undefined) return;
     const releaser = withDeadline(context, this.host.clock.monotonicMs() + RELEASE_MS);
     releasePopped(request, response, brokerName, (one) => this.invoke(brokerName, one, releaser))
       .catch((error: unknown) =>
         this.host.log.warn({ brokerName, error: String(error) }, 'failed to release the messages of an abandoned pop'),
       )
-      .finally(() => this.releases.add(user, -1));
+      .finally(() => reservation.release());
   }
 }

@@ -4,7 +4,7 @@ import { MetadataCache } from './metadata-cache';
 function cacheWith(reachable: readonly string[]): MetadataCache {
   const body = writeJson({ groupName: 'orders', consumeMessageOrderly: true });
   return new MetadataCache(
-    { clock: { monotonicMs: () => 0, wallMs: () => 0 }, network: {} as never },
+    { clock: { monotonicMs: () => 0, wallMs: () => 0 } },
     {
       names: async () => ['a', 'b'],
       hasMaster: () => true,
@@ -19,9 +19,9 @@ function cacheWith(reachable: readonly string[]): MetadataCache {
 }
 
 it('asks the next broker for the settings of a group if the first is unreachable', async () => {
-  expect(await cacheWith(['b']).group('orders', undefined)).toMatchObject({ isOrdered: true });
+  expect(await cacheWith(['b']).group('orders')).toMatchObject({ isOrdered: true });
 });
 
 it('does not treat a group as unordered because no broker responds', async () => {
-  await expect(cacheWith([]).group('orders', undefined)).rejects.toThrow('unreachable');
+  await expect(cacheWith([]).group('orders')).rejects.toThrow('unreachable');
 });

@@ -1,4 +1,4 @@
-import type { RefreshingCacheOptions } from '@batonmq/cluster-client/internals';
+import { RefreshingCache, type RefreshingCacheOptions } from '@batonmq/cluster-client/internals';
 import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
@@ -6,7 +6,6 @@ import { brokerError } from '../errors';
 import { MessageType } from '../proto/messaging.gen';
 import { DEFAULT_GROUP, groupSettings, type GroupSettings } from './group-settings';
 import type { Brokers } from './brokers';
-import { LookupCache } from './lookup-cache';
 import type { Routes } from './routes';
 
 const TIMEOUT_MS = 2000;
@@ -24,55 +23,54 @@ const TYPES: Readonly<Record<string, readonly number[]>> = {
 
 /** Caches broker metadata: message types of topics, and retry and ordering settings of groups. */
 export class MetadataCache {
-  private readonly topics: LookupCache<readonly number[]>;
-  private readonly groups: LookupCache<GroupSettings>;
+  private readonly topics: RefreshingCache<readonly number[]>;
+  private readonly groups: RefreshingCache<GroupSettings>;
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'network'>,
+    private readonly host: Pick<Host, 'clock'>,
     private readonly brokers: Pick<Brokers, 'names' | 'hasMaster' | 'invoke'>,
     private readonly routes: Pick<Routes, 'of'>,
     options: RefreshingCacheOptions,
   ) {
-    this.topics = new LookupCache(host, (topic, user) => this.fetchTopic(topic, user), options);
-    this.groups = new LookupCache(host, (group, user) => this.fetchGroup(group, user), options);
+    this.topics = new RefreshingCache(host, (topic) => this.fetchTopic(topic), options);
+    this.groups = new RefreshingCache(host, (group) => this.fetchGroup(group), options);
   }
 
   /** Returns the message types that a topic accepts (`message.type`); all types if the lookup fails. */
-  async typesOf(topic: string, user: string | undefined): Promise<readonly number[]> {
-    return (await this.knownTypesOf(topic, user)) ?? ALL_TYPES;
+  async typesOf(topic: string): Promise<readonly number[]> {
+    return (await this.knownTypesOf(topic)) ?? ALL_TYPES;
   }
 
   /** Like `typesOf`, but undefined if the lookup fails. */
-  async knownTypesOf(topic: string, user: string | undefined): Promise<readonly number[] | undefined> {
-    return this.topics.get(topic, user).catch(() => undefined);
+  async knownTypesOf(topic: string): Promise<readonly number[] | undefined> {
+    return this.topics.get(topic).catch(() => undefined);
   }
 
   /**
    * Returns a group's settings; RocketMQ's defaults if it does not exist. Rejects if the lookup fails: with the defaults,
    * an ordered group would lose its order.
    */
-  group(name: string, user: string | undefined): Promise<GroupSettings> {
-    return this.groups.get(name, user);
+  group(name: string): Promise<GroupSettings> {
+    return this.groups.get(name);
   }
 
   /** Like `group`, but always asks a broker. */
-  currentGroup(name: string, user: string | undefined): Promise<GroupSettings> {
-    return this.groups.current(name, user);
+  currentGroup(name: string): Promise<GroupSettings> {
+    return this.groups.refresh(name);
   }
 
-  private async fetchTopic(topic: string, user: string | undefined): Promise<readonly number[]> {
-    const { queues } = await this.routes.of(topic, user);
+  private async fetchTopic(topic: string): Promise<readonly number[]> {
+    const { queues } = await this.routes.of(topic);
     const names = queues.map(({ brokerName }) => brokerName);
-    const response = await this.invokeAny(names, Requests.GetTopicConfig.request({ topic }), user);
+    const response = await this.invokeAny(names, Requests.GetTopicConfig.request({ topic }));
     const { attributes } = Requests.GetTopicConfig.response.body.of(checked(response, `the settings of ${topic}`));
     const type = attributes?.['message.type'] ?? 'NORMAL';
     return (Object.hasOwn(TYPES, type) && TYPES[type]) || ALL_TYPES;
   }
 
-  /** On the user's own connection, because a client can invent any number of groups. */
-  private async fetchGroup(group: string, user: string | undefined): Promise<GroupSettings> {
+  private async fetchGroup(group: string): Promise<GroupSettings> {
     const names = await this.brokers.names();
-    const response = await this.invokeAny(names, Requests.GetSubscriptionGroupConfig.request({ group }), user);
+    const response = await this.invokeAny(names, Requests.GetSubscriptionGroupConfig.request({ group }));
     if (response.code === ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST) return DEFAULT_GROUP;
     return groupSettings(
       Requests.GetSubscriptionGroupConfig.response.body.of(checked(response, `the settings of ${group}`)),
@@ -80,9 +78,9 @@ export class MetadataCache {
   }
 
   /** Sends to any of the groups, preferring one that has a master, and to a second one if that fails. */
-  private invokeAny(names: readonly string[], request: OutgoingRequest, user?: string): Promise<RemotingCommand> {
+  private invokeAny(names: readonly string[], request: OutgoingRequest): Promise<RemotingCommand> {
     const invoke = (name: string) =>
-      this.brokers.invoke(name, request, { deadlineMs: this.host.clock.monotonicMs() + TIMEOUT_MS, user });
+      this.brokers.invoke(name, request, { deadlineMs: this.host.clock.monotonicMs() + TIMEOUT_MS });
     const [first = names[0] ?? '', second] = names.filter((one) => this.brokers.hasMaster(one));
     return second === undefined ? invoke(first) : invoke(first).catch(() => invoke(second));
   }

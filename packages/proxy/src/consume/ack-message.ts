@@ -1,4 +1,4 @@
-import { checkBatchSize, mapInTurns } from '../batches';
+import { checkBatchSize, mapInWindows } from '../batches';
 import { clientKeyOf, type Call } from '../call';
 import { OK, commonStatus, statusOf, type WrittenStatus } from '../errors';
 import { groupName, topicName } from '../names';
@@ -21,7 +21,7 @@ export class AckMessage {
       return { messageId, receiptHandle, status };
     };
     checkBatchSize(request.entries, 'entries');
-    const entries = await mapInTurns(call, request.entries, resultOf);
+    const entries = await mapInWindows(call, request.entries, resultOf);
     return { status: commonStatus(entries.map(({ status }) => status)), entries };
   };
 

@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { clientKeyOf, userOf, type Call } from '../call';
+import { clientKeyOf, type Call } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import { backoffAfter } from '../cluster/group-settings';
@@ -59,6 +59,6 @@ export class ChangeInvisibleDuration {
   private async pauseFor(group: string, requestedMs: number, call: Call, attempt: number | undefined): Promise<number> {
     const isPush = this.deps.sessions.of(clientKeyOf(call))?.settings.clientType === ClientType.PUSH_CONSUMER;
     if (!isPush || attempt === undefined || requestedMs >= NO_PAUSE_MS) return requestedMs;
-    return backoffAfter((await this.deps.metadataCache.group(group, userOf(call))).retry, attempt);
+    return backoffAfter((await this.deps.metadataCache.group(group)).retry, attempt);
   }
 }

@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { nodeCompression } from '@batonmq/host/internals';
+import { nodeCompression, silentLimits } from '@batonmq/host/internals';
 import { ClientBodies } from './client-bodies';
 
 const plain = { topic: 'orders', sysFlag: 0, body: Buffer.from('order'), properties: new Map<string, string>() };
@@ -12,7 +12,7 @@ it('decompresses one slow body per tick, none for a cancelled call, and does not
     clock: { monotonicMs: () => 100 * inflate.mock.calls.length },
     timers: { endOfTick: (task: () => void) => due.push(task) },
     compression: { inflate },
-    network: {},
+    limits: silentLimits(672 << 20),
   } as unknown as Host);
   const results = Promise.all([false, true, false].map((cancelled) => bodies.of([zlib, zlib], { cancelled })));
   expect((await bodies.ofOne(plain)).body).toBe(plain.body);
@@ -36,7 +36,7 @@ it('limits the responses that wait for one user, across its topics', async () =>
     clock: { monotonicMs: () => 0 },
     timers,
     compression: nodeCompression,
-    network: {},
+    limits: silentLimits(672 << 20),
   } as unknown as Host);
   const body = Buffer.concat([zlib.body], 8 << 20).subarray(0, zlib.body.length);
   const users = [...Array<string>(17).fill('hostile'), 'honest'];
@@ -47,29 +47,17 @@ it('limits the responses that wait for one user, across its topics', async () =>
   expect((await results).slice(15).map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
 });
 
-it('decompresses in a turn, and charges the properties of waiting messages', async () => {
-  const turns: (() => void)[] = [];
+it('charges the properties of waiting messages', async () => {
+  const ticks: (() => void)[] = [];
   const bodies = new ClientBodies({
     clock: { monotonicMs: () => 0 },
-    timers: { endOfTick: (task: () => void) => task() },
+    timers: { endOfTick: (task: () => void) => ticks.push(task) },
     compression: nodeCompression,
-    network: { timeShares: { run: (_: symbol, task: () => void) => turns.push(task) } },
+    limits: silentLimits(0),
   } as unknown as Host);
   const message = { ...zlib, properties: new Map([['KEYS', 'k '.repeat(16_000)]]) };
-  const results = Promise.allSettled(Array.from({ length: 300 }, () => bodies.ofOne(message, 'hostile')));
-  expect(turns).toHaveLength(1);
-  turns[0]?.();
+  const results = Promise.allSettled(Array.from({ length: 300 }, () => bodies.ofOne(message)));
+  expect(ticks).toHaveLength(1);
+  ticks[0]?.();
   expect([(await results)[0]?.status, (await results)[299]?.status]).toEqual(['fulfilled', 'rejected']);
-});
-
-it("decompresses in each user's own turn", async () => {
-  const bodies = new ClientBodies({
-    clock: { monotonicMs: () => 0 },
-    timers: { endOfTick: setImmediate },
-    compression: nodeCompression,
-    network: { timeShares: { run: (owner: string, task: () => void) => owner === 'honest' && task() } },
-  } as unknown as Host);
-  expect(await Promise.race(['hostile', 'honest'].map((user) => bodies.ofOne(zlib, user).then(() => user)))).toBe(
-    'honest',
-  );
 });

@@ -1,7 +1,8 @@
 import type { Host } from '@batonmq/host';
 import type { Steps } from '@batonmq/host/internals';
 import type { ReceivedMessage } from '@batonmq/message';
-import { UserDecompression, decompressInSteps } from '@batonmq/message/internals';
+import { DecompressionQueue, decompressInSteps } from '@batonmq/message/internals';
+import { clientMemoryOf } from '@batonmq/remoting/internals';
 import { userOf, type Call } from '../call';
 import { Encoding } from '../proto/messaging.gen';
 
@@ -38,15 +39,15 @@ const unchanged = ({ sysFlag, body }: Stored): ClientBody => ({
 
 /** Decompresses the formats of remoting producers, which not all 5.x clients support. gzip is passed through. */
 export class ClientBodies {
-  private readonly queues: UserDecompression;
+  private readonly queue: DecompressionQueue;
 
-  constructor(private readonly host: Pick<Host, 'clock' | 'timers' | 'compression' | 'network'>) {
-    this.queues = new UserDecompression(host);
+  constructor(private readonly host: Pick<Host, 'clock' | 'timers' | 'compression' | 'limits'>) {
+    this.queue = new DecompressionQueue(host, Infinity);
   }
 
   /**
    * @returns the bodies of as many leading messages as fit the budget of one call: at least one, unless it is cancelled
-   * @throws MessageError TOO_MANY_REQUESTS
+   * @throws RequestRejected SYSTEM_BUSY
    */
   async of(messages: readonly Stored[], call: Pick<Call, 'cancelled' | 'user' | 'credentials'>): Promise<ClientBody[]> {
     const first = messages.find(needsDecompression);
@@ -55,14 +56,14 @@ export class ClientBodies {
     // A user may have any number of topics, and a body keeps the whole response alive, with the messages that were filtered out.
     const user = userOf(call);
     const owner = user === undefined ? first.topic : `user ${user}`;
-    return this.queues
-      .of(user)
-      .run(owner, Math.max(bytes, first.body.buffer.byteLength), this.decompress(messages, call));
+    const heldBytes = Math.max(bytes, first.body.buffer.byteLength);
+    const reservation = clientMemoryOf(this.host).requests.payer(user).reserve(heldBytes);
+    return this.queue.run(owner, heldBytes, this.decompress(messages, call)).finally(() => reservation.release());
   }
 
-  /** @throws MessageError TOO_MANY_REQUESTS */
-  async ofOne(message: Stored, user?: string): Promise<ClientBody> {
-    return (await this.of([message], { cancelled: false, user }))[0] as ClientBody;
+  /** @throws RequestRejected SYSTEM_BUSY */
+  async ofOne(message: Stored): Promise<ClientBody> {
+    return (await this.of([message], { cancelled: false }))[0] as ClientBody;
   }
 
   private *decompress(messages: readonly Stored[], call: { readonly cancelled: boolean }): Steps<ClientBody[]> {

@@ -2,7 +2,8 @@ import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { defaultsOf } from '@batonmq/config';
-import { SharedCount } from '@batonmq/remoting/internals';
+import { silentLimits } from '@batonmq/host/internals';
+import { Pool, REQUEST_BYTES } from '@batonmq/remoting/internals';
 import type { Call } from '../call';
 import { Code, type ReceiveMessageRequest } from '../proto/messaging.gen';
 import { proxyConfig } from '../settings';
@@ -58,8 +59,8 @@ it.each([
 
 it.each([
   [0, 6],
-  [5000, 2],
-])('counts discards and releases after its response; with %i entries in progress, starts %i', async (held, started) => {
+  [700_000, 2],
+])('counts discards and releases after its response; with %i B in use, starts %i', async (held, started) => {
   let finish = (): void => {};
   const finished = new Promise<void>((resolve) => (finish = resolve));
   const wait = jest.fn(() => finished);
@@ -70,17 +71,13 @@ it.each([
     clientBodies: { of: async () => [] },
     deliveries: { ack: wait, changeInvisibleTime: wait },
   } as unknown as ReceiveDeps);
-  const [running, parallelEntries] = [new SharedCount(), new SharedCount()];
-  parallelEntries.add('user', held);
+  const memory = new Pool(silentLimits(), 'memory.requests', 800_000);
+  memory.add('user', held);
   const filtered = { ...request, filterExpression: { expression: 'a' } };
-  await receiving.respond(
-    filtered as ReceiveMessageRequest,
-    { ...call, user: 'user', running, parallelEntries },
-    () => {},
-  );
+  await receiving.respond(filtered as ReceiveMessageRequest, { ...call, user: 'user', memory }, () => {});
   await setImmediate();
-  expect([wait.mock.calls.length, running.total]).toEqual([started, 2]);
+  expect([wait.mock.calls.length, memory.used]).toEqual([started, held + started * REQUEST_BYTES]);
   finish();
   await setImmediate();
-  expect([wait.mock.calls.length, running.total, parallelEntries.total]).toEqual([6, 0, held]);
+  expect([wait.mock.calls.length, memory.used]).toEqual([6, held]);
 });

@@ -96,9 +96,8 @@ export class ReceiveMessage {
     call: Call,
     write: (element: object) => void,
   ): Promise<unknown> {
-    const params = await this.read(request, call);
-    const brokerName = await this.brokerFor(params.topic, request.messageQueue?.broker?.name, userOf(call));
-    await call.nextTurn?.();
+    const params = await this.read(request);
+    const brokerName = await this.brokerFor(params.topic, request.messageQueue?.broker?.name);
     if (this.isStopped) throw noMessageError(params);
     const popper = this.deps.popperFor(call, params.group, params.settings);
     const popping = this.pop(popper, params, brokerName, request, call);
@@ -145,7 +144,7 @@ export class ReceiveMessage {
     return undefined;
   }
 
-  private async read(request: ReceiveMessageRequest, call: Call): Promise<ReceiveParams> {
+  private async read(request: ReceiveMessageRequest): Promise<ReceiveParams> {
     const { config, metadataCache } = this.deps;
     const topic = topicName(request.messageQueue?.topic);
     const group = groupName(request.group);
@@ -159,13 +158,13 @@ export class ReceiveMessage {
       count: Math.min(Math.max(1, request.batchSize), MAX_BATCH_SIZE),
       invisibleMs: isRenewed ? config.defaultInvisibleTimeMills : requestedMs,
       isRenewed,
-      settings: await metadataCache.group(group, userOf(call)),
+      settings: await metadataCache.group(group),
     };
   }
 
   /** Prefers the broker that the client requested, if it has readable queues. */
-  private async brokerFor(topic: string, wanted: string | undefined, user?: string): Promise<string> {
-    const readable = (await this.deps.routes.of(topic, user)).queues.filter(canRead);
+  private async brokerFor(topic: string, wanted: string | undefined): Promise<string> {
+    const readable = (await this.deps.routes.of(topic)).queues.filter(canRead);
     const chosen = readable.find(({ brokerName }) => brokerName === wanted) ?? readable[0];
     if (chosen === undefined) throw new StatusError('FORBIDDEN', `the topic ${topic} has no queue that can be read`);
     return chosen.brokerName;
@@ -257,7 +256,7 @@ const noMessageError = ({ topic, group }: ReceiveParams): StatusError =>
 function popError(response: RemotingCommand, params: ReceiveParams): StatusError {
   if (NO_MESSAGE_CODES.has(response.code)) return noMessageError(params);
   if (response.code !== ResponseCode.POLLING_FULL) return brokerError(response, `messages of ${params.topic}`);
-  return new StatusError('TOO_MANY_REQUESTS', `too many long polls on ${params.topic}`, {
+  return new StatusError('TOO_MANY_REQUESTS', `too many long polls on ${params.topic}: ${response.remark}`, {
     hint: 'raise popPollingSize on the broker',
   });
 }

@@ -1,8 +1,7 @@
 import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
-import { ChurnMap } from '@batonmq/host/internals';
+import { ChurnMap, yieldToEventLoop } from '@batonmq/host/internals';
 import { ORDERED } from '@batonmq/protocol/internals';
-import { SharedCount } from '@batonmq/remoting/internals';
-import { turnOf } from '../call';
+import { Pool } from '@batonmq/remoting/internals';
 import type { ProxySettings } from '../settings';
 import type { Deliveries, Delivery } from './deliveries';
 import type { ReceiptLookup } from './receipt-lookup';
@@ -48,7 +47,6 @@ interface Backlog {
   due: Renewal[];
   /** Messages of clients that have left. They wait for `due`, because a late release only delays a redelivery. */
   readonly released: Renewal[];
-  readonly user: string | undefined;
   workers: number;
 }
 
@@ -62,7 +60,7 @@ export class Renewals {
   /** By broker name and user. */
   private readonly backlogs = new Map<string, Backlog>();
   /** Includes the messages that wait for their release. */
-  private readonly count = new SharedCount();
+  private readonly count: Pool;
   private releasing = 0;
   private stopping: Promise<void> | undefined;
   private onReleased = (): void => {};
@@ -73,11 +71,13 @@ export class Renewals {
   private cancel: Cancel = () => {};
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network'>,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'limits'>,
     private readonly deliveries: Pick<Deliveries, 'changeInvisibleTime'>,
     private readonly receiptLookup: Pick<ReceiptLookup, 'isHandledElsewhere'>,
     private readonly config: ProxySettings,
-  ) {}
+  ) {
+    this.count = new Pool(host.limits, 'renewedMessages', MAX_MESSAGES);
+  }
 
   start(): void {
     this.cancel = this.host.timers.every(this.config.renewSchedulePeriodMillis, () => this.renewDue());
@@ -92,7 +92,7 @@ export class Renewals {
   }
 
   get size(): number {
-    return this.count.total - this.releasing;
+    return this.count.used - this.releasing;
   }
 
   /**
@@ -109,8 +109,7 @@ export class Renewals {
     isAllowed?: () => boolean,
   ): void {
     this.forget(clientKey, given);
-    if (!this.count.allows(user, MAX_MESSAGES))
-      return this.drop({ clientKey, given }, `a proxy renews ${MAX_MESSAGES} messages, and of one user at most half`);
+    if (!this.count.admits(user)) return this.drop({ clientKey, given }, `a proxy renews ${MAX_MESSAGES} messages`);
     let ofClient = this.held.get(clientKey);
     if (ofClient === undefined) this.held.set(clientKey, (ofClient = new Map()));
     this.count.add(user, 1);
@@ -203,7 +202,7 @@ export class Renewals {
   private backlogOf({ delivery, user }: Renewal): Backlog {
     const key = `${delivery.handle.brokerName} ${user ?? ''}`;
     let backlog = this.backlogs.get(key);
-    if (backlog === undefined) this.backlogs.set(key, (backlog = { due: [], released: [], user, workers: 0 }));
+    if (backlog === undefined) this.backlogs.set(key, (backlog = { due: [], released: [], workers: 0 }));
     return backlog;
   }
 
@@ -214,7 +213,7 @@ export class Renewals {
   private async drain(backlog: Backlog): Promise<void> {
     backlog.workers += 1;
     while (backlog.due.length + backlog.released.length > 0) {
-      await turnOf(this.host, backlog.user);
+      await yieldToEventLoop(this.host.timers);
       const held = backlog.due.pop();
       if (held === undefined) {
         await this.releaseNext(backlog);

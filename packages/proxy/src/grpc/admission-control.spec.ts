@@ -1,34 +1,16 @@
 import { codeOf, nodeHost, silentLog } from '@batonmq/host';
+import { silentLimits } from '@batonmq/host/internals';
 import type { Call } from '../call';
+import { statusOf } from '../errors';
+import { Code } from '../proto/messaging.gen';
 import { AdmissionControl } from './admission-control';
 import { codecOf, readerOf } from './service';
 import type { GrpcCall } from './transport';
 
-it('leaves room for other users, and returns a share when its calls end', async () => {
-  const identity = { check: async (accessKey: string) => ({ accessKey, secretKey: '' }) };
-  const admission = new AdmissionControl(nodeHost(silentLog), identity, 10);
-  const running: Promise<void>[] = [];
-  let finish = (): void => {};
-  const finished = new Promise<void>((resolve) => (finish = resolve));
-  const start = (user: string): Promise<string | undefined> =>
-    new Promise((resolve) => {
-      const serve = (): Promise<void> => (resolve('admitted'), finished);
-      const call = { header: () => user } as unknown as GrpcCall;
-      running.push(admission.admit(call, serve).catch((error: unknown) => resolve(codeOf(error))));
-    });
-
-  for (let count = 0; count < 5; count++) expect(await start('greedy')).toBe('admitted');
-  expect(await start('greedy')).toBe('TOO_MANY_REQUESTS');
-  expect(await start('other')).toBe('admitted');
-  finish();
-  await Promise.all(running);
-  expect(await start('greedy')).toBe('admitted');
-});
-
 it('gives no place to calls that wait for their authentication, and reports the user of the others', async () => {
   const check = (accessKey: string) =>
     accessKey === 'known' ? Promise.resolve({ accessKey, secretKey: '' }) : new Promise<never>(() => {});
-  const admission = new AdmissionControl(nodeHost(silentLog), { check }, 2);
+  const admission = new AdmissionControl(nodeHost(silentLog), { check }, 'ordinary');
   const authenticated = jest.fn();
   const start = (user: string): Promise<string> =>
     admission.admit({ header: () => user, authenticated } as unknown as GrpcCall, async () => 'served');
@@ -40,21 +22,27 @@ it('gives no place to calls that wait for their authentication, and reports the 
 
 it('rejects a long client id', async () => {
   const call = { header: () => 'x'.repeat(513) } as unknown as GrpcCall;
-  const admission = new AdmissionControl(nodeHost(silentLog), undefined, 2);
+  const admission = new AdmissionControl(nodeHost(silentLog), undefined, 'ordinary');
   expect(await admission.admit(call, async () => 'served').catch(codeOf)).toBe('BAD_REQUEST');
 });
 
-it('limits the decoded requests of a user, except small ones, until their handlers return', async () => {
-  const admission = new AdmissionControl(nodeHost(silentLog), undefined, 100);
+it('limits the decoded requests of a user until their handlers return', async () => {
+  const admission = new AdmissionControl(
+    { ...nodeHost(silentLog), limits: silentLimits(1 << 30) },
+    undefined,
+    'ordinary',
+  );
   const send = (accessKey: string, count: number) => {
     const encoded = codecOf('SendMessageRequest').encode({
       messages: Array(count).fill({ userProperties: { 1023: 'a' } }),
     });
     const caller = { credentials: { accessKey } } as Call;
-    return admission.decode(caller, readerOf('SendMessage'), encoded, async () => 'served').catch(codeOf);
+    return admission
+      .decode(caller, readerOf('SendMessage'), encoded, async () => 'served')
+      .catch((error: unknown) => statusOf(error).code);
   };
-  const greedy = Array.from({ length: 8 }, () => send('greedy', 1024));
-  const outcomes = await Promise.all([...greedy, send('greedy', 1), send('other', 1024)]);
-  expect(outcomes.slice(6)).toEqual(['served', 'TOO_MANY_REQUESTS', 'served', 'served']);
+  const greedy = Array.from({ length: 20 }, () => send('greedy', 1024));
+  const outcomes = await Promise.all([...greedy, send('other', 1024)]);
+  expect(outcomes.slice(19)).toEqual([Code.TOO_MANY_REQUESTS, 'served']);
   expect(await send('greedy', 1024)).toBe('served');
 });

@@ -18,9 +18,7 @@ export class Caller implements Call {
   deadlineMs: number;
   readonly remote: string;
   credentials: Credentials | undefined = undefined;
-  nextTurn: Call['nextTurn'] = undefined;
-  parallelEntries: Call['parallelEntries'] = undefined;
-  running: Call['running'] = undefined;
+  memory: Call['memory'] = undefined;
 
   /** @throws StatusError CLIENT_ID_REQUIRED, BAD_REQUEST */
   constructor(

@@ -1,3 +1,4 @@
+import { REQUEST_BYTES, clientMemoryOf } from '@batonmq/remoting/internals';
 import { World } from '@batonmq/simulator';
 import { AdmissionControl } from './admission-control';
 import { CallLatencies } from './call-latencies';
@@ -12,7 +13,7 @@ it('works on a unary call for at most a minute', async () => {
   const deadlines: number[] = [];
   const method = unary(
     'AckMessage',
-    new AdmissionControl(host, identity, 4),
+    new AdmissionControl(host, identity, 'ordinary'),
     async (_, call) => (deadlines.push(call.deadlineMs), {}),
     new CallLatencies(host.clock),
   ) as GrpcMethod & { requestStream: false };
@@ -23,7 +24,8 @@ it('works on a unary call for at most a minute', async () => {
 
 it("limits a user's running telemetry commands, also those of cancelled streams", async () => {
   const taken: string[] = [];
-  const method = telemetry(new AdmissionControl(host, identity, 4), {
+  clientMemoryOf(host).requests.capacity = 3.9 * REQUEST_BYTES;
+  const method = telemetry(new AdmissionControl(host, identity, 'ordinary'), {
     take: (_, call) => new Promise(() => taken.push(call.clientId)),
   }) as GrpcMethod & { requestStream: true };
   for (const user of 'aaaab') {

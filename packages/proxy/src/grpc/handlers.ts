@@ -29,6 +29,7 @@ export function unary<Q>(
   const [read, encode] = [readerOf<Q>(name), writerOf(name)];
   return {
     requestStream: false,
+    isControl: admission.kind === 'control',
     identify: admission.identify,
     async respond(call, request) {
       const done = latencies.start(name);
@@ -91,9 +92,7 @@ export function telemetry(admission: AdmissionControl, handler: TelemetryHandler
       return async (command) => {
         if (!caller) return;
         try {
-          await admission.admitCommand(caller, () =>
-            admission.decode(caller, read, command, (decoded) => handler.take(decoded, caller, channel)),
-          );
+          await admission.decode(caller, read, command, (decoded) => handler.take(decoded, caller, channel));
         } catch (error) {
           fail(stream, admission, error);
         }

@@ -39,6 +39,8 @@ export interface GrpcStream extends GrpcCall {
 export type GrpcMethod =
   | {
       readonly requestStream: false;
+      /** Whether its calls may use the memory that is reserved for acks, heartbeats and routes. */
+      readonly isControl?: boolean;
       /** Calls `authenticated` if the headers prove a user, so that a large first request is already read as theirs. */
       readonly identify?: (call: GrpcCall) => void;
       /** @returns all messages of the response */

@@ -1,16 +1,15 @@
 import { LiteSubscriptions, type InvokeBroker } from '@batonmq/cluster-client/internals';
 import type { Cancel, Host } from '@batonmq/host';
-import { ChurnMap } from '@batonmq/host/internals';
+import { ChurnMap, yieldToEventLoop } from '@batonmq/host/internals';
 import { ResponseCode } from '@batonmq/remoting';
-import { SharedCount, entryBytes, type MemoryBudget, type Reservation } from '@batonmq/remoting/internals';
+import { Pool, entryBytes, type Reservation } from '@batonmq/remoting/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
-import { turnOf, userOf, type Call } from '../call';
+import { userOf, type Call } from '../call';
 import type { Session, Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import type { Routes } from '../cluster/routes';
 import { StatusError, brokerError } from '../errors';
 
-const MAX_CONSUMERS = 100_000;
 /** Clients send their full list every 30 s. */
 const IDLE_MS = 180_000;
 const SWEEP_MS = 30_000;
@@ -38,11 +37,11 @@ export interface LiteConsumer {
 }
 
 interface Deps {
-  readonly host: Pick<Host, 'clock' | 'timers' | 'network'>;
+  readonly host: Pick<Host, 'clock' | 'timers'>;
   readonly brokers: Pick<Brokers, 'invoke'>;
   readonly routes: Pick<Routes, 'of'>;
   readonly sessions: Pick<Sessions, 'consumer'>;
-  readonly memory: MemoryBudget;
+  readonly memory: Pool;
 }
 
 const keyOf = (clientId: string, group: string): string => `${group} ${clientId}`;
@@ -53,7 +52,6 @@ const keyOf = (clientId: string, group: string): string => `${group} ${clientId}
  */
 export class LiteConsumers {
   private readonly known = new ChurnMap<string, LiteConsumer>();
-  private readonly count = new SharedCount();
   private cancel: Cancel = () => {};
 
   constructor(private readonly deps: Deps) {}
@@ -79,15 +77,7 @@ export class LiteConsumers {
     const known = this.of(clientId, group);
     if (known?.topic === topic) return Object.assign(known, current);
     const user = userOf(context);
-    if (!this.count.allows(user, MAX_CONSUMERS))
-      throw new StatusError(
-        'TOO_MANY_REQUESTS',
-        `a proxy allows ${MAX_CONSUMERS} lite consumers, and one user at most half`,
-        {
-          hint: 'add another proxy',
-        },
-      );
-    const payer = this.deps.memory.payer(user, keyOf(clientId, group));
+    const payer = this.deps.memory.payer(user);
     const subscriptions = new LiteSubscriptions({ clientId, group, topic }, (count) =>
       payer.tryReserve(CHANGE_BYTES + NAME_BYTES * count),
     );
@@ -100,7 +90,6 @@ export class LiteConsumers {
       ...current,
     };
     this.forget(keyOf(clientId, group));
-    this.count.add(user, 1);
     this.known.set(keyOf(clientId, group), consumer);
     return consumer;
   }
@@ -111,12 +100,16 @@ export class LiteConsumers {
     const consumer = this.known.get(key);
     if (consumer === undefined) return;
     const bytes = entryBytes(key) + NAME_BYTES * (consumer.subscriptions.names.size + consumer.changedMs.size);
-    const reservation = this.deps.memory.payer(userOf(call), call.remote).tryReserve(bytes, consumer.reservation);
+    const reservation = this.deps.memory.payer(userOf(call)).tryReserve(bytes, consumer.reservation);
     if (reservation === undefined) {
       this.forget(key);
-      throw new StatusError('TOO_MANY_REQUESTS', `there is no room for ${bytes} B of lite subscriptions`, {
-        hint: 'add another proxy, or raise maxClientStateBytes',
-      });
+      throw new StatusError(
+        'TOO_MANY_REQUESTS',
+        `[LIMIT memory.state] there is no room for ${bytes} B of lite subscriptions`,
+        {
+          hint: 'add another proxy, or raise maxClientMemoryBytes',
+        },
+      );
     }
     consumer.reservation = reservation;
   }
@@ -127,7 +120,7 @@ export class LiteConsumers {
     if (consumer === undefined) return;
     this.forget(keyOf(clientId, group));
     const context = withDeadline(consumer.caller, this.deps.host.clock.monotonicMs() + UNREGISTER_MS);
-    const route = await this.deps.routes.of(consumer.topic, consumer.user).catch(() => undefined);
+    const route = await this.deps.routes.of(consumer.topic).catch(() => undefined);
     if (route !== undefined) await consumer.subscriptions.unregister(route, this.invoker(context));
   }
 
@@ -154,7 +147,7 @@ export class LiteConsumers {
     return async (brokerName, request) => {
       const response = await this.deps.brokers.invoke(brokerName, request, context).catch(async (error: unknown) => {
         // Thousands of expired requests can be queued behind this one. Each serializes its list, and then fails without any I/O.
-        await turnOf(this.deps.host, userOf(context));
+        await yieldToEventLoop(this.deps.host.timers);
         throw error;
       });
       if (response.code !== ResponseCode.SUCCESS) throw brokerError(response, `lite subscriptions at ${brokerName}`);
@@ -164,7 +157,6 @@ export class LiteConsumers {
   private forget(key: string): void {
     const consumer = this.known.get(key);
     if (consumer === undefined) return;
-    this.count.add(consumer.user, -1);
     // Pending calls and polls still refer to the consumer.
     consumer.subscriptions.close();
     consumer.changedMs.clear();

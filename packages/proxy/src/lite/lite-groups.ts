@@ -17,12 +17,11 @@ export const isLiteClient = (clientType: unknown): boolean =>
  */
 export async function requireLiteGroup(
   groups: Groups,
-  user: string | undefined,
   name: string,
   topic: string,
 ): Promise<GroupSettings & { lite: LiteGroup }> {
-  const cached = await groups.group(name, user);
-  const settings = cached.lite?.parent === topic ? cached : await groups.currentGroup(name, user);
+  const cached = await groups.group(name);
+  const settings = cached.lite?.parent === topic ? cached : await groups.currentGroup(name);
   const { lite } = settings;
   if (lite?.parent === topic) return { ...settings, lite };
   if (lite !== undefined)
@@ -35,14 +34,13 @@ export async function requireLiteGroup(
 /** Returns the settings of a consumer's group, which must be a lite group exactly for a lite consumer. @throws as above */
 export async function groupOfConsumer(
   groups: Groups,
-  user: string | undefined,
   name: string,
   clientType: unknown,
   topic = '',
 ): Promise<GroupSettings> {
-  if (isLiteClient(clientType)) return requireLiteGroup(groups, user, name, topic);
-  const cached = await groups.group(name, user);
-  const settings = cached.lite === undefined ? cached : await groups.currentGroup(name, user);
+  if (isLiteClient(clientType)) return requireLiteGroup(groups, name, topic);
+  const cached = await groups.group(name);
+  const settings = cached.lite === undefined ? cached : await groups.currentGroup(name);
   if (settings.lite === undefined) return settings;
   throw new StatusError('ILLEGAL_CONSUMER_GROUP', `${name} is a lite group`, {
     hint: 'use a lite consumer, or another group',

@@ -2,7 +2,6 @@ import type { Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { poppedLiteMessages } from '@batonmq/protocol/internals';
 import { ResponseCode } from '@batonmq/remoting';
-import { userOf } from '../call';
 import type { Brokers } from '../cluster/brokers';
 import type { Routes } from '../cluster/routes';
 import { newAttemptId, type Popper } from '../consume/poppers';
@@ -41,7 +40,7 @@ export const litePopper = ({ host, brokers, routes, liteConsumers }: Deps): Popp
       const response = await brokers.invoke(brokerName, request, context);
       if (hasSubscriptions && PopLiteMessage.response.header.field(response, 'needsSubscriptions'))
         await consumer.subscriptions.register(
-          await routes.of(topic, userOf(context)),
+          await routes.of(topic),
           liteConsumers.invoker(context, consumer.subscriptions),
           [brokerName],
         );

@@ -1,6 +1,5 @@
 import type { Host } from '@batonmq/host';
 import type { LiteOffsetOption } from '@batonmq/protocol/internals';
-import { SharedCount } from '@batonmq/remoting/internals';
 import { userOf, type Call } from '../call';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import type { Routes } from '../cluster/routes';
@@ -22,7 +21,7 @@ const QUOTA_MARGIN = 300;
 const RACE_MS = 5000;
 
 interface Deps {
-  readonly host: Pick<Host, 'clock'>;
+  readonly host: Pick<Host, 'limits' | 'clock'>;
   readonly config: ProxySettings;
   readonly routes: Pick<Routes, 'of'>;
   readonly metadataCache: Pick<MetadataCache, 'group' | 'currentGroup'>;
@@ -31,7 +30,7 @@ interface Deps {
 
 /** Handles SyncLiteSubscription (news-5.5.md 4.3). */
 export class SyncLiteSubscription {
-  private window = { second: 0, adds: new SharedCount() };
+  private window = { second: 0, adds: 0 };
 
   constructor(private readonly deps: Deps) {}
 
@@ -44,9 +43,8 @@ export class SyncLiteSubscription {
     // Deleting and setting one key of a large Map many times takes quadratic time.
     const names = [...new Set(request.liteTopicSet.map((name) => liteTopicName(name, config)))];
     // Not in parallel: if one lookup failed, the other would outlive the admission of this call.
-    const { lite } = await requireLiteGroup(metadataCache, userOf(call), group, topic);
-    const route = await routes.of(topic, userOf(call));
-    await call.nextTurn?.();
+    const { lite } = await requireLiteGroup(metadataCache, group, topic);
+    const route = await routes.of(topic);
     const consumer = liteConsumers.touch(call.clientId, group, topic, call);
     const { subscriptions, changedMs } = consumer;
     const invoke = liteConsumers.invoker(call, subscriptions);
@@ -111,14 +109,18 @@ export class SyncLiteSubscription {
 
   private checkRate(nowMs: number, user: string | undefined): void {
     const second = Math.floor(nowMs / 1000);
-    if (this.window.second !== second) this.window = { second, adds: new SharedCount() };
+    if (this.window.second !== second) this.window = { second, adds: 0 };
     const max = this.deps.config.maxSyncLiteSubscriptionRate;
-    if (!this.window.adds.allows(user, max))
+    if (this.window.adds >= max)
       throw new StatusError(
         'TOO_MANY_REQUESTS',
-        `maxSyncLiteSubscriptionRate allows ${max} subscriptions per second, and one user at most half`,
+        this.deps.host.limits.reached(
+          'maxSyncLiteSubscriptionRate',
+          user,
+          `a proxy allows ${max} subscriptions per second`,
+        ),
       );
-    this.window.adds.add(user, 1);
+    this.window.adds += 1;
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Cancel, Host } from '@batonmq/host';
-import { SharedCount } from '@batonmq/remoting/internals';
+import { Pool } from '@batonmq/remoting/internals';
 import type { Session } from '../clients/sessions';
 import { StatusError } from '../errors';
 import type { TelemetryCommand } from '../proto/messaging.gen';
@@ -18,18 +18,17 @@ interface Open {
 export class ClientCommands {
   private readonly open = new Map<string, Open>();
   /** By the user of the client, who decides how long they stay open. */
-  private readonly count = new SharedCount();
+  private readonly count: Pool;
   private lastNonce = 0;
 
-  constructor(private readonly host: Pick<Host, 'timers'>) {}
+  constructor(private readonly host: Pick<Host, 'timers' | 'limits'>) {
+    this.count = new Pool(host.limits, 'clientCommands', MAX_OPEN);
+  }
 
-  /** @throws StatusError NOT_FOUND, TOO_MANY_REQUESTS, REQUEST_TIMEOUT */
+  /** @throws StatusError NOT_FOUND, REQUEST_TIMEOUT; RequestRejected SYSTEM_BUSY */
   async invoke(session: Session, request: (nonce: string) => object): Promise<TelemetryCommand> {
     const user = session.credentials?.accessKey;
-    if (!this.count.allows(user, MAX_OPEN))
-      throw new StatusError('TOO_MANY_REQUESTS', `${this.count.total} client commands are already pending`, {
-        hint: 'retry later',
-      });
+    this.count.requireRoom(user);
     this.count.add(user, 1);
     return this.send(session, request).finally(() => this.count.add(user, -1));
   }

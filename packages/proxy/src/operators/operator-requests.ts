@@ -104,7 +104,7 @@ export class OperatorRequests {
   private async consume(session: Session, request: RemotingCommand): Promise<Response> {
     const { host, clientCommands } = this.deps;
     const message = await this.find(request);
-    const body = await this.deps.clientBodies.ofOne(message, session.credentials?.accessKey);
+    const body = await this.deps.clientBodies.ofOne(message);
     const startMs = host.clock.monotonicMs();
     const shown = receivedMessage(host, message, { name: message.topic }, undefined, 1, body);
     const response = await clientCommands.invoke(session, (nonce) => ({

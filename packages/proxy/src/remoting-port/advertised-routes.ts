@@ -1,26 +1,21 @@
 import type { NameServers } from '@batonmq/cluster-client';
-import type { Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { BrokerData } from '@batonmq/protocol/internals';
-import { ResponseCode, writeJson, type OutgoingRequest, type RemotingCommand, type Response } from '@batonmq/remoting';
+import { ResponseCode, writeJson, type RemotingCommand, type Response } from '@batonmq/remoting';
 import { relayedResponse } from '@batonmq/remoting/internals';
-import { QueryLanes } from '../cluster/query-lanes';
 
 const RETRY_PREFIX = '%RETRY%';
 /** No topic has a longer name. */
 const MAX_ROUTED_LENGTH = 255;
 
 interface AdvertisedRoutesDeps {
-  readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly nameServers: Pick<NameServers, 'invoke'>;
   readonly clusterName: string;
   /** The `host:port` at which clients reach the proxy. */
   address(): string;
   brokerNames(): Promise<readonly string[]>;
   /** Whether 5.x consumers of this group are connected. */
-  hasConsumers(group: string, user: string | undefined): Promise<boolean>;
-  /** All users share the connections to name servers, so responses arrive in nobody's turn. */
-  turnOf(user: string | undefined): Promise<void> | undefined;
+  hasConsumers(group: string): Promise<boolean>;
 }
 
 /**
@@ -28,24 +23,19 @@ interface AdvertisedRoutesDeps {
  * broker ids: producers avoid a group that has no id 0.
  */
 export class AdvertisedRoutes {
-  private readonly lanes: QueryLanes;
+  constructor(private readonly deps: AdvertisedRoutesDeps) {}
 
-  constructor(private readonly deps: AdvertisedRoutesDeps) {
-    this.lanes = new QueryLanes(deps);
-  }
-
-  /** @throws ClientError NO_NAME_SERVER; RequestRejected SYSTEM_BUSY */
-  async route(request: RemotingCommand, user: string | undefined): Promise<Response> {
+  /** @throws ClientError NO_NAME_SERVER */
+  async route(request: RemotingCommand): Promise<Response> {
     const type = Requests.GetRouteInfoByTopic;
     const header = type.header.of(request);
-    const response = await this.query(user, type.request({ ...header, acceptStandardJsonOnly: true }));
-    await this.deps.turnOf(user);
+    const response = await this.deps.nameServers.invoke(type.request({ ...header, acceptStandardJsonOnly: true }));
     if (response.code === ResponseCode.SUCCESS && response.body !== undefined) {
       const route = type.response.body.of(response);
       return success({ ...route, brokerDatas: route.brokerDatas.map((one) => this.here(one)) });
     }
     const group = header.topic.startsWith(RETRY_PREFIX) ? header.topic.slice(RETRY_PREFIX.length) : '';
-    if (group === '' || !(await this.deps.hasConsumers(group, user))) return relayedResponse(response);
+    if (group === '' || !(await this.deps.hasConsumers(group))) return relayedResponse(response);
     // Tools find a group's consumers through its retry topic, which groups of 5.x clients do not have.
     const { clusterName: cluster } = this.deps;
     const brokerAddrs = { 0: this.deps.address() };
@@ -53,11 +43,10 @@ export class AdvertisedRoutes {
     return success({ brokerDatas, queueDatas: [] });
   }
 
-  /** @throws ClientError NO_NAME_SERVER; RequestRejected SYSTEM_BUSY */
-  async clusterInfo(user: string | undefined): Promise<Response> {
+  /** @throws ClientError NO_NAME_SERVER */
+  async clusterInfo(): Promise<Response> {
     const type = Requests.GetBrokerClusterInfo;
-    const response = await this.query(user, type.request({}));
-    await this.deps.turnOf(user);
+    const response = await this.deps.nameServers.invoke(type.request({}));
     if (response.code !== ResponseCode.SUCCESS) return relayedResponse(response);
     const { brokerAddrTable, clusterAddrTable } = type.response.body.of(response);
     const groups = Object.entries(brokerAddrTable).map(([name, one]) => [name, this.here(one)] as const);
@@ -65,17 +54,14 @@ export class AdvertisedRoutes {
   }
 
   /** The groups that a direct client would ask. Undefined without a topic or a route, as for an LMQ. */
-  async groupsOf(topic: string | undefined, user: string | undefined): Promise<string[] | undefined> {
+  async groupsOf(topic: string | undefined): Promise<string[] | undefined> {
     if (!topic || topic.length > MAX_ROUTED_LENGTH) return undefined;
     const type = Requests.GetRouteInfoByTopic;
-    const response = await this.query(user, type.request({ topic, acceptStandardJsonOnly: true })).catch(() => {});
-    await this.deps.turnOf(user);
+    const response = await this.deps.nameServers
+      .invoke(type.request({ topic, acceptStandardJsonOnly: true }))
+      .catch(() => {});
     if (response?.code !== ResponseCode.SUCCESS) return undefined;
     return type.response.body.of(response).brokerDatas.map(({ brokerName }) => brokerName);
-  }
-
-  private query(user: string | undefined, request: OutgoingRequest): Promise<RemotingCommand> {
-    return this.lanes.run(user, () => this.deps.nameServers.invoke(request));
   }
 
   private here(broker: BrokerData): BrokerData {

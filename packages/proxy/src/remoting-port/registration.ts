@@ -1,15 +1,21 @@
-import { isNotMaster } from '@batonmq/cluster-client/internals';
 import type { Clock } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
-import { RequestCode, type OutgoingRequest, type RemotingClient, type RemotingCommand } from '@batonmq/remoting';
+import {
+  RequestCode,
+  ResponseCode,
+  type OutgoingRequest,
+  type RemotingClient,
+  type RemotingCommand,
+} from '@batonmq/remoting';
 import { contentBytesOf, entryBytes, relayedRequest, type Payer, type Reservation } from '@batonmq/remoting/internals';
 
 /** Two heartbeat intervals. Brokers must be able to expire a client that hangs with its connection open. */
 const VALID_MS = 60_000;
 const CALL_MS = 3000;
+const TEMPORARY_CODES: readonly number[] = [ResponseCode.SYSTEM_BUSY, ResponseCode.SERVICE_NOT_AVAILABLE];
 /** Far more than a client id, two group names and a signature. */
 const MAX_UNREGISTER_BYTES = 4096;
-/** Far more than its size, to limit their number: a failover repeats them all, and their timeouts take no turns. */
+/** Far more than its size, to limit their number: a failover repeats them all. */
 const UNREGISTER_CHARGE_BYTES = 32 * 1024;
 
 interface Saved {
@@ -28,8 +34,6 @@ interface Saved {
 export class Registration {
   private saved: Saved | undefined;
   private isStopped = false;
-  /** The latest addresses of `restore`, while it waits for its turn. */
-  private wanted: readonly string[] | undefined;
   /** The addresses whose current connection has carried the registration. */
   private registeredAt = new Set<string>();
 
@@ -37,7 +41,6 @@ export class Registration {
     private readonly clock: Clock,
     private readonly client: Pick<RemotingClient, 'invoke' | 'onConnected' | 'onConnectionLost'>,
     private readonly payerOf: (request: RemotingCommand) => Payer,
-    private readonly nextTurn: () => Promise<void> | undefined,
   ) {
     // Precedes the request that opened the connection, which may be a pull that needs the subscription.
     client.onConnected((address) => this.restoreAt(address));
@@ -54,8 +57,7 @@ export class Registration {
   restore(addresses: readonly string[]): void {
     if (this.saved === undefined) return;
     this.registeredAt = new Set(addresses.filter((address) => this.registeredAt.has(address)));
-    if (this.wanted !== undefined) this.wanted = addresses;
-    else if (this.registeredAt.size < addresses.length) void this.restoreInTurn(addresses);
+    for (const address of addresses) if (!this.registeredAt.has(address)) this.restoreAt(address);
   }
 
   /** Releases the memory of the saved requests. */
@@ -109,15 +111,6 @@ export class Registration {
     this.saved = undefined;
   }
 
-  private async restoreInTurn(addresses: readonly string[]): Promise<void> {
-    this.wanted = addresses;
-    const turn = this.nextTurn();
-    if (turn !== undefined) await turn;
-    const { wanted } = this;
-    this.wanted = undefined;
-    for (const address of wanted) if (!this.registeredAt.has(address)) this.restoreAt(address);
-  }
-
   private restoreAt(address: string): void {
     if (this.saved === undefined || this.clock.monotonicMs() - this.saved.heartbeatMs > VALID_MS) return;
     this.registeredAt.add(address);
@@ -125,7 +118,7 @@ export class Registration {
     for (const request of this.saved.requests)
       this.client
         .invoke(address, request, CALL_MS)
-        .then(({ code }) => isNotMaster(undefined, code) && tryLater(), tryLater);
+        .then(({ code }) => TEMPORARY_CODES.includes(code) && tryLater(), tryLater);
   }
 }
 

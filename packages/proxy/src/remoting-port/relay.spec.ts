@@ -1,8 +1,7 @@
 import { nodeHost, silentLog } from '@batonmq/host';
 import { standardRequests } from '@batonmq/protocol';
 import { RemotingServer, RequestCode, type OutgoingRequest, type Peer } from '@batonmq/remoting';
-import { commandOf } from '@batonmq/remoting/internals';
-import { QueryLanes } from '../cluster/query-lanes';
+import { clientMemoryOf, commandOf } from '@batonmq/remoting/internals';
 import { Relay, type RelayDeps } from './relay';
 
 it('passes only declared fields between a broker and a client', async () => {
@@ -33,7 +32,6 @@ it('passes only declared fields between a broker and a client', async () => {
     brokers,
     groups,
     routes: { groupsOf: jest.fn() },
-    merges: { run: jest.fn() },
     access: undefined,
     sendTimeoutMs: 3000,
     payerOf: jest.fn(),
@@ -46,18 +44,22 @@ it('passes only declared fields between a broker and a client', async () => {
   expect(returned).toEqual([0, []]);
 });
 
-it('limits the merged requests of a user that wait for a slow group', async () => {
+it('charges the responses that wait for a slow group', async () => {
   const host = nodeHost(silentLog);
-  const invoke = jest.fn(() => new Promise(() => {}));
+  let respondSlowly = (_: unknown): void => {};
+  const slow = new Promise((resolve) => (respondSlowly = resolve));
+  const invoke = async (name: string) => (name === 'a' ? commandOf({ code: 1, body: Buffer.alloc(1000) }) : slow);
   const deps = {
     ...{ host, catalog: standardRequests, brokers: { invoke }, routes: { groupsOf: jest.fn() } },
-    groups: { names: async () => ['a', 'b'], substitute: () => undefined },
-    merges: new QueryLanes({ clock: host.clock, turnOf: () => undefined }, { count: 3 }),
+    groups: { names: async () => ['a', 'b'], substitute: () => undefined, served() {} },
   };
   const relay = new Relay(deps as never, { user: 'hostile' } as Peer);
   for (let count = 0; count < 10; count++)
     void relay.forward(commandOf({ code: RequestCode.GET_TOPIC_STATS_INFO, header: { topic: 'T' } }));
   await new Promise(setImmediate);
-  expect(invoke).toHaveBeenCalledTimes(6);
+  expect(clientMemoryOf(host).requests.usedBy('hostile')).toBe(10_000);
+  respondSlowly(commandOf({ code: 1 }));
+  await new Promise(setImmediate);
+  expect(clientMemoryOf(host).requests.used).toBe(0);
   relay.stop();
 });

@@ -1,7 +1,7 @@
 import { isNotMaster } from '@batonmq/cluster-client/internals';
 import { codeOf, textOf, type Host } from '@batonmq/host';
 import { defineRequest, sendRequests, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
-import { variantOf } from '@batonmq/protocol/internals';
+import { ForwardingHeader, variantOf } from '@batonmq/protocol/internals';
 import {
   RemotingClient,
   ResponseCode,
@@ -11,20 +11,24 @@ import {
   type Response,
 } from '@batonmq/remoting';
 import {
+  LimitExceeded,
   SIGNATURE,
+  clientMemoryOf,
   commandOf,
+  contentBytesOf,
+  inputBudgetOf,
   isOneway,
+  limitOf,
   onlyDeclared,
   relayedRequest,
   relayedResponse,
   type AddressFallback,
   type BufferBudget,
   type Payer,
+  type Reservation,
 } from '@batonmq/remoting/internals';
 import type { ProxyAccess } from '../access/proxy-access';
-import { turnOf } from '../call';
 import type { Brokers } from '../cluster/brokers';
-import type { QueryLanes } from '../cluster/query-lanes';
 import type { AdvertisedRoutes } from './advertised-routes';
 import { firstSuccess } from './first-success';
 import { mergeResponses, mergeRuleOf } from './merged-requests';
@@ -38,6 +42,9 @@ const CLIENT_TIMEOUT_MS = 3000;
  * the requests to all groups; one that gets an error in time retries at another group.
  */
 const TIMEOUT_SHARE = 5 / 6;
+/** No client waits for a one-way send, and none would repeat it, so a busy broker gets more time. */
+const ONEWAY_SEND_MS = 18_000;
+const QUOTA_RETRY_MS = 50;
 const LONGEST_POLL_MS = 60_000;
 /** How long a request that any group can serve waits for one before it also asks the next. */
 const STAGGER_MS = 200;
@@ -51,18 +58,14 @@ export interface RelayDeps {
   readonly catalog: RequestCatalog;
   readonly fallback?: AddressFallback;
   readonly requestBudget?: BufferBudget | undefined;
-  /** For the partial responses of all relays. */
-  readonly inputBudget?: BufferBudget;
-  readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network'>;
+  readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network' | 'limits'>;
   readonly brokers: Pick<Brokers, 'invoke' | 'nameOf'>;
   readonly routes: Pick<AdvertisedRoutes, 'groupsOf'>;
   readonly groups: Pick<ReplicaGroups, 'names' | 'substitute' | 'failed' | 'served'>;
-  readonly access: Pick<ProxyAccess, 'addClientAddress'> | undefined;
-  /** For requests to all groups, whose responses are kept until the slowest has arrived. */
-  readonly merges: Pick<QueryLanes, 'run'>;
+  readonly access: Pick<ProxyAccess, 'verifiedSignerOf' | 'addClientAddress'> | undefined;
   /** How long clients wait for the response to a send. */
   readonly sendTimeoutMs: number;
-  readonly payerOf: (request: RemotingCommand, peer: Peer) => Payer;
+  readonly payerOf: (request: RemotingCommand) => Payer;
 }
 
 /** A client's request, with one deadline for all groups that it goes to. */
@@ -83,25 +86,21 @@ export class Relay {
   readonly registration: Registration;
   private readonly client: RemotingClient;
   private isStopped = false;
+  private lastThrottled: Promise<unknown> = Promise.resolve();
 
   constructor(
     private readonly deps: RelayDeps,
     private readonly peer: Peer,
   ) {
-    const { fallback, requestBudget, inputBudget } = deps;
+    const { fallback, requestBudget } = deps;
     this.client = new RemotingClient(deps.host, {
       fallback,
       requestBudget,
-      inputBudget,
+      inputBudget: inputBudgetOf(deps.host),
       user: peer.user,
       isRelay: true,
     });
-    this.registration = new Registration(
-      deps.host.clock,
-      this.client,
-      (request) => deps.payerOf(request, peer),
-      () => turnOf(deps.host, peer.user),
-    );
+    this.registration = new Registration(deps.host.clock, this.client, deps.payerOf);
     for (const type of deps.catalog.values())
       if (type.servedBy === 'client')
         this.client.handle(type.code, (request, broker) => this.toClient(type, request, broker));
@@ -115,11 +114,13 @@ export class Relay {
   async forward(request: RemotingCommand, isAbandoned = () => false): Promise<Response> {
     const type = this.deps.catalog.get(request.code) ?? UNDECLARED;
     const pollMs = Math.min(LONGEST_POLL_MS, type.pollTimeOf(request));
-    const timeoutMs = variantOf(sendRequests, request.code) ? this.deps.sendTimeoutMs : type.clientTimeoutMs;
+    const sendTimeoutMs = isOneway(request) ? ONEWAY_SEND_MS : this.deps.sendTimeoutMs;
+    const timeoutMs = variantOf(sendRequests, request.code) ? sendTimeoutMs : type.clientTimeoutMs;
     const waitMs = TIMEOUT_SHARE * (timeoutMs ?? CLIENT_TIMEOUT_MS) + pollMs;
     const deadlineMs = this.deps.host.clock.monotonicMs() + waitMs;
-    const signer = this.deps.access?.addClientAddress(request, this.peer.remote);
+    const signer = this.deps.access?.verifiedSignerOf(request);
     const call = { request, type, signer, deadlineMs, isAbandoned: () => this.isStopped || isAbandoned() };
+    if (!changesOnRetry(type)) this.addClientAddress(call);
     this.registration.record(request);
     const brokerName = type.servedBy === 'all-brokers' ? undefined : type.brokerNameOf(request);
     try {
@@ -127,7 +128,7 @@ export class Relay {
         ? await this.toUnnamed(call)
         : relayedResponse(await this.toGroup(brokerName, call));
     } catch (error) {
-      if (isOneway(request)) throw error;
+      if (isOneway(request) || error instanceof LimitExceeded) throw error;
       return unreachable(brokerName, error);
     }
   }
@@ -137,6 +138,10 @@ export class Relay {
     this.registration.stop();
     this.isStopped = true;
     void this.client.stop();
+  }
+
+  private addClientAddress({ request, signer }: RelayedCall): void {
+    if (signer !== undefined) this.deps.access?.addClientAddress(request, this.peer.remote, signer);
   }
 
   private async toUnnamed(call: RelayedCall): Promise<Response> {
@@ -153,16 +158,28 @@ export class Relay {
         'connect this client or tool to the name servers, or use a client that sends the broker name (Java since 4.9.5)';
       return { code: ResponseCode.VERSION_NOT_SUPPORTED, remark };
     }
-    const routed = await this.deps.routes.groupsOf(type.topicOf(request), this.peer.user);
-    return this.deps.merges.run(this.peer.user, async () => {
-      const responses = (routed ?? names).map((name) =>
-        this.toGroup(name, call).catch((error: unknown) => {
-          const { code, remark } = unreachable(name, error);
-          return { ...commandOf({ code }), remark };
-        }),
-      );
-      return mergeResponses(rule, await Promise.all(responses));
+    const routed = await this.deps.routes.groupsOf(type.topicOf(request));
+
+    const responses = (routed ?? names).map((name) =>
+      this.toGroup(name, call).catch((error: unknown) => {
+        const { code, remark } = unreachable(name, error);
+        return { ...commandOf({ code }), remark };
+      }),
+    );
+    return mergeResponses(rule, await this.collect(responses));
+  }
+
+  /** Each response is kept until the slowest has arrived, and can be a million times as large as its request. */
+  private async collect(responses: readonly Promise<RemotingCommand>[]): Promise<RemotingCommand[]> {
+    const payer = clientMemoryOf(this.deps.host).requests.payer(this.peer.user);
+    const held: Reservation[] = [];
+    const charged = responses.map(async (pending) => {
+      const response = await pending;
+      held.push(payer.reserve(contentBytesOf(response)));
+      return response;
     });
+    void Promise.allSettled(charged).then(() => held.forEach((reservation) => reservation.release()));
+    return Promise.all(charged);
   }
 
   private async toGroup(name: string, call: RelayedCall): Promise<RemotingCommand> {
@@ -170,6 +187,7 @@ export class Relay {
     const { request, type, deadlineMs } = call;
     const substitute = groups.substitute(name, type.servedBy !== 'master', this.peer.user);
     if (substitute === undefined) return this.toMaster(name, call);
+    if (changesOnRetry(type)) this.addClientAddress(call);
     try {
       return await this.via(call).invoke(substitute, relayedRequest(request), deadlineMs - host.clock.monotonicMs());
     } catch (error) {
@@ -182,15 +200,32 @@ export class Relay {
   private async toMaster(name: string, call: RelayedCall): Promise<RemotingCommand> {
     const { brokers, groups } = this.deps;
     const { request, type, deadlineMs, isAbandoned } = call;
-    // A retry needs a send id or a shorter poll time, which the signature covers: sign again as the same user.
-    const changesOnRetry = type.retry === 'deduplicate' || type.longPollField !== undefined;
-    const credentials = changesOnRetry ? call.signer : undefined;
-    const outgoing = relayedRequest(request, credentials && { [SIGNATURE]: undefined });
+    const credentials = changesOnRetry(type) ? call.signer : undefined;
+    const origin =
+      credentials && ForwardingHeader.encodeSome({ bornAt: this.peer.remote, sentBy: credentials.accessKey });
+    const outgoing = relayedRequest(request, origin && { [SIGNATURE]: undefined, ...origin });
     const mayRetry = (): boolean => !isAbandoned() && groups.failed(name, type.code, this.peer.user);
     const context = { deadlineMs, via: this.via(call), credentials, user: this.peer.user, isAbandoned, mayRetry };
     const response = await brokers.invoke(name, outgoing, context);
-    if (!isNotMaster(type, response.code)) groups.served(name, type.code, this.peer.user);
-    return response;
+    if (!isNotMaster(type, response)) groups.served(name, type.code, this.peer.user);
+    if (!isOneway(request) || !isOverQuota(response)) return response;
+    return this.untilAdmitted(() =>
+      brokers.invoke(name, outgoing, { ...context, deadlineMs: this.deps.host.clock.monotonicMs() + ONEWAY_SEND_MS }),
+    );
+  }
+
+  /** Repeats the one-way requests that a quota has rejected, one at a time. Their client cannot be told, so it is not read meanwhile. */
+  private untilAdmitted(send: () => Promise<RemotingCommand>): Promise<RemotingCommand> {
+    const resumeReading = this.peer.pause?.();
+    const admitted = this.lastThrottled.then(async () => {
+      for (;;) {
+        const response = await send();
+        if (!isOverQuota(response)) return response;
+        await new Promise<void>((resolve) => this.deps.host.timers.after(QUOTA_RETRY_MS, resolve));
+      }
+    });
+    this.lastThrottled = admitted.then(resumeReading, () => resumeReading?.());
+    return admitted;
   }
 
   /** One-way requests are forwarded as calls, so that they survive a failover, unless no response would come. */
@@ -220,3 +255,9 @@ const unreachable = (brokerName: string | undefined, error: unknown): Response =
   code: ResponseCode.SYSTEM_ERROR,
   remark: `${brokerName ?? 'every replica group'} is unreachable: ${textOf(error)}`,
 });
+
+const isOverQuota = (response: RemotingCommand): boolean => limitOf(response)?.startsWith('quota.') === true;
+
+/** A retry needs a send id or a shorter poll time, which the signature covers. So each attempt is signed, as the same user. */
+const changesOnRetry = (type: RequestDeclaration): boolean =>
+  type.retry === 'deduplicate' || type.longPollField !== undefined;

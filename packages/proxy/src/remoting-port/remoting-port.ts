@@ -1,13 +1,11 @@
-import { type NameServers } from '@batonmq/cluster-client';
+import type { NameServers } from '@batonmq/cluster-client';
 import type { Connection, Host, Lifecycle } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
 import { RemotingServer, RequestCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
-import { BufferBudget, type AddressFallback } from '@batonmq/remoting/internals';
+import { Backpressure, type AddressFallback } from '@batonmq/remoting/internals';
 import type { ProxyAccess } from '../access/proxy-access';
-import { turnOf } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
-import { QueryLanes } from '../cluster/query-lanes';
 import type { OperatorRequests } from '../operators/operator-requests';
 import { SiblingRequests, type SiblingProxies } from '../operators/siblings';
 import type { ProxySettings } from '../settings';
@@ -15,15 +13,11 @@ import { AdvertisedRoutes } from './advertised-routes';
 import { ClientConnection } from './client-connection';
 import { grpcDetector } from './grpc-detector';
 import { Relay, type RelayDeps } from './relay';
-import { RelayPorts } from './relay-ports';
+import { RelayMemory } from './relay-memory';
 import { ReplicaGroups } from './replica-groups';
-import { RequestsInFlight } from './requests-in-flight';
 
 /** How long a stopping proxy waits for a connection to become idle, and then again for its last requests. */
 const DRAIN_MS = 3000;
-/** Each can hold a frame per replica group. */
-const MERGES_PER_USER = 16;
-const PARTIAL_RESPONSE_BYTES = 1 << 30;
 
 export interface RemotingPortDeps {
   readonly catalog: RequestCatalog;
@@ -36,7 +30,7 @@ export interface RemotingPortDeps {
   readonly payerOf: RelayDeps['payerOf'];
   readonly siblings?: SiblingProxies | undefined;
   /** Undefined without access control. */
-  readonly access: Pick<ProxyAccess, 'interceptor' | 'addClientAddress'> | undefined;
+  readonly access: Pick<ProxyAccess, 'interceptor' | 'verifiedSignerOf' | 'addClientAddress'> | undefined;
 }
 
 interface Client {
@@ -49,16 +43,13 @@ interface Client {
  * 17).
  */
 export class RemotingPort implements Lifecycle {
-  readonly inFlight: RequestsInFlight;
   private readonly server: RemotingServer;
   /** By peer id. */
   private readonly clients = new Map<number, Client>();
   private readonly siblings: SiblingRequests | undefined;
   private readonly groups: ReplicaGroups;
   private readonly routes: AdvertisedRoutes;
-  private readonly ports: RelayPorts;
-  private readonly merges: QueryLanes;
-  private readonly inputBudget = new BufferBudget(PARTIAL_RESPONSE_BYTES, 'unfinished responses');
+  private readonly memory: RelayMemory;
   private stopping: Promise<void> | undefined;
   private onDrained = (): void => {};
 
@@ -68,24 +59,17 @@ export class RemotingPort implements Lifecycle {
     private readonly deps: RemotingPortDeps,
     serveGrpc: (connection: Connection) => void,
   ) {
-    this.inFlight = new RequestsInFlight(config.maxClientStateBytes);
-    this.ports = new RelayPorts(host.timers, deps.siblings?.workerCount ?? 1);
-    this.merges = new QueryLanes(
-      { clock: host.clock, turnOf: (user) => turnOf(host, user) },
-      { count: MERGES_PER_USER },
-    );
-    this.siblings = deps.siblings && new SiblingRequests(host, deps.sessions, deps.operators, deps.siblings);
+    this.memory = new RelayMemory(host, deps.catalog);
+    this.siblings = deps.siblings && new SiblingRequests(deps.sessions, deps.operators, deps.siblings);
     this.groups = new ReplicaGroups(host, deps.brokers, () => this.restoreRegistrations());
     const { remotingAccessAddr = host.machine.address, remotingAccessPort } = config;
     this.routes = new AdvertisedRoutes({
-      clock: host.clock,
       nameServers: deps.nameServers,
       clusterName: config.rocketMQClusterName,
       address: () => `${remotingAccessAddr}:${remotingAccessPort || this.port}`,
       brokerNames: () => deps.brokers.names(),
-      turnOf: (user) => turnOf(host, user),
-      hasConsumers: async (group, user) =>
-        deps.sessions.hasConsumers(group) || (await this.siblings?.haveConsumers(group, user)) === true,
+      hasConsumers: async (group) =>
+        deps.sessions.hasConsumers(group) || (await this.siblings?.haveConsumers(group)) === true,
     });
     const options = { host: config.bindAddress, port: config.remotingListenPort, isRelay: true };
     const { enableRemotingLocalProxyGrpc: isShared } = config;
@@ -95,11 +79,9 @@ export class RemotingPort implements Lifecycle {
     );
     this.server.router.declare(deps.catalog.values());
     this.server.handleDefault((request, peer) => void this.serve(request, peer));
+    this.server.router.intercept(new Backpressure(host, this.server.router, this.memory.sends).intercept);
     if (deps.access !== undefined) this.server.router.intercept(deps.access.interceptor);
-    this.server.onPeerClosed(({ id }) => {
-      this.clients.get(id)?.connection.finishIfIdle();
-      if (!this.ports.mayLinger(id)) this.clients.get(id)?.relay.stop();
-    });
+    this.server.onPeerClosed(({ id }) => this.clients.get(id)?.connection.finishIfIdle());
   }
 
   /** The TCP port, after `start`. */
@@ -148,13 +130,11 @@ export class RemotingPort implements Lifecycle {
     const isAbandoned = (): boolean =>
       isLongPoll ? connection.isEnding : type?.leasesMessages === true && peer.closed;
     return connection.serve(request, isLongPoll, async () => {
-      const reservation = this.inFlight.reserve(request, peer);
+      const reservation = this.memory.reserve(request, peer);
       try {
-        const own = this.answerLocally(request, peer);
+        const own = this.answerLocally(request);
         const response = own && (await own);
         if (response !== undefined) return response;
-        this.ports.take(peer.id, peer.user);
-        if (peer.closed && !this.ports.mayLinger(peer.id)) relay.stop();
         return await relay.forward(request, isAbandoned);
       } finally {
         reservation.release();
@@ -163,10 +143,10 @@ export class RemotingPort implements Lifecycle {
   }
 
   /** Returns or resolves to undefined if the request is for the brokers. */
-  private answerLocally(request: RemotingCommand, { user }: Peer): Promise<Response | undefined> | undefined {
-    if (request.code === RequestCode.GET_ROUTEINFO_BY_TOPIC) return this.routes.route(request, user);
-    if (request.code === RequestCode.GET_BROKER_CLUSTER_INFO) return this.routes.clusterInfo(user);
-    return (this.siblings ?? this.deps.operators).handle(request, user);
+  private answerLocally(request: RemotingCommand): Promise<Response | undefined> | undefined {
+    if (request.code === RequestCode.GET_ROUTEINFO_BY_TOPIC) return this.routes.route(request);
+    if (request.code === RequestCode.GET_BROKER_CLUSTER_INFO) return this.routes.clusterInfo();
+    return (this.siblings ?? this.deps.operators).handle(request);
   }
 
   private addClient(peer: Peer): Client {
@@ -177,15 +157,12 @@ export class RemotingPort implements Lifecycle {
         host: this.host,
         groups: this.groups,
         routes: this.routes,
-        merges: this.merges,
-        inputBudget: this.inputBudget,
         sendTimeoutMs,
       },
       peer,
     );
     const connection = new ClientConnection(peer, () => {
       relay.stop();
-      this.ports.release(peer.id);
       if (this.clients.get(peer.id) === client) this.clients.delete(peer.id);
       if (this.clients.size === 0) this.onDrained();
     });

@@ -2,19 +2,24 @@ import { DEFAULT_GROUP } from '../cluster/group-settings';
 import { QueryAssignment } from './query-assignment';
 import { QueryRoute } from './query-route';
 
-it.each([QueryRoute, QueryAssignment])('%p limits the product of queues and endpoints, in a turn', async (Handler) => {
-  const queues = [{ brokerName: 'a', readQueueNums: 65_536, writeQueueNums: 65_536, perm: 6 }];
-  const metadata = { typesOf: async () => [], group: async () => ({ ...DEFAULT_GROUP, isOrdered: true }) };
-  const { respond } = new Handler({ of: async () => ({ queues, brokers: new Map() }) }, metadata, () => ({}));
-  const nextTurn = jest.fn();
-  const ask = (length: number) => {
-    const addresses = Array.from({ length }, () => ({ host: 'proxy.example.com', port: 1 }));
-    return respond(
-      { topic: { name: 't' }, group: { name: 'g' }, endpoints: { addresses } } as never,
-      { nextTurn } as never,
+it.each([QueryRoute, QueryAssignment])(
+  '%p limits the product of queues and endpoints, in its own task',
+  async (Handler) => {
+    const queues = [{ brokerName: 'a', readQueueNums: 65_536, writeQueueNums: 65_536, perm: 6 }];
+    const metadata = { typesOf: async () => [], group: async () => ({ ...DEFAULT_GROUP, isOrdered: true }) };
+    const endOfTick = jest.fn((task: () => void) => task());
+    const { respond } = new Handler(
+      { endOfTick },
+      { of: async () => ({ queues, brokers: new Map() }) },
+      metadata,
+      () => ({}),
     );
-  };
-  await ask(1);
-  expect(nextTurn).toHaveBeenCalled();
-  await expect(ask(10).then(() => 'served')).rejects.toMatchObject({ code: 'BAD_REQUEST' });
-});
+    const ask = (length: number) => {
+      const addresses = Array.from({ length }, () => ({ host: 'proxy.example.com', port: 1 }));
+      return respond({ topic: { name: 't' }, group: { name: 'g' }, endpoints: { addresses } } as never);
+    };
+    await ask(1);
+    expect(endOfTick).toHaveBeenCalled();
+    await expect(ask(10).then(() => 'served')).rejects.toMatchObject({ code: 'BAD_REQUEST' });
+  },
+);

@@ -1,5 +1,6 @@
 import { canRead } from '@batonmq/cluster-client/internals';
-import { userOf, type Call } from '../call';
+import type { Timers } from '@batonmq/host';
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import type { Routes } from '../cluster/routes';
 import { OK, StatusError } from '../errors';
@@ -13,17 +14,19 @@ import { checkRouteSize } from './endpoints';
  */
 export class QueryAssignment {
   constructor(
+    private readonly timers: Pick<Timers, 'endOfTick'>,
     private readonly routes: Pick<Routes, 'of'>,
     private readonly metadataCache: Pick<MetadataCache, 'group'>,
     private readonly endpointsFor: (requested: QueryAssignmentRequest['endpoints']) => object,
   ) {}
 
-  readonly respond = async ({ topic, group, endpoints }: QueryAssignmentRequest, call: Call): Promise<object> => {
+  readonly respond = async ({ topic, group, endpoints }: QueryAssignmentRequest): Promise<object> => {
     const [name, consumerGroup] = [topicName(topic), groupName(group)];
     // Not in parallel: if one lookup failed, the other would outlive the admission of this call.
-    const { queues } = await this.routes.of(name, userOf(call));
-    const { isOrdered } = await this.metadataCache.group(consumerGroup, userOf(call));
-    await call.nextTurn?.();
+    const { queues } = await this.routes.of(name);
+    const { isOrdered } = await this.metadataCache.group(consumerGroup);
+    // Thousands of calls can wait for one lookup. Each large response must be sent and counted before the next is built.
+    await yieldToEventLoop(this.timers);
     const readable = queues.filter(canRead);
     if (readable.length === 0) throw new StatusError('FORBIDDEN', `the topic ${name} has no queue that can be read`);
     const count = readable.reduce((sum, one) => sum + (isOrdered ? one.readQueueNums : 1), 0);

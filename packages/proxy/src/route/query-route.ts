@@ -1,5 +1,6 @@
-import { type QueueRoute } from '@batonmq/cluster-client';
-import { userOf, type Call } from '../call';
+import type { QueueRoute } from '@batonmq/cluster-client';
+import type { Timers } from '@batonmq/host';
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import type { MetadataCache } from '../cluster/metadata-cache';
 import type { Routes } from '../cluster/routes';
 import { OK } from '../errors';
@@ -10,16 +11,18 @@ import { checkRouteSize } from './endpoints';
 /** Handles QueryRoute, with this proxy as the endpoint of every queue. */
 export class QueryRoute {
   constructor(
+    private readonly timers: Pick<Timers, 'endOfTick'>,
     private readonly routes: Pick<Routes, 'of'>,
     private readonly metadataCache: Pick<MetadataCache, 'typesOf'>,
     private readonly endpointsFor: (requested: QueryRouteRequest['endpoints']) => object,
   ) {}
 
-  readonly respond = async ({ topic, endpoints }: QueryRouteRequest, call: Call): Promise<object> => {
+  readonly respond = async ({ topic, endpoints }: QueryRouteRequest): Promise<object> => {
     const name = topicName(topic);
-    const { queues } = await this.routes.of(name, userOf(call));
-    const acceptMessageTypes = await this.metadataCache.typesOf(name, userOf(call));
-    await call.nextTurn?.();
+    const { queues } = await this.routes.of(name);
+    const acceptMessageTypes = await this.metadataCache.typesOf(name);
+    // Thousands of calls can wait for one lookup. Each large response must be sent and counted before the next is built.
+    await yieldToEventLoop(this.timers);
     const count = queues.reduce((sum, one) => sum + Math.max(1, one.readQueueNums, one.writeQueueNums), 0);
     checkRouteSize(count, topic, endpoints);
     const here = this.endpointsFor(endpoints);

@@ -6,8 +6,8 @@ import { RequestCode, ResponseCode, type ExtFields, type RemotingCommand } from 
 import { encodeProperties } from '@batonmq/message';
 import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import { withDeadline, type CallContext } from '../access/call-context';
-import { checkBatchSize, mapInTurns } from '../batches';
-import { clientKeyOf, userOf, type Call } from '../call';
+import { checkBatchSize, mapInWindows } from '../batches';
+import { clientKeyOf, type Call } from '../call';
 import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import type { MetadataCache } from '../cluster/metadata-cache';
@@ -72,8 +72,8 @@ export class SendMessage {
     }
     const { config, host, routes } = this.deps;
     const outgoing = messages.map((one) => outgoingMessage(one, topic, call, config, host.clock.wallMs()));
-    const route = await routes.of(topic, userOf(call));
-    await this.checkTypes(topic, outgoing, userOf(call));
+    const route = await routes.of(topic);
+    await this.checkTypes(topic, outgoing);
     if (outgoing.some(({ type }) => type === MessageType.TRANSACTION)) {
       this.deps.sessions.addProducerTopic(clientKeyOf(call), topic);
       this.deps.transactions.add(topic);
@@ -97,12 +97,12 @@ export class SendMessage {
     const context = withDeadline(call, deadlineMs);
     const send = (message: OutgoingMessage): Promise<Entry> =>
       this.sendOne(message, route, context).catch((error: unknown) => ({ status: statusOf(error) }));
-    return mapInTurns(call, messages, send, messages.some(({ group }) => group !== undefined) ? 1 : undefined);
+    return mapInWindows(call, messages, send, messages.some(({ group }) => group !== undefined) ? 1 : undefined);
   }
 
-  private async checkTypes(topic: string, messages: readonly OutgoingMessage[], user?: string): Promise<void> {
+  private async checkTypes(topic: string, messages: readonly OutgoingMessage[]): Promise<void> {
     if (!this.deps.config.enableTopicMessageTypeCheck) return;
-    const types = await this.deps.metadataCache.knownTypesOf(topic, user);
+    const types = await this.deps.metadataCache.knownTypesOf(topic);
     if (types === undefined) return;
     const mismatched = messages.find(({ type }) => !types.includes(type));
     if (mismatched === undefined) return;
@@ -114,19 +114,15 @@ export class SendMessage {
     );
   }
 
-  private queueFor(
-    { topic, type, group }: OutgoingMessage,
-    route: TopicRoute,
-    user?: string,
-  ): WritableQueue | undefined {
+  private queueFor({ topic, type, group }: OutgoingMessage, route: TopicRoute): WritableQueue | undefined {
     if (group === undefined) return this.selector.next(route, (name) => this.deps.brokers.hasMaster(name));
-    return type === MessageType.LITE ? this.liteTopics.queueOf(topic, route, group, user) : queueOfHash(route, group);
+    return type === MessageType.LITE ? this.liteTopics.queueOf(topic, route, group) : queueOfHash(route, group);
   }
 
   private async sendOne(message: OutgoingMessage, route: TopicRoute, context: CallContext): Promise<Entry> {
     const { brokers } = this.deps;
     const { deadlineMs, credentials, user } = context;
-    const { brokerName, queueId } = this.queueFor(message, route, userOf(context)) as WritableQueue;
+    const { brokerName, queueId } = this.queueFor(message, route) as WritableQueue;
     const request = {
       code: RequestCode.SEND_MESSAGE_V2,
       header: headerOf(message, brokerName, queueId),

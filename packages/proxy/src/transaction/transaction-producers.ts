@@ -1,23 +1,21 @@
 import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import type { RemotingClient } from '@batonmq/remoting';
-import { mapInTurns } from '../batches';
-import { turnOf } from '../call';
+import { mapInWindows } from '../batches';
 import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
 import type { Routes } from '../cluster/routes';
 import type { ProxySettings } from '../settings';
 
 const CALL_MS = 3000;
-const HEARTBEATS = Symbol('transaction heartbeats');
 
 interface ProducersDeps {
-  readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'machine' | 'network'>;
+  readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'machine'>;
   readonly config: ProxySettings;
   readonly client: RemotingClient;
   readonly brokers: Brokers;
-  readonly routes: Pick<Routes, 'of' | 'cached'>;
-  readonly sessions: Pick<Sessions, 'producersOf' | 'publisherOf'>;
+  readonly routes: Pick<Routes, 'of'>;
+  readonly sessions: Pick<Sessions, 'producersOf'>;
 }
 
 /**
@@ -71,13 +69,13 @@ export class TransactionProducers {
     const locate = async (topic: string): Promise<void> => {
       if (sessions.producersOf(topic).length === 0) return void this.topics.delete(topic);
       // A miss bypasses the publisher's lanes, which would hold up the topics of all users.
-      const route = routes.cached(topic, sessions.publisherOf(topic)) ?? (await routes.of(topic, undefined));
+      const route = await routes.of(topic);
       for (const { brokerName } of route.queues)
         byBroker.set(brokerName, (byBroker.get(brokerName) ?? new Set<string>()).add(topic));
     };
     const due = [...this.scheduled];
     this.scheduled.clear();
-    await mapInTurns({ nextTurn: async () => turnOf(host, HEARTBEATS) }, due, (topic) =>
+    await mapInWindows({}, due, (topic) =>
       locate(topic).catch((error: unknown) => {
         // A client can invent any number of topics. Its next settings or half message add this one again.
         if (codeOf(error) === 'TOPIC_NOT_FOUND') this.topics.delete(topic);

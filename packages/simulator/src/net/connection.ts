@@ -1,4 +1,5 @@
 import { HostError, type Connection, type ConnectionHandlers } from '@batonmq/host';
+import type { InputTurns } from '@batonmq/host/internals';
 import type { ExitKind, ProcessResource, SimProcess } from '../process';
 import type { Pipe, PipeEnd, PipeSource } from './pipe';
 import type { Wire } from './wire';
@@ -19,6 +20,7 @@ export class SimConnection implements Connection, PipeEnd, PipeSource, ProcessRe
   private held = false;
   private paused = false;
   private pumping = false;
+  private awaitsTurn = false;
   private inbox: Buffer[] = [];
   /** Leading inbox bytes that were already acknowledged and then pushed back. */
   private acknowledged = 0;
@@ -247,14 +249,37 @@ export class SimConnection implements Connection, PipeEnd, PipeSource, ProcessRe
     if (this.pumping) return;
     if (this.process.frozenUntil > this.wire.loop.now()) return this.later(() => this.pump());
     this.pumping = true;
-    while (this.handlers !== undefined && !this.paused && !this.held && !this.isClosed && this.inbox.length > 0) {
-      this.deliver(this.handlers, this.takeRead());
+    while (this.handlers !== undefined && this.isDeliverable && !this.awaitsTurn) {
+      if (this.handlers.turns === undefined) this.deliver(this.handlers, this.takeRead());
+      else this.awaitTurn(this.handlers.turns);
     }
     this.pumping = false;
     if (this.inbox.length > 0 || !this.finishReceived || this.isClosed) return;
     // Like a socket without allowHalfOpen, end this side after the peer's FIN.
     if (!this.ending) this.end();
     this.closeIfDone();
+  }
+
+  private get isDeliverable(): boolean {
+    return !this.paused && !this.held && !this.isClosed && this.inbox.length > 0;
+  }
+
+  /** Delivers one frame per task, as a connection of Node.js does. Only a user's connection keeps its turn. */
+  private awaitTurn(turns: InputTurns): void {
+    const owner = turns.ownerOf(this.inbox[0] as Buffer);
+    this.awaitsTurn = true;
+    turns.shares.run(owner, () => {
+      if (this.handlers?.turns === turns && this.isDeliverable) {
+        const next = this.takeRead();
+        const length = turns.lengthOf(next);
+        if (length < next.length) this.inbox.unshift(next.subarray(length));
+        this.deliver(this.handlers, next.subarray(0, length));
+        if (typeof owner === 'string' && this.isDeliverable) return true;
+      }
+      this.awaitsTurn = false;
+      this.pump();
+      return false;
+    });
   }
 
   /** Returns the next chunk, at random merged with the following ones. */

@@ -1,6 +1,7 @@
 import { HostError, type Connection, type Listener, type Network } from '@batonmq/host';
-import { isHostName, type ConnectAddress, type ListenAddress } from '@batonmq/host/internals';
+import { isHostName, type ConnectAddress, type ListenAddress, type TimeShares } from '@batonmq/host/internals';
 import type { SimProcess } from '../process';
+import { simTimeShares } from '../time-shares';
 import { ConnectAttempt } from './connect-attempt';
 import type { Endpoint, Wire } from './wire';
 
@@ -22,6 +23,8 @@ export interface SimListener {
 const FIRST_EPHEMERAL_PORT = 32768;
 
 export class SimNetwork implements Network {
+  timeShares: TimeShares | undefined;
+
   constructor(
     private readonly wire: Wire,
     readonly own: NetworkNode,
@@ -85,6 +88,17 @@ export class SimNetwork implements Network {
       if (records.length > 0) resolve([...records]);
       else reject(new HostError('NETWORK', `cannot resolve ${name}: unknown host name`));
     });
+  }
+
+  /** Starts the turns. There is no connection limit, so the users of connections are not needed. */
+  shareConnections(): () => void {
+    const { wire, process } = this;
+    this.timeShares ??= simTimeShares(
+      wire.loop,
+      process,
+      wire.prng.split(`turns ${process.machineName} ${process.pid}`),
+    );
+    return () => {};
   }
 
   freePort(): number {

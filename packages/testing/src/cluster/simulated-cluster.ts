@@ -4,7 +4,7 @@ import { Admin } from '@batonmq/admin';
 import { brokerConfig, controllerConfig, namesrvConfig, readConfig, remotingServerConfig } from '@batonmq/config';
 import { Controller, raftConsensus } from '@batonmq/controller';
 import type { BrokerSet, RaftConsensus } from '@batonmq/controller/internals';
-import type { Host } from '@batonmq/host';
+import { Limits, type Host } from '@batonmq/host';
 import { NameServer } from '@batonmq/namesrv';
 import { FramedTransport, MemoryDisk, MemoryStorage } from '@batonmq/raft';
 import { signWith, type Credentials } from '@batonmq/remoting';
@@ -325,7 +325,9 @@ export class SimulatedCluster {
         'simulated',
         host.machine,
       );
-      return new Broker(host, values, installed);
+      // In a real process, the launcher reads this key.
+      const memoryBytes = Number(map.get('maxClientMemoryBytes'));
+      return new Broker(memoryBytes > 0 ? { ...host, limits: new Limits(host, memoryBytes) } : host, values, installed);
     });
   }
 }

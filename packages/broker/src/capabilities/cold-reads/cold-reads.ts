@@ -2,7 +2,7 @@ import { brokerConfig, part } from '@batonmq/config';
 import { Requests, pullRequests } from '@batonmq/protocol';
 import { variantOf } from '@batonmq/protocol/internals';
 import { RequestRejected, ResponseCode, type RequestInterceptor } from '@batonmq/remoting';
-import { SharedCount, contentBytesOf } from '@batonmq/remoting/internals';
+import { entryBytes } from '@batonmq/remoting/internals';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { ColdReadLimiter } from './cold-read-limiter';
@@ -17,7 +17,6 @@ const keys = part(brokerConfig, 'cold reads', [
 ]);
 
 const ROUND_MS = 5000;
-const MAX_HELD = 10_000;
 const MAX_QUEUES = 100_000;
 /** READ_AHEAD_MODE uses the madvise constants. */
 const [NORMAL, RANDOM] = ['0', '1'];
@@ -46,9 +45,7 @@ export const coldReads = standardCapability(declaration, (core: Core, settings) 
   /** The group and queue pairs whose last read was cold. */
   const cold = new Set<string>();
   const held: (() => void)[] = [];
-  let shares = new SharedCount();
   const release = (): void => {
-    shares = new SharedCount();
     for (const goOn of held.splice(0)) goOn();
   };
   const nameOf = (group = '', topic = '', queueId: string | number = ''): string => `${group}@${topic}@${queueId}`;
@@ -67,12 +64,11 @@ export const coldReads = standardCapability(declaration, (core: Core, settings) 
     if (!cold.has(nameOf(consumerGroup, topic, queueId)) || consumerGroup.startsWith('CID_RMQ_SYS_')) return undefined;
     const user = core.tenants.userOf(request);
     if (!settings.coldDataFlowControlEnable || !meter.isThrottled(consumerGroup, user)) return undefined;
-    // A padded request counts once more per 16 KiB.
-    const weight = 1 + (contentBytesOf(request) >> 14);
-    if (!shares.allows(user, MAX_HELD, weight))
-      throw new RequestRejected(ResponseCode.SYSTEM_BUSY, `the group ${consumerGroup} reads too many old messages`);
-    shares.add(user, weight);
-    return new Promise((resolve) => held.push(() => resolve(undefined)));
+    const reservation = core.tenants.payerOf(request).reserve(entryBytes(request));
+    host.limits.reached('coldDataFlowControl', user, `delaying the cold reads of the group ${consumerGroup}`);
+    return new Promise<undefined>((resolve) => held.push(() => resolve(undefined))).finally(() =>
+      reservation.release(),
+    );
   };
   requests.intercept(interceptor);
 

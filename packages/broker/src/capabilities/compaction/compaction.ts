@@ -71,7 +71,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
 
   topics.attributes.allow('cleanup.policy', 'COMPACTION');
   const shares = core.tenants.share({
-    limit: 'compacted queues',
+    limit: 'compactedQueues',
     maxEntries: () => MAX_QUEUES,
     size: () => copier.openCount,
     entriesOf: (topic) => Math.max(compactedQueueCount(topics.get(topic)), copier.widths.get(topic) ?? 0),

@@ -1,10 +1,8 @@
-import { type MessageInput } from '@batonmq/broker-store';
-import type { Clock } from '@batonmq/host';
-import { numberOf, propertyOf, withProperty } from '@batonmq/message';
-import { HALF_TOPIC, SCHEDULE_TOPIC } from '@batonmq/message/internals';
+import type { MessageInput } from '@batonmq/broker-store';
+import { propertyOf, withProperty } from '@batonmq/message';
+import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
 import { isUndecided, type PutMessageHook } from '../../core/put-hooks';
 import { withoutTimerRequests } from '../../core/timed-properties';
-import type { TimerShares } from '../../core/timer-shares';
 import { withDestination } from '../../core/destination';
 
 /**
@@ -19,27 +17,6 @@ export const delayHook = (levelCount: number): PutMessageHook => ({
     return delayed === message ? message : withoutTimerRequests(delayed);
   },
 });
-
-/** Counts delayed messages like timer messages, also in a transaction: each level is one queue for all users. */
-export function delayCharges(
-  delaysMs: readonly number[],
-  clock: Pick<Clock, 'wallMs'>,
-  shares: TimerShares,
-): Pick<PutMessageHook, 'dueMsOf' | 'charge'> {
-  const dueMsOf = ({ topic, properties }: MessageInput): number | undefined => {
-    if (topic !== SCHEDULE_TOPIC && topic !== HALF_TOPIC) return undefined;
-    const delayMs = delaysMs[Math.min(numberOf(properties, 'DELAY') ?? 0, delaysMs.length) - 1];
-    return delayMs === undefined ? undefined : clock.wallMs() + delayMs;
-  };
-  return {
-    dueMsOf,
-    charge(placed, { user }) {
-      const dueMs = dueMsOf(placed);
-      if (dueMs !== undefined) shares.schedule(user, dueMs, placed);
-      return undefined;
-    },
-  };
-}
 
 /** @returns the message to store; the same object if it has no delay level */
 export function redirectDelayed(message: MessageInput, levelCount: number): MessageInput {

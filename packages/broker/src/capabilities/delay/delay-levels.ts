@@ -5,7 +5,7 @@ import { ResponseCode, writeJson } from '@batonmq/remoting';
 import { SCHEDULE_TOPIC } from '@batonmq/message/internals';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
-import { delayCharges, delayHook } from './delay-hook';
+import { delayHook } from './delay-hook';
 import { DelayJava } from './delay-java';
 import { DelayLeader, type DelayOffsets } from './delay-leader';
 
@@ -14,10 +14,7 @@ const declaration = {
   requests: [Requests.GetAllDelayOffset],
 };
 
-type Core = Pick<
-  BrokerCore,
-  'host' | 'store' | 'topics' | 'tenants' | 'requests' | 'putHooks' | 'state' | 'runtimeInfo' | 'file'
->;
+type Core = Pick<BrokerCore, 'host' | 'store' | 'topics' | 'requests' | 'putHooks' | 'state' | 'runtimeInfo' | 'file'>;
 
 /** Adds delay levels (`messageDelayLevel`), which also provide the backoff for consumer retries (broker.md 12.2). */
 export const delayLevels = standardCapability(declaration, (core: Core, settings) => {
@@ -32,7 +29,7 @@ export const delayLevels = standardCapability(declaration, (core: Core, settings
     java,
   });
   core.topics.reserve({ topicName: SCHEDULE_TOPIC, queues: levels.length, closed: true });
-  core.putHooks.add({ ...delayHook(levels.length), ...delayCharges(levels, core.host.clock, core.tenants.timers) });
+  core.putHooks.add(delayHook(levels.length));
   const usedLevels = () =>
     levels.flatMap((_, queueId) => {
       const max = store.maxOffsetInQueue(SCHEDULE_TOPIC, queueId);

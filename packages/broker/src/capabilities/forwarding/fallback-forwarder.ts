@@ -15,7 +15,7 @@ import {
   type RemotingCommand,
   type Response,
 } from '@batonmq/remoting';
-import { newRequestBudget, isSignedByNode, understandsGoAway } from '@batonmq/remoting/internals';
+import { clientMemoryOf, isSignedByNode, understandsGoAway } from '@batonmq/remoting/internals';
 import { Forwarder } from './forwarder';
 import { NameServerWatch } from './name-server-watch';
 import { ConnectionDrain } from './connection-drain';
@@ -43,7 +43,7 @@ export class FallbackForwarder implements Lifecycle {
     const { address, listenPort, fastPort } = brokerAddresses(config);
     const { sign } = this.access;
     const fallback = internalAddressFallback(host.timers, (master) => nameServers.internalAddressOf(master), sign);
-    this.client = new RemotingClient(host, { fallback, requestBudget: newRequestBudget() });
+    this.client = new RemotingClient(host, { fallback, requestBudget: clientMemoryOf(host).output });
     const nameServers: NameServers = new NameServers(this.client, config.namesrvAddr ?? '', { sign });
     this.watch = new NameServerWatch(host, this.client, { ...config, ownAddress: address, sign });
     this.forwarder = new Forwarder(host, this.client, this.watch, {

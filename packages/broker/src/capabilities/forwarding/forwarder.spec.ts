@@ -1,3 +1,4 @@
+import { silentLimits } from '@batonmq/host/internals';
 import { HOP, NOT_MASTER, RESEND_FLAG, SEND_ID } from '@batonmq/protocol/internals';
 import { RemotingError, RequestCode, type ExtFields, type RemotingCommand } from '@batonmq/remoting';
 import { SIGNATURE } from '@batonmq/remoting/internals';
@@ -20,6 +21,7 @@ class Group implements MasterWatch {
 
   readonly forwarder = new Forwarder(
     {
+      limits: silentLimits(400 << 20),
       clock: { monotonicMs: () => this.timeMs, wallMs: () => 0 },
       random: { next: () => 0, bytes: (length) => Buffer.alloc(length) },
       timers: {
@@ -83,15 +85,14 @@ describe('Forwarder', () => {
     expect(group.forwarder.openCount).toBe(0);
   });
 
-  it("continues a held request in its user's turn", async () => {
-    let response: Promise<unknown> | undefined;
-    const takeTurn = await new Promise<() => void>((inTurn) => {
-      response = group.forwarder.forward(request(SEND), { remote: '', closed: false, inTurn });
-      group.becomes(b);
-    });
-    expect(group.asked).toEqual([]);
-    takeTurn();
-    expect(await response).toMatchObject({ code: 0 });
+  it.each([
+    ['a call', 0, 1],
+    ['a one-way request, whose sender cannot be told,', 2, 2],
+  ])('sends %s (flag %i) %i times if a limit rejects it once', async (_, flag, attempts) => {
+    group.now = b;
+    group.responses = [responseOf(2, { batonLimit: 'quota.sentBytes' })];
+    await group.forwarder.forward({ ...request(SEND), flag });
+    expect(group.asked).toHaveLength(attempts);
   });
 
   it('does not repeat a request that is too large to forward', async () => {
@@ -110,9 +111,8 @@ describe('Forwarder', () => {
 
   it("holds only a user's share of requests, and still those of others", async () => {
     const body = Buffer.alloc(40 << 20);
-    const client = { remote: '', closed: false };
     const hold = (AccessKey: string) =>
-      group.forwarder.hold({ ...request(SEND), extFields: { AccessKey }, body }, client, async () => {});
+      group.forwarder.hold({ ...request(SEND), extFields: { AccessKey }, body }, async () => {});
     expect(await Promise.all(['u', 'u', 'v'].map(hold))).toEqual([true, false, true]);
     expect(await hold('u')).toBe(true);
   });

@@ -1,4 +1,5 @@
 import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
+import type { LimitName } from '@batonmq/host/internals';
 import { standardRequests, type RequestCatalog, type RequestDeclaration } from '@batonmq/protocol';
 import {
   ForwardingHeader,
@@ -20,9 +21,13 @@ import {
   type Sign,
 } from '@batonmq/remoting';
 import {
-  SharedCount,
+  Pool,
+  REQUEST_BYTES,
   accessKeyOf,
+  clientMemoryOf,
   contentBytesOf,
+  isOneway,
+  limitOf,
   onlyDeclared,
   relayedRequest,
   relayedResponse,
@@ -31,7 +36,6 @@ import {
   signatureOf,
   withFields,
 } from '@batonmq/remoting/internals';
-import { inTurnAfter, type TakesTurns } from '../../core/in-turn-after';
 import { canDeduplicate } from '../../core/send-id';
 
 interface Master {
@@ -48,7 +52,7 @@ export interface MasterWatch {
 }
 
 /** The connection on which a request arrived. */
-export type Origin = Pick<Peer, 'remote' | 'closed' | 'user'> & TakesTurns;
+export type Origin = Pick<Peer, 'remote' | 'closed' | 'user'>;
 
 const NO_ORIGIN: Origin = { remote: '', closed: false };
 
@@ -72,9 +76,8 @@ export interface ForwarderOptions {
 
 /** Maximum number of requests in flight. */
 const MAX_OPEN = 20_000;
-const MAX_BYTES = 128 << 20;
-/** Abandoned pops whose messages are being released. */
-const MAX_RELEASES = 2000;
+/** Releasing an abandoned pop takes one request for each of its messages. */
+const RELEASE_BYTES = 32 * REQUEST_BYTES;
 const MAX_POLL_MS = 60_000;
 /** Retry delay if the target was unreachable or not yet master. */
 const RETRY_MS = 20;
@@ -92,32 +95,34 @@ const unavailable = (reason: string): Response => ({
   code: ResponseCode.SERVICE_NOT_AVAILABLE,
   remark: `service not available now: ${reason}`,
 });
-const OVERLOADED = unavailable('too many requests are waiting for a master');
 
 /**
  * Forwards requests to the current master, and holds them during an election. A request with an unknown outcome is
  * retried only if it is idempotent or can be deduplicated; otherwise the client gets an error.
  */
 export class Forwarder {
-  private readonly open = new SharedCount();
-  private readonly bytes = new SharedCount();
-  private readonly releases = new SharedCount();
+  private readonly open: Pool;
+  private readonly memory: Pool;
   private readonly sendIds: SendIds;
   /** The target of the last request. */
   private lastTarget: Master = { address: '', epoch: 0 };
 
   constructor(
-    private readonly host: Pick<Host, 'clock' | 'random'> & { readonly timers: Pick<Host['timers'], 'after'> },
+    private readonly host: Pick<Host, 'clock' | 'random' | 'limits'> & {
+      readonly timers: Pick<Host['timers'], 'after'>;
+    },
     private readonly client: Pick<RemotingClient, 'forUser' | 'closeIfIdle'>,
     private readonly watch: MasterWatch,
     private readonly options: ForwarderOptions,
   ) {
+    this.open = new Pool(host.limits, 'forwardedRequests', MAX_OPEN, true);
+    this.memory = clientMemoryOf(host).requests;
     this.sendIds = new SendIds(host.random);
   }
 
   /** The number of requests in flight. */
   get openCount(): number {
-    return this.open.total;
+    return this.open.used;
   }
 
   /**
@@ -126,33 +131,47 @@ export class Forwarder {
    * the poll time of `request` has been reduced by the time it was held, and a retried send is marked as such
    */
   forward(request: RemotingCommand, client = NO_ORIGIN): Promise<Response | undefined> {
-    return this.withinShare(request, OVERLOADED, () => this.forwardWithRetry(request, client));
+    return this.withinLimits(
+      request,
+      (limit) => unavailable(`[LIMIT ${limit}] too many requests are waiting for a master`),
+      () => this.forwardWithRetry(request, client),
+    );
   }
 
   /**
-   * Holds a request that is not forwarded, within the same limits, and resumes it in its user's turn.
-   * @returns false, without calling `wait`, if the user's share is full
+   * Holds a request that is not forwarded, within the same limits.
+   * @returns false, without calling `wait`, if there is no room
    */
-  hold(request: RemotingCommand, client: Origin, wait: () => Promise<void> | undefined): Promise<boolean> {
-    return this.withinShare(request, false, async () => {
-      await inTurnAfter(client, wait());
-      return true;
-    });
+  hold(request: RemotingCommand, wait: () => Promise<void> | undefined): Promise<boolean> {
+    return this.withinLimits(
+      request,
+      () => false,
+      async () => {
+        await wait();
+        return true;
+      },
+    );
   }
 
-  private async withinShare<T>(request: RemotingCommand, otherwise: T, work: () => Promise<T>): Promise<T> {
+  private async withinLimits<T>(
+    request: RemotingCommand,
+    otherwise: (limit: LimitName) => T,
+    work: () => Promise<T>,
+  ): Promise<T> {
     // A poll can keep a whole network buffer alive for long. Other requests are brief, and many share one.
     const isPoll = pollTimeOf(this.typeOf(request.code), relayedRequest(request).header) > 0;
     const bytes = isPoll ? retainedBytes(request) : contentBytesOf(request);
     const user = this.userOf(request);
-    if (!this.open.allows(user, MAX_OPEN) || !this.bytes.allows(user, MAX_BYTES, bytes)) return otherwise;
+    const isControl = this.typeOf(request.code)?.kind === 'control';
+    if (!this.open.admits(user, 1, isControl)) return otherwise('forwardedRequests');
+    if (!this.memory.admits(user, bytes, isControl)) return otherwise('memory.requests');
     this.open.add(user, 1);
-    this.bytes.add(user, bytes);
+    this.memory.add(user, bytes);
     try {
       return await work();
     } finally {
       this.open.add(user, -1);
-      this.bytes.add(user, -bytes);
+      this.memory.add(user, -bytes);
     }
   }
 
@@ -180,7 +199,7 @@ export class Forwarder {
       const leftMs = deadline - clock.monotonicMs();
       if (leftMs <= 0 || (isVerbatim && outlivesCaller(type, fields, elapsedMs))) return unavailable(reason);
       if (master === undefined) {
-        await inTurnAfter(client, this.waitForChange(Math.min(POLL_MS, leftMs)));
+        await this.waitForChange(Math.min(POLL_MS, leftMs));
         continue;
       }
       const request = isVerbatim ? original : withFields(original, { ...remaining, [SEND_ID]: sendId });
@@ -188,7 +207,7 @@ export class Forwarder {
       if (typeof outcome !== 'string') return outcome;
       reason = outcome;
       again ||= outcome.startsWith(UNKNOWN);
-      await inTurnAfter(client, this.waitForChange(Math.min(RETRY_MS, leftMs)));
+      await this.waitForChange(Math.min(RETRY_MS, leftMs));
     }
   }
 
@@ -211,18 +230,18 @@ export class Forwarder {
     return (this.options.catalog ?? standardRequests).get(code);
   }
 
-  /** Makes popped messages visible again, within the shares of their user. If that fails, they reappear after their invisible time. */
+  /** Makes popped messages visible again. If that fails, they reappear after their invisible time. */
   private release({ address }: Master, pop: RemotingCommand, response: RemotingCommand, client: Origin): void {
     const { brokerName, forwardTimeout, sign } = this.options;
     const user = this.userOf(pop);
-    if (!this.releases.allows(user, MAX_RELEASES)) return;
-    this.releases.add(user, 1);
+    const reservation = this.memory.payer(user).tryReserve(RELEASE_BYTES);
+    if (reservation === undefined) return;
     void releasePopped(relayedRequest(pop), response, brokerName, ({ code, header }) => {
       const one = { code, header: { ...header, ...ForwardingHeader.encodeSome({ sentBy: user }) } };
       return this.invoke(address, sign?.(one, address) ?? one, forwardTimeout, client).catch(() => {});
     })
       .catch(() => {})
-      .finally(() => this.releases.add(user, -1));
+      .finally(() => reservation.release());
   }
 
   /** @returns the response, or the reason for a retry */
@@ -253,6 +272,8 @@ export class Forwarder {
       const pending = this.invoke(master.address, request, timeoutMs, client);
       const response = await (isRepeatable ? this.unlessReplaced(master, pending) : pending);
       if (ForwardingHeader.field(response, 'notMaster')) return 'there is no master';
+      // The sender of a one-way request would not learn of the rejection.
+      if (isOneway(original) && limitOf(response) !== undefined) return response.remark ?? '';
       if (client.closed) this.release(master, original, response, client);
       return relayedResponse(response);
     } catch (error) {

@@ -103,7 +103,7 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
       case 'serve':
         if (rejoining !== undefined && isWrite(code))
           return forwarder
-            .hold(request, client, () => rejoining)
+            .hold(request, () => rejoining)
             .then((wasHeld) => (wasHeld ? decide(request, client) : undefined));
         if (!isMaster && variantOf(pullRequests, code)) forwardCommit(request, client);
         return undefined;
@@ -113,7 +113,7 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
   /** The sender learned of the election first. Waiting for the role change saves it a retry. */
   async function hold(request: RemotingCommand, client: Origin, limitMs: number): Promise<Response | undefined> {
     const leftMs = limitMs - host.clock.monotonicMs();
-    const wasHeld = leftMs > 0 && (await forwarder.hold(request, client, () => forwarder.waitForChange(leftMs)));
+    const wasHeld = leftMs > 0 && (await forwarder.hold(request, () => forwarder.waitForChange(leftMs)));
     return wasHeld ? decide(request, client, limitMs) : notMaster;
   }
 
@@ -140,7 +140,6 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
       remote: '',
       closed: false,
       user: client.user,
-      inTurn: client.inTurn?.bind(client),
     });
   }
 

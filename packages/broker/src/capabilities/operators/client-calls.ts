@@ -13,7 +13,6 @@ import { parseOffsetMessageId } from '@batonmq/message';
 import type { ClientConnection } from '../../core/clients/client-registry';
 import { readThrough } from '../../core/archive';
 import type { BrokerCore } from '../../core/core';
-import type { Sender } from '../../core/tenants';
 
 const TIMEOUT_MS = 10_000;
 const STATUS_TIMEOUT_MS = 5000;
@@ -35,14 +34,14 @@ export function clientCalls(router: RequestRouter, { host, clients, queues, conf
   ];
 
   const forward = async (
-    incoming: Sender & { readonly header: { consumerGroup: string; clientId: string } },
+    incoming: { readonly request: RemotingCommand; readonly header: { consumerGroup: string; clientId: string } },
     request: OutgoingRequest,
   ): Promise<Response> => {
     const { consumerGroup, clientId } = incoming.header;
     const member = membersOf(consumerGroup).find((one) => one.clientId === clientId);
     if (member === undefined)
       throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `The Consumer <${consumerGroup}> <${clientId}> not online`);
-    return tenants.holding(incoming, async () => {
+    return tenants.holding(incoming.request, async () => {
       try {
         // These responses declare no fields.
         return relayedResponse(onlyDeclared(await member.peer.invoke(request, TIMEOUT_MS)));
@@ -56,7 +55,6 @@ export function clientCalls(router: RequestRouter, { host, clients, queues, conf
   /** A client chooses this body, so it is read like that of a request, and its undeclared members are not repeated. */
   const offsetsIn = async (status: RemotingCommand, user: string | undefined) => {
     await parser.read(status, () => true, undefined, user);
-    if (user !== undefined) await host.network.timeShares?.turn(user);
     const { messageQueueTable } = Requests.GetConsumerStatusFromClient.response.body.of(status);
     return new Map(
       Array.from(messageQueueTable, ([{ brokerName, queueId, topic }, offset]) => [
@@ -88,7 +86,7 @@ export function clientCalls(router: RequestRouter, { host, clients, queues, conf
     const members = membersOf(group).filter(({ clientId }) => !clientAddr || clientId === clientAddr);
     if (members.length === 0) throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `no consumer of ${group} is online`);
     const request = Requests.GetConsumerStatusFromClient.request({ topic, group });
-    const holder = tenants.holderOf(incoming.request, incoming.peer);
+    const holder = tenants.holderOf(incoming.request);
     const held = [holder.reserve(entryBytes(incoming.request) + CALL_BYTES * members.length)];
     const tables = members.map(async ({ clientId, peer }) => {
       const response = await peer.invoke(request, STATUS_TIMEOUT_MS);

@@ -1,3 +1,4 @@
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import { Requests, pullRequests } from '@batonmq/protocol';
 import { StaticTopicHeader, variantOf } from '@batonmq/protocol/internals';
 import {
@@ -11,6 +12,9 @@ import {
 } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
 
+/** The offset of each can take a binary search by time. */
+const QUEUES_PER_TICK = 32;
+
 /**
  * Resets consumer offsets to a time or an offset, for online and offline groups (broker.md 7.6). An online consumer
  * gets the new offset on its next pull; its commits are ignored until then.
@@ -20,13 +24,13 @@ export class OffsetResets {
   constructor(
     private readonly core: Pick<
       BrokerCore,
-      'host' | 'config' | 'queues' | 'topics' | 'groups' | 'offsets' | 'offsetChanges' | 'role' | 'limits'
+      'host' | 'config' | 'queues' | 'topics' | 'groups' | 'offsets' | 'offsetChanges' | 'role' | 'limits' | 'tenants'
     >,
   ) {}
 
   /** INVOKE_BROKER_TO_RESET_OFFSET (222) */
   readonly reset = (incoming: Incoming<typeof Requests.InvokeBrokerToResetOffset>): Promise<Response> =>
-    this.core.limits.changes.run(incoming, () => this.resetNow(incoming));
+    this.core.tenants.holding(incoming.request, () => this.resetNow(incoming));
 
   private readonly resetNow = async ({
     header,
@@ -49,9 +53,8 @@ export class OffsetResets {
     const targets: [queueId: number, offset: number][] = [];
     const deletions = (): string => `${topics.deletedAt(topic)} ${groups.deletedAt(group)}`;
     const before = deletions();
-    const { user } = this.core.limits.of(request);
     for (const queueId of queues) {
-      if (user !== undefined && targets.length > 0) await this.core.host.network.timeShares?.turn(user);
+      if ((targets.length + 1) % QUEUES_PER_TICK === 0) await yieldToEventLoop(this.core.host.timers);
       targets.push([queueId, await this.targetOf(topic, queueId, header, peer.user)]);
     }
     // The offsets would apply to a new topic or group of the same name, and skip its messages.

@@ -103,29 +103,23 @@ export function overviews(router: RequestRouter, core: Deps): void {
     throw new RequestRejected(ResponseCode.SYSTEM_ERROR, why);
   });
 
-  router.handle(Requests.CloneGroupOffset, ({ header: { srcGroup, destGroup, topic }, request, peer }) =>
-    core.limits.changes.run({ request, peer }, async () => {
-      if (core.role.current !== 'master')
+  router.handle(Requests.CloneGroupOffset, async ({ header: { srcGroup, destGroup, topic }, request }) => {
+    if (core.role.current !== 'master')
+      throw new RequestRejected(ResponseCode.SYSTEM_ERROR, 'only the master can clone offsets: this broker is a slave');
+    const problem = core.groups.get(destGroup) === undefined ? groupNameProblem(destGroup) : undefined;
+    if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
+    const targets: StartOffset[] = [];
+    for (const one of offsets.all()) {
+      if (one.group !== srcGroup || (topic && one.topic !== topic)) continue;
+      for (const [queueId, offset] of one.queues) targets.push({ topic: one.topic, group: destGroup, queueId, offset });
+      if (targets.length > MAX_CLONED_QUEUES)
         throw new RequestRejected(
-          ResponseCode.SYSTEM_ERROR,
-          'only the master can clone offsets: this broker is a slave',
+          ResponseCode.INVALID_PARAMETER,
+          `more than ${MAX_CLONED_QUEUES} queues: name a topic`,
         );
-      const problem = core.groups.get(destGroup) === undefined ? groupNameProblem(destGroup) : undefined;
-      if (problem !== undefined) throw new RequestRejected(ResponseCode.INVALID_PARAMETER, problem);
-      const targets: StartOffset[] = [];
-      for (const one of offsets.all()) {
-        if (one.group !== srcGroup || (topic && one.topic !== topic)) continue;
-        for (const [queueId, offset] of one.queues)
-          targets.push({ topic: one.topic, group: destGroup, queueId, offset });
-        if (targets.length > MAX_CLONED_QUEUES)
-          throw new RequestRejected(
-            ResponseCode.INVALID_PARAMETER,
-            `more than ${MAX_CLONED_QUEUES} queues: name a topic`,
-          );
-      }
-      core.limits.of(request).resets(targets);
-      await core.offsetChanges.reset(targets, false);
-      return { code: ResponseCode.SUCCESS };
-    }),
-  );
+    }
+    core.limits.of(request).resets(targets);
+    await core.offsetChanges.reset(targets, false);
+    return { code: ResponseCode.SUCCESS };
+  });
 }

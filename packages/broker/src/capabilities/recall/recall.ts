@@ -116,7 +116,7 @@ export class Recall {
         pair('BORN_TIMESTAMP', String(nowMs)) +
         (producerGroup === undefined || producerGroup === '' ? '' : pair('PGROUP', producerGroup)),
     };
-    const payer = this.deps.tenants.payerOf(request, peer);
+    const payer = this.deps.tenants.payerOf(request);
     const response = await this.deps.internalProducer.send(marker, { by: 'TIMER_DELIVER_MS', payer });
     // Unlike in RocketMQ, a flush or replication timeout is an error: a failover could still lose the marker.
     if (response.code !== ResponseCode.SUCCESS)

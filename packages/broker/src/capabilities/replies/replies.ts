@@ -11,7 +11,7 @@ import {
 } from '@batonmq/remoting';
 import { entryBytes, type RequestHeader } from '@batonmq/remoting/internals';
 import { PROPERTY, SYS_FLAG, propertyOf, withProperty, withoutProperty } from '@batonmq/message';
-import { UserDecompression, decompressInSteps, withoutCompression } from '@batonmq/message/internals';
+import { DecompressionQueue, decompressInSteps, withoutCompression } from '@batonmq/message/internals';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
 import { bornHostOf } from '../../core/born-host';
@@ -113,7 +113,7 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
     return delivery.push(requesterOf(reply.properties), Push.request(header, body), cost);
   };
 
-  const decompression = new UserDecompression(host);
+  const decompression = new DecompressionQueue(host, Infinity);
 
   /** Any user may reply, and RocketMQ's clients decompress without a limit, so tenants get only plain bodies. */
   const pushSafely = async (
@@ -126,15 +126,17 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
     const { sysFlag } = reply;
     if (!hasTenants || sysFlag === withoutCompression(sysFlag)) return push(request, peer, reply, body);
     const { maxMessageSize } = core.store.options;
-    const plain = await decompression
-      .of(user)
-      .run(user, body.length, decompressInSteps({ sysFlag, body }, host.compression, maxMessageSize));
+    const plain = await decompression.run(
+      user,
+      body.length,
+      decompressInSteps({ sysFlag, body }, host.compression, maxMessageSize),
+    );
     if (plain === undefined)
       throw new RequestRejected(
         ResponseCode.MESSAGE_ILLEGAL,
         `the compressed reply is corrupt or expands beyond maxMessageSize (${maxMessageSize} B)`,
       );
-    const reservation = core.tenants.payerOf(request, peer).reserve(plain.length);
+    const reservation = core.tenants.payerOf(request).reserve(plain.length);
     return push(request, peer, { ...reply, sysFlag: withoutCompression(sysFlag) }, plain).finally(() =>
       reservation.release(),
     );
@@ -155,7 +157,7 @@ export const replies = standardCapability(declaration, (core: Core, settings) =>
 
     // The reply stays in memory until the requester responds, which it may never do.
     const bytes = entryBytes({ ...request, body: undefined }) + (request.body?.length ?? 0);
-    const reservation = core.tenants.payerOf(request, peer).reserve(bytes);
+    const reservation = core.tenants.payerOf(request).reserve(bytes);
     const problem = await pushSafely(request, peer, reply, reservation.user).finally(() => reservation.release());
     const { regionId, traceOn } = core.config;
     const { header } = Requests.SendReplyMessage.reply({

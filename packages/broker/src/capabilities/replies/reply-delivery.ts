@@ -17,7 +17,7 @@ const MAX_REMARK_LENGTH = 200;
  */
 export class ReplyDelivery {
   private readonly peers: InSyncPeers;
-  private readonly window = new ReplyWindow();
+  private readonly window: ReplyWindow;
   private cached = { atMs: -Infinity, addresses: Promise.resolve<string[]>([]) };
   private previousMaster = '';
 
@@ -25,6 +25,7 @@ export class ReplyDelivery {
     private readonly core: Pick<BrokerCore, 'host' | 'remoting' | 'config' | 'role'>,
     private readonly requesters: Requesters,
   ) {
+    this.window = new ReplyWindow(core.host.limits);
     this.peers = new InSyncPeers(core.host, core.remoting, core.config, core.role);
   }
 

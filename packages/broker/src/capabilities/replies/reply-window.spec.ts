@@ -1,7 +1,8 @@
+import { silentLimits } from '@batonmq/host/internals';
 import { ReplyWindow } from './reply-window';
 
 it("limits only one user's unanswered replies to one recipient, until they end", async () => {
-  const window = new ReplyWindow();
+  const window = new ReplyWindow(silentLimits());
   const timeouts: (() => void)[] = [];
   const unanswered = () => new Promise<never>((_, reject) => timeouts.push(() => reject(new Error('timeout'))));
   const push = (sender: string, recipient: string, send = () => Promise.resolve({ code: 0 } as never)) =>

@@ -1,3 +1,4 @@
+import type { Limits } from '@batonmq/host';
 import type { RemotingCommand } from '@batonmq/remoting';
 
 /** A quarter of the requests that a connection may leave unread. */
@@ -17,6 +18,8 @@ export interface ReplyCost {
 export class ReplyWindow {
   private readonly pendingBytes = new Map<string, number>();
 
+  constructor(private readonly limits: Limits) {}
+
   /** @param recipient a user, or a replica's address. @throws Error if the window is full; what `push` throws */
   async run(
     cost: ReplyCost | undefined,
@@ -27,7 +30,13 @@ export class ReplyWindow {
     const { sender, bytes } = cost;
     const key = JSON.stringify([sender, recipient]);
     if ((this.pendingBytes.get(key) ?? 0) >= MAX_BYTES)
-      throw new Error(`flow control: ${MAX_BYTES} B of this user's earlier replies are unanswered; try again`);
+      throw new Error(
+        this.limits.reached(
+          'replyWindow',
+          sender,
+          `flow control: ${MAX_BYTES} B of this user's earlier replies are unanswered; try again`,
+        ),
+      );
     this.add(key, bytes);
     try {
       return await push();

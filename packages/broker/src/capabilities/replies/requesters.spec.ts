@@ -1,5 +1,6 @@
+import { silentLimits } from '@batonmq/host/internals';
 import type { Peer } from '@batonmq/remoting';
-import { MemoryBudget } from '@batonmq/remoting/internals';
+import { Pool } from '@batonmq/remoting/internals';
 import { ClientRegistry } from '../../core/clients/client-registry';
 import { Requesters } from './requesters';
 
@@ -19,7 +20,7 @@ describe('Requesters', () => {
   it("finds a user's first connection without visiting the groups of another who claims the id", () => {
     let [nowMs, visits] = [0, 0];
     const clients = new ClientRegistry({ monotonicMs: () => nowMs++, wallMs: () => 0 }, () => {});
-    const payer = new MemoryBudget(Infinity).payer(undefined, 0);
+    const payer = new Pool(silentLimits(), 'memory.state', Infinity).payer(undefined);
     const beat = (id: number, username: string, groupName: string, clientID = 'c'): void => {
       const peer = Object.defineProperty({ id }, 'closed', { get: () => ++visits < 0 });
       const data = { clientID, producerDataSet: [{ groupName }], consumerDataSet: [] };

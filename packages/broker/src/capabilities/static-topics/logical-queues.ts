@@ -1,3 +1,4 @@
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import { Requests, sendRequests } from '@batonmq/protocol';
 import { StaticTopicHeader, variantOf } from '@batonmq/protocol/internals';
 import {
@@ -45,7 +46,7 @@ export class LogicalQueues {
   ) {
     this.pulls = new LogicalPulls(core, physical, (request, peer, queue, group, offset) => {
       void this.core.tenants
-        .holding({ request, peer }, () => this.commit(request, queue, group, offset), bytesOf(queue))
+        .holding(request, () => this.commit(request, queue, group, offset), bytesOf(queue))
         .catch(() => {});
     });
     const pull: Translate = (request, peer, queue) => this.pulls.pull(request, peer, queue);
@@ -100,7 +101,7 @@ export class LogicalQueues {
         throw new RequestRejected(ResponseCode.NOT_LEADER_FOR_QUEUE, `${topic}-${queueId} is led by another broker`);
       if (variantOf(sendRequests, code)) return translate(request, peer, queue);
       // It may wait for one earlier broker of the queue after the other.
-      return this.core.tenants.holding({ request, peer }, () => translate(request, peer, queue), bytesOf(queue));
+      return this.core.tenants.holding(request, () => translate(request, peer, queue), bytesOf(queue));
     };
   };
 
@@ -174,9 +175,8 @@ export class LogicalQueues {
     const { timestamp, boundaryType } = Requests.SearchOffsetByTimestamp.header.of(request);
     const boundary = boundaryType?.toUpperCase() === 'UPPER' ? 'UPPER' : 'LOWER';
     const all = readable(queue);
-    const user = this.core.tenants.userOf(request);
     for (const one of all) {
-      if (user !== undefined) await this.core.host.network.timeShares?.turn(user);
+      await yieldToEventLoop(this.core.host.timers);
       const offset = await this.physicalFor(request).byTime(queue.topic, one, timestamp, boundary);
       if (
         one === all.at(-1) ||

@@ -45,7 +45,7 @@ export class MappingTable {
     });
     this.mappings = this.table.confirmed;
     this.shares = core.tenants.share({
-      limit: 'the bytes of static topic mappings',
+      limit: 'staticTopics',
       maxEntries: () => MAX_MAPPING_BYTES,
       size: () => [...this.all()].reduce((sum, mapping) => sum + this.bytesOf(mapping), 0),
       entriesOf: (topic) => this.bytesOf(this.get(topic)),

@@ -1,5 +1,6 @@
 import { NameServers, Routes } from '@batonmq/cluster-client';
 import { brokerConfig, part } from '@batonmq/config';
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode } from '@batonmq/remoting';
 import { standardCapability } from '../../capability';
@@ -14,7 +15,6 @@ import { PhysicalQueues } from './physical-queues';
 const keys = part(brokerConfig, 'static topics', ['brokerName', 'namesrvAddr', 'forwardTimeout']);
 
 const CLEAN_MS = 300_000;
-const CLEANUP = Symbol('cleanup of queue mappings');
 
 const declaration = { keys, requests: [Requests.UpdateAndCreateStaticTopic] };
 
@@ -55,11 +55,10 @@ export const staticTopics = standardCapability(declaration, (core: Core, setting
   const timeout = (): number => settings.forwardTimeout;
   const physical = new PhysicalQueues({ ...core, addresses, brokerName, timeout });
 
-  requests.handle(Requests.UpdateAndCreateStaticTopic, ({ header: { topic, force, ...header }, body, request, peer }) =>
-    // Each change rewrites the file of all mappings.
+  requests.handle(Requests.UpdateAndCreateStaticTopic, ({ header: { topic, force, ...header }, body, request }) =>
     whenRegistered(
       core,
-      core.limits.changes.run({ request, peer }, async () => {
+      core.tenants.holding(request, async () => {
         masterOnly(role);
 
         const wanted = toMapping(body);
@@ -88,7 +87,7 @@ export const staticTopics = standardCapability(declaration, (core: Core, setting
     lead: (_epoch, scope) => {
       scope.timers.every(CLEAN_MS, () =>
         scope.spawn('clean up queue mappings', () =>
-          dropExpired(table, physical, core.limits.of(), scope, () => host.network.timeShares?.turn(CLEANUP)),
+          dropExpired(table, physical, core.limits.of(), scope, () => yieldToEventLoop(host.timers)),
         ),
       );
     },

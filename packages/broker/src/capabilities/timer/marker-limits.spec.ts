@@ -1,17 +1,18 @@
+import { silentLimits } from '@batonmq/host/internals';
 import { pair } from '@batonmq/message';
 import { TIMER_TOPIC } from '@batonmq/message/internals';
 import { MarkerLimits } from './marker-limits';
 
-it('gives a user half of the delete markers of each slot, until that slot is past', () => {
-  const limits = new MarkerLimits(4);
+it('gives a user most of the delete markers of each slot, until that slot is past', () => {
+  const limits = new MarkerLimits(silentLimits(), 8);
   const charge = (user: string, slotMs: number, nowMs = 0, key = 'a') =>
     limits.charge(
       { topic: TIMER_TOPIC, properties: pair('TIMER_OUT_MS', String(slotMs)) + pair('TIMER_DEL_UNIQKEY', key) },
       user,
       nowMs,
     );
-  for (const slotMs of [500_000, 500_000, 501_000]) charge('hostile', slotMs);
-  expect(() => charge('hostile', 500_000, 400_000)).toThrow('at most half');
+  for (const slotMs of [...Array<number>(7).fill(500_000), 501_000]) charge('hostile', slotMs);
+  expect(() => charge('hostile', 500_000, 400_000)).toThrow('[LIMIT recalls]');
   charge('hostile', 500_000, 400_000, '');
   charge('honest', 500_000, 400_000);
   charge('hostile', 500_000, 600_000);

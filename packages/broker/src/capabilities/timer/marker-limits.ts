@@ -1,8 +1,8 @@
 import type { MessageInput } from '@batonmq/broker-store';
+import type { Limits } from '@batonmq/host';
 import { SYS_FLAG, numberOf, propertyOf } from '@batonmq/message';
 import { TIMER_TOPIC } from '@batonmq/message/internals';
-import { RequestRejected, ResponseCode } from '@batonmq/remoting';
-import { SharedCount } from '@batonmq/remoting/internals';
+import { Pool } from '@batonmq/remoting/internals';
 import { DELETE_BODY_CRC } from '../../core/timed-properties';
 
 const MAX_KEY_LENGTH = 512;
@@ -26,10 +26,13 @@ export function markerProblem({ properties, sysFlag }: MessageInput): string | u
  * stop one master after the other.
  */
 export class MarkerLimits {
-  private readonly bySlot = new Map<number, SharedCount>();
+  private readonly bySlot = new Map<number, Pool>();
   private sweptMs = 0;
 
-  constructor(private readonly maxPerSlot = MAX_PER_SLOT) {}
+  constructor(
+    private readonly limits: Limits,
+    private readonly maxPerSlot = MAX_PER_SLOT,
+  ) {}
 
   /** Counts a redirected message if it is a delete marker. @throws RequestRejected SYSTEM_BUSY */
   charge(
@@ -44,12 +47,8 @@ export class MarkerLimits {
       for (const pastMs of bySlot.keys()) if (pastMs < nowMs - SWEEP_MS) bySlot.delete(pastMs);
     }
     const slotMs = numberOf(properties, 'TIMER_OUT_MS') ?? 0;
-    const count = bySlot.get(slotMs) ?? new SharedCount();
-    if (!count.allows(user, maxPerSlot))
-      throw new RequestRejected(
-        ResponseCode.SYSTEM_BUSY,
-        `${maxPerSlot} messages with one delivery time can be recalled, and by one user at most half`,
-      );
+    const count = bySlot.get(slotMs) ?? new Pool(this.limits, 'recalls', maxPerSlot);
+    count.requireRoom(user);
     count.add(user, 1);
     bySlot.set(slotMs, count);
   }

@@ -41,7 +41,6 @@ type Core = Pick<
   | 'store'
   | 'role'
   | 'topics'
-  | 'tenants'
   | 'requests'
   | 'oldestPendingTimer'
   | 'timersPendingFrom'
@@ -55,7 +54,6 @@ type Core = Pick<
 /** Adds timer messages, delivered at an arbitrary time (broker.md 12.3). Rejects them if `timerWheelEnable=false`. */
 export const timers = standardCapability(declaration, (core: Core, settings) => {
   const { host, store, role, topics, putHooks, requests } = core;
-  core.tenants.timers.settings = settings;
   if (!settings.timerWheelEnable) {
     putHooks.add({
       triggerProperties: TIMED_BY,
@@ -100,12 +98,10 @@ export const timers = standardCapability(declaration, (core: Core, settings) => 
     delays.histograms.delete(topic);
   });
 
-  core.tenants.timers.rollWindowMs = shape.windowSlots * shape.precisionMs;
-  const admission = new TimerAdmission(host, core.tenants.timers, (slotMs) => wheel.slot(slotMs)?.count ?? 0);
-  const markers = new MarkerLimits();
+  const admission = new TimerAdmission(host, settings, (slotMs) => wheel.slot(slotMs)?.count ?? 0);
+  const markers = new MarkerLimits(host.limits);
   putHooks.add({
     triggerProperties: TIMED_BY,
-    dueMsOf: (placed) => admission.dueMsOf(placed),
     charge: (placed, { user }) => {
       admission.admit(placed, user);
       return markers.charge(placed, user, host.clock.wallMs());

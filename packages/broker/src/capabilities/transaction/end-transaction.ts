@@ -21,7 +21,6 @@ import type { TransactionCounts } from './transaction-metrics';
 import type { TransactionLeader } from './transaction-leader';
 import type { TransactionService } from './transaction-service';
 import { isForDeletedTopic, withoutDeletedLmqs } from '../../core/destination';
-import { inTurnAfter } from '../../core/in-turn-after';
 
 type End = HeaderOf<typeof Requests.EndTransaction.header>;
 
@@ -54,9 +53,8 @@ export class EndTransaction {
       throw new RequestRejected(ResponseCode.SLAVE_NOT_AVAILABLE, 'end of a transaction: this broker is a slave');
     const arrivedMs = this.deps.host.clock.wallMs();
     // Only the half queue can confirm that the offset is that of a half message.
-    await inTurnAfter(peer, this.deps.queues.untilDispatched(end.commitLogOffset, request));
-    if (transactions.leader === undefined)
-      await this.deps.tenants.holding({ request, peer }, () => inTurnAfter(peer, transactions.whenReady()));
+    await this.deps.queues.untilDispatched(end.commitLogOffset, request);
+    if (transactions.leader === undefined) await this.deps.tenants.holding(request, () => transactions.whenReady());
     const { leader } = transactions;
     if (!this.deps.role.isMaster)
       throw new RequestRejected(
@@ -80,7 +78,7 @@ export class EndTransaction {
       );
     // The first attempt may not be replicated yet.
     if (leader.hasEnded(half)) return this.whenSafe(this.deps.store.log.maxOffset(), message);
-    return this.end(leader, half, message, end.commitOrRollback === COMMIT, request);
+    return this.end(leader, half, message, end.commitOrRollback === COMMIT);
   };
 
   private messageOf({ commitLogOffset }: End): StoredMessage {
@@ -128,7 +126,6 @@ export class EndTransaction {
     half: Half,
     message: StoredMessage,
     commit: boolean,
-    request: RemotingCommand,
   ): Response | Promise<Response> {
     const { store, acks, putHooks } = this.deps;
     const unready = acks.rejection();
@@ -138,8 +135,6 @@ export class EndTransaction {
       const placed = putHooks.place(toReal(message));
       if ('code' in placed) return this.deferEnd(leader, half, placed);
       if (!this.isCommitted(leader, half, placed)) {
-        const congested = this.congestionOf(placed, message, request);
-        if (congested !== undefined) return this.deferEnd(leader, half, congested);
         const result = store.put(placed);
         if (result.status !== 'PUT_OK') return this.deferEnd(leader, half, rejectionOf(result.status, result.reason));
         end = result.endOffset;
@@ -150,16 +145,6 @@ export class EndTransaction {
     if (commit) this.counts.commit(label, this.deps.host.clock.wallMs() - message.bornTimestamp);
     else this.counts.rollBack(label);
     return this.whenSafe(end, message);
-  }
-
-  /** A delay starts at the commit, so a producer could direct many commits at one slot. The next check finds another. */
-  private congestionOf(placed: MessageInput, half: StoredMessage, request: RemotingCommand): Response | undefined {
-    const { tenants, putHooks } = this.deps;
-    const dueMs = putHooks.dueMsOf(placed);
-    if (dueMs === undefined) return undefined;
-    const weight = tenants.timers.weightOf(half);
-    const error = tenants.timers.complete(tenants.userOf(request), dueMs, weight);
-    return error && { code: error.responseCode, remark: error.message };
   }
 
   /** Whether an earlier master stored the real message, but not the op message. */

@@ -1,5 +1,5 @@
-import { type MessageInput, type PutResult } from '@batonmq/broker-store';
-import { RequestRejected, ResponseCode, type Response } from '@batonmq/remoting';
+import type { MessageInput, PutResult } from '@batonmq/broker-store';
+import { ResponseCode, type Response } from '@batonmq/remoting';
 import { entryBytes, type Payer } from '@batonmq/remoting/internals';
 import { propertyOf, SYS_FLAG } from '@batonmq/message';
 import { HALF_TOPIC, MAX_PROPERTIES_BYTES } from '@batonmq/message/internals';
@@ -11,7 +11,6 @@ import type { TransactionService } from './transaction-service';
 /** The limit of RocketMQ's clients. Measured as JSON, because every snapshot has the groups and topics of all open transactions. */
 const MAX_NAME_BYTES = 255;
 const isTooLong = (name: string): boolean => Buffer.byteLength(JSON.stringify(name)) - 2 > MAX_NAME_BYTES;
-const TOO_MANY = '[TRANSACTIONS]broker busy: too many transactions are open';
 
 export interface HalfMessageRules {
   readonly rejectTransactionMessage: boolean;
@@ -23,7 +22,7 @@ export class HalfMessages implements PutMessageHook {
   readonly triggerProperties = ['TRAN_MSG'];
 
   constructor(
-    private readonly service: Pick<TransactionService, 'isFull' | 'hasRoomFor' | 'makeTopics' | 'opened'>,
+    private readonly service: Pick<TransactionService, 'requireRoomFor' | 'makeTopics' | 'opened'>,
     private readonly rules: HalfMessageRules,
     private readonly putHooks: Pick<PutHooks, 'place'>,
     private readonly topics: Pick<TopicTable, 'isShared'>,
@@ -41,7 +40,7 @@ export class HalfMessages implements PutMessageHook {
 
   charge({ topic, properties }: MessageInput, payer: Payer): ((result: PutResult | undefined) => void) | undefined {
     if (topic !== HALF_TOPIC) return undefined;
-    if (!this.service.hasRoomFor(payer.user)) throw new RequestRejected(ResponseCode.SYSTEM_BUSY, TOO_MANY);
+    this.service.requireRoomFor(payer.user);
     // An open transaction keeps substrings of the properties, and with them the whole text.
     const reservation = payer.reserve(entryBytes(properties));
     return (result) =>
@@ -74,7 +73,6 @@ export class HalfMessages implements PutMessageHook {
       const remark = `a half message requires a producer group (PGROUP) and a topic of at most ${MAX_NAME_BYTES} B each for transaction checks`;
       return { code: ResponseCode.MESSAGE_ILLEGAL, remark };
     }
-    if (!this.service.isFull) return undefined;
-    return { code: ResponseCode.SYSTEM_BUSY, remark: TOO_MANY };
+    return undefined;
   }
 }

@@ -14,7 +14,6 @@ import { RequestRejected, ResponseCode, type Incoming, type Response } from '@ba
 import { contentOf } from '../../core/content-of';
 import type { BrokerCore } from '../../core/core';
 import { isForDeletedTopic } from '../../core/destination';
-import { inTurnAfter } from '../../core/in-turn-after';
 import { isTransactional } from './half-message';
 
 /** What a Java broker has recorded about the earlier checks. */
@@ -27,7 +26,7 @@ const CHECK_STATE = ['TRANSACTION_CHECK_TIMES', 'TRAN_PREPARED_QUEUE_OFFSET'];
  */
 export async function resumeCheck(
   core: Pick<BrokerCore, 'store' | 'queues' | 'topics' | 'tenants' | 'internalProducer'>,
-  { header: { msgId, topic: named }, request, peer }: Incoming<typeof Requests.ResumeCheckHalfMessage>,
+  { header: { msgId, topic: named }, request }: Incoming<typeof Requests.ResumeCheckHalfMessage>,
 ): Promise<Response> {
   const notFound = new RequestRejected(
     ResponseCode.SYSTEM_ERROR,
@@ -35,14 +34,14 @@ export async function resumeCheck(
   );
   if (!/^([\da-f]{32}|[\da-f]{56})$/i.test(msgId)) throw notFound;
   const { physicalOffset } = parseOffsetMessageId(msgId);
-  await inTurnAfter(peer, core.queues.untilDispatched(physicalOffset, request));
+  await core.queues.untilDispatched(physicalOffset, request);
   const record = core.store.indexedRecordAt(physicalOffset);
   const message = record && reopened(decodeMessage(record));
   // Only the named topic was authorized.
   if (message === undefined || ![undefined, TRANS_CHECK_MAX_TIME_TOPIC, message.topic].includes(named)) throw notFound;
   if (isForDeletedTopic(core.topics, message.topic, physicalOffset))
     throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `the topic ${message.topic} was deleted`);
-  const payer = core.tenants.payerOf(request, peer);
+  const payer = core.tenants.payerOf(request);
   const { code, remark } = await core.internalProducer.put(message, { by: 'TRAN_MSG', payer });
   return remark === undefined ? { code } : { code, remark };
 }

@@ -59,6 +59,8 @@ export class TransactionCheck {
   private discards: WriteBacklog;
   /** Due in this round, but not sent or discarded. */
   private unsent: Half[] = [];
+  /** Beyond the bytes of this round. They come first in the next, or undecided older ones would use those bytes up again. */
+  private postponed: Half[] = [];
 
   constructor(
     private readonly deps: Pick<BrokerCore, 'store' | 'topics' | 'clients' | 'acks' | 'publishers'> & {
@@ -82,7 +84,8 @@ export class TransactionCheck {
   private round(): void {
     const { leader } = this.transactions;
     if (leader === undefined || this.deps.acks.rejection() !== undefined) return;
-    if (this.scanning !== leader) [this.queue, this.discards] = [new CheckQueue(), new WriteBacklog(this.deps.store)];
+    if (this.scanning !== leader)
+      [this.queue, this.discards, this.postponed] = [new CheckQueue(), new WriteBacklog(this.deps.store), []];
     this.scanning = leader;
     this.cancelResend?.();
     this.cancelResend = undefined;
@@ -90,7 +93,7 @@ export class TransactionCheck {
     this.refusedBytes.clear();
     this.producers.refresh();
     this.unsent = [];
-    this.queue.beginRound(leader.open());
+    this.queue.beginRound(new Set([...this.postponed.splice(0), ...leader.open()]));
     this.scan(leader);
   }
 
@@ -149,7 +152,10 @@ export class TransactionCheck {
       return clients.producerGroup(half.producerGroup) === undefined ? 0 : 1;
     const account = producer === undefined ? '' : this.accountOf(producer, half);
     const sentBytes = this.sentBytes.get(account) ?? 0;
-    if (producer !== undefined && sentBytes >= BYTES_PER_ROUND) return 1;
+    if (producer !== undefined && sentBytes >= BYTES_PER_ROUND) {
+      this.postponed.push(half);
+      return 1;
+    }
     const refusedBytes = this.refusedBytes.get(account) ?? 0;
     if (producer === undefined ? this.discards.isFull() : sentBytes + refusedBytes >= BYTES_PER_ROUND) {
       this.unsent.push(half);
@@ -166,7 +172,7 @@ export class TransactionCheck {
     const message = decodeMessage(record);
     if (producer === undefined) {
       // At half the pace at which their keys are indexed, because all consumers wait behind the copies.
-      this.tickBytes += 2 * BYTES_PER_TICK * dispatchTicks(record.length, message.properties.length, false);
+      this.tickBytes += 2 * BYTES_PER_TICK * dispatchTicks(record.length, message.properties.length);
       this.discard(half, message);
       return 1;
     }

@@ -1,6 +1,6 @@
 import type { Scope } from '@batonmq/host';
 import { HALF_TOPIC, OP_TOPIC } from '@batonmq/message/internals';
-import { SharedCount, type Reservation } from '@batonmq/remoting/internals';
+import { Pool, type Reservation } from '@batonmq/remoting/internals';
 import type { BrokerCore } from '../../core/core';
 import { ensureTopic } from '../../core/topics/create-topic';
 import type { StateHandle } from '../../state/derived-state';
@@ -16,10 +16,11 @@ export class TransactionService {
   private readonly state: StateHandle<ResolvedBelow, TransactionLeader>;
   /** By half queue offset. Inherited transactions have none. */
   private readonly reservations = new Map<number, Reservation>();
-  private readonly charged = new SharedCount();
+  private readonly charged: Pool;
   private readonly waiting: (() => void)[] = [];
 
   constructor(private readonly deps: Pick<BrokerCore, 'host' | 'store' | 'topics' | 'offsets' | 'role' | 'state'>) {
+    this.charged = new Pool(deps.host.limits, 'openTransactions', MAX_OPEN);
     this.open = new OpenTransactions(deps, (log, progress) => {
       this.wakeAll();
       return new TransactionLeader(deps, this.open, log, progress);
@@ -39,14 +40,10 @@ export class TransactionService {
     return this.state.leader;
   }
 
-  get isFull(): boolean {
-    return this.open.halves.size >= MAX_OPEN;
-  }
-
-  /** Whether the user is within its share of what the inherited transactions leave free. */
-  hasRoomFor(user: string | undefined): boolean {
-    const inherited = Math.max(0, this.open.halves.size - this.charged.total);
-    return this.charged.allows(user, MAX_OPEN - inherited);
+  /** Inherited transactions are charged to no user, but take room. @throws RequestRejected SYSTEM_BUSY */
+  requireRoomFor(user: string | undefined): void {
+    this.charged.capacity = MAX_OPEN - Math.max(0, this.open.halves.size - this.charged.used);
+    this.charged.requireRoom(user);
   }
 
   /** Resolves after recovery or on losing the master role; check `leader` next. The caller charges its user for the wait. */

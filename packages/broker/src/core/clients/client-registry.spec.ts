@@ -1,14 +1,15 @@
+import { silentLimits } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import type { HeartbeatData } from '@batonmq/protocol/internals';
 import type { Peer } from '@batonmq/remoting';
-import { MemoryBudget } from '@batonmq/remoting/internals';
+import { Pool } from '@batonmq/remoting/internals';
 import { TimeSlices } from '../time-slices';
 import { ClientRegistry } from './client-registry';
 
 const readHeartbeat = (body: Buffer): HeartbeatData => Requests.Heartbeat.body.of({ body });
 
 const principal = { username: undefined, isStillAllowed: () => true };
-const payer = new MemoryBudget(Infinity).payer(undefined, 1);
+const payer = new Pool(silentLimits(), 'memory.state', Infinity).payer(undefined);
 const sentBy = (peer: Peer) => ({ peer, language: 'JAVA', version: 1, principal, payer });
 
 describe('ClientRegistry', () => {

@@ -1,4 +1,5 @@
-import { MemoryBudget } from '@batonmq/remoting/internals';
+import { silentLimits } from '@batonmq/host/internals';
+import { Pool } from '@batonmq/remoting/internals';
 import { QueueLocks } from './queue-locks';
 
 describe('QueueLocks', () => {
@@ -11,7 +12,7 @@ describe('QueueLocks', () => {
   beforeEach(() => (now = 0));
 
   it('gives a queue to one client of a group', () => {
-    const locks = new QueueLocks(clock);
+    const locks = new QueueLocks({ clock, limits: silentLimits() });
     expect(held(locks, 'one', 0, 1)).toEqual([0, 1]);
     expect(held(locks, 'two', 1, 2)).toEqual([2]);
     expect(held(locks, 'one', 0, 1)).toEqual([0, 1]);
@@ -19,15 +20,18 @@ describe('QueueLocks', () => {
   });
 
   it("counts inherited locks in their user's share, and those with long names several times", () => {
-    const [locks, budget] = [new QueueLocks(clock), new MemoryBudget(1 << 30)];
+    const [locks, budget] = [
+      new QueueLocks({ clock, limits: silentLimits() }),
+      new Pool(silentLimits(), 'memory.state', 1 << 30),
+    ];
     const clientId = 'c'.repeat(128 * 24);
-    for (let id = 0; id < 10_000; id++) locks.inherit('g', queue(id), { clientId, user: 'a' }, 1000);
-    const granted = (user: string, id: number) => locks.lock('g', clientId, [queue(id)], budget.payer(user, 0)).length;
-    expect([granted('a', 0), granted('a', 10_000), granted('b', 10_000)]).toEqual([1, 0, 1]);
+    for (let id = 0; id < 17_500; id++) locks.inherit('g', queue(id), { clientId, user: 'a' }, 1000);
+    const granted = (user: string, id: number) => locks.lock('g', clientId, [queue(id)], budget.payer(user)).length;
+    expect([granted('a', 0), granted('a', 17_500), granted('b', 17_500)]).toEqual([1, 0, 1]);
   });
 
   it('removes many expired locks in steps, and treats the rest as free', () => {
-    const locks = new QueueLocks(clock);
+    const locks = new QueueLocks({ clock, limits: silentLimits() });
     held(locks, 'one', ...Array(30_000).keys());
     let changes = 0;
     locks.onChange = () => changes++;
@@ -41,7 +45,7 @@ describe('QueueLocks', () => {
     [60_000, []],
     [60_001, [0]],
   ])('after %i ms without renewal another client gets %j', (passed, given) => {
-    const locks = new QueueLocks(clock);
+    const locks = new QueueLocks({ clock, limits: silentLimits() });
     held(locks, 'one', 0);
     now = passed;
     expect(locks.anyHeld('readers')).toBe(given.length === 0);
@@ -49,7 +53,7 @@ describe('QueueLocks', () => {
   });
 
   it('extends a lock on renewal', () => {
-    const locks = new QueueLocks(clock);
+    const locks = new QueueLocks({ clock, limits: silentLimits() });
     held(locks, 'one', 0);
     now = 50_000;
     held(locks, 'one', 0);
@@ -58,7 +62,7 @@ describe('QueueLocks', () => {
   });
 
   it('releases only what the client holds', () => {
-    const locks = new QueueLocks(clock);
+    const locks = new QueueLocks({ clock, limits: silentLimits() });
     held(locks, 'one', 0);
     locks.unlock('readers', 'two', [queue(0)]);
     expect(locks.anyHeld('readers')).toBe(true);
@@ -68,7 +72,7 @@ describe('QueueLocks', () => {
   });
 
   it('grants at most 500,000 unexpired locks', () => {
-    const locks = new QueueLocks(clock);
+    const locks = new QueueLocks({ clock, limits: silentLimits() });
     const many = Array.from({ length: 10_000 }, (_, at) => queue(at));
     for (let group = 0; group < 50; group += 1) expect(locks.lock(`g${group}`, 'greedy', many)).toHaveLength(10_000);
     expect(held(locks, 'one', 0)).toEqual([]);
@@ -79,7 +83,7 @@ describe('QueueLocks', () => {
 });
 
 it('ends all locks of a deleted topic at once, but removes them in parts', () => {
-  const locks = new QueueLocks({ monotonicMs: () => 0 } as never);
+  const locks = new QueueLocks({ clock: { monotonicMs: () => 0 }, limits: silentLimits() } as never);
   locks.lock(
     'g',
     'c',
@@ -93,8 +97,8 @@ it('ends all locks of a deleted topic at once, but removes them in parts', () =>
 });
 
 it('changes few locks with long names per request, but renews and ends all', () => {
-  const locks = new QueueLocks({ monotonicMs: () => 0 } as never);
-  const payer = new MemoryBudget(Infinity).payer('tenant', 1);
+  const locks = new QueueLocks({ clock: { monotonicMs: () => 0 }, limits: silentLimits() } as never);
+  const payer = new Pool(silentLimits(), 'memory.state', Infinity).payer('tenant');
   const clientId = 'c'.repeat(2000);
   const queues = Array.from({ length: 300 }, (_, queueId) => ({ topic: 'T', brokerName: 'b', queueId }));
   expect([1, 2, 3].map(() => locks.lock('g', clientId, queues, payer).length)).toEqual([128, 256, 300]);

@@ -1,7 +1,7 @@
-import type { Clock } from '@batonmq/host';
+import type { Clock, Host } from '@batonmq/host';
 import { ChurnMap } from '@batonmq/host/internals';
 import type { MessageQueue } from '@batonmq/protocol';
-import { SharedCount, retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
+import { Pool, retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
 
 /** Lock lifetime without renewal (rocketmq.broker.rebalance.lockMaxLiveTime). */
 const LOCK_LIVES_MS = 60_000;
@@ -39,15 +39,19 @@ type GroupLocks = Map<string, Lock>;
  */
 export class QueueLocks {
   private readonly groups = new ChurnMap<string, GroupLocks>();
-  private count = new SharedCount();
+  private readonly count: Pool;
+  private readonly clock: Clock;
   /** Called when a lock gets a holder or loses it; not for renewals. */
   onChange: (group: string, queue: MessageQueue, holder: LockHolder | undefined) => void = () => {};
 
-  constructor(private readonly clock: Clock) {}
+  constructor({ clock, limits }: Pick<Host, 'clock' | 'limits'>) {
+    this.clock = clock;
+    this.count = new Pool(limits, 'queueLocks', MAX_LOCKS);
+  }
 
   /** The locks of all groups, weighted by the length of their names. */
   get weight(): number {
-    return this.count.total;
+    return this.count.used;
   }
 
   /**
@@ -55,7 +59,7 @@ export class QueueLocks {
    * @returns those of `queues` that the client holds now. A user gets a limited number of new locks per call
    */
   lock(group: string, clientId: string, queues: readonly MessageQueue[], payer?: Payer): MessageQueue[] {
-    if (!this.count.allows(payer?.user, MAX_LOCKS)) this.expire(REMOVALS_PER_REQUEST);
+    if (!this.count.hasRoom(payer?.user)) this.expire(REMOVALS_PER_REQUEST);
     const locks = this.locksOf(group);
     const nowMs = this.clock.monotonicMs();
     const expiresMs = nowMs + LOCK_LIVES_MS;
@@ -71,7 +75,7 @@ export class QueueLocks {
       if (left <= 0) return false;
       left -= this.drop(locks, key);
       const lock = newLock(queue);
-      if (!this.count.allows(lock.user, MAX_LOCKS, lock.weight)) return false;
+      if (!this.count.admits(lock.user, lock.weight)) return false;
       lock.reservation = payer?.tryReserve(retainedBytes([key, group, queue, clientId]));
       if (payer !== undefined && lock.reservation === undefined) return false;
       locks.set(key, lock);
@@ -133,9 +137,12 @@ export class QueueLocks {
   }
 
   clear(): void {
-    for (const locks of this.groups.values()) for (const { reservation } of locks.values()) reservation?.release();
+    for (const locks of this.groups.values())
+      for (const { reservation, user, weight } of locks.values()) {
+        reservation?.release();
+        this.count.add(user, -weight);
+      }
     this.groups.clear();
-    this.count = new SharedCount();
   }
 
   /** @returns the weight that was removed */

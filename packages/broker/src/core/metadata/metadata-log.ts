@@ -33,6 +33,11 @@ export class MetadataLog {
 
   constructor(private readonly deps: MetadataLogDeps) {}
 
+  /** How many callers wait for the confirmation of a change. */
+  get unconfirmedCommits(): number {
+    return this.waiting.size;
+  }
+
   /** A log offset that is above every existing message and below every message after the next record. */
   get nextOffset(): number {
     return this.deps.store.log.maxOffset() + 1;

@@ -2,7 +2,6 @@ import type { Metric } from '@batonmq/metrics';
 import type { BrokerCore } from '../core';
 import { connectionMetrics } from './connections';
 import { lagMetrics } from './lag';
-import { memoryMetrics } from './memory';
 import { replicaMetrics } from './replicas';
 import { requestMetrics } from './requests';
 import { stateMetrics } from './state';
@@ -23,6 +22,5 @@ export function brokerMetrics(core: BrokerCore): readonly Metric[] {
     ...(config.enableLagAndDlqMetrics ? lagMetrics(core) : []),
     ...(config.enableMessageStoreMetrics ? storeMetrics(core) : []),
     ...replicaMetrics(core),
-    ...memoryMetrics(core),
   ];
 }

@@ -22,20 +22,12 @@ export function routeQueryRequests(
     }),
   );
 
-  router.handle(Requests.QueryMessage, ({ header, peer, reply }) => {
+  router.handle(Requests.QueryMessage, ({ header, request, peer, reply }) => {
     const { topic, key, maxNum, beginTimestamp: beginMs, endTimestamp: endMs, byUniqueKey, indexType } = header;
     const limit = byUniqueKey ? config.defaultQueryMaxNum : maxNum;
     const kind = indexType === 'T' ? 'tag' : 'key';
-    const result = queues.queryByKey({
-      topic,
-      key,
-      kind,
-      isUnique: byUniqueKey === true,
-      maxNum: limit,
-      beginMs,
-      endMs,
-      user: peer.user,
-    });
+    const query = { topic, key, kind, isUnique: byUniqueKey === true, maxNum: limit, beginMs, endMs } as const;
+    const result = queues.queryByKey({ ...query, user: peer.user }, request, peer);
     const responseOf = (found: KeyQueryResult): Response => {
       const { indexLastUpdateTimestamp, indexLastUpdatePhyoffset } = found;
       const response = reply({ indexLastUpdateTimestamp, indexLastUpdatePhyoffset });

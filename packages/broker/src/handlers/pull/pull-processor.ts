@@ -144,17 +144,15 @@ export class PullProcessor {
         : this.deps.config.shortPollingTimeMills;
       const limitMs = isDamaged ? REPAIR_WAIT_MS : isOutsideSlaveLog ? SLAVE_BACKOFF_MS : Infinity;
       const deadlineMs = host.clock.monotonicMs() + Math.min(wait, limitMs);
-      if (
-        this.suspended.suspend(pull.topic, pull.queueId, {
-          request,
-          peer,
-          offset: pull.queueOffset,
-          filter,
-          deadlineMs,
-          reservation: this.deps.tenants.payerOf(request, peer).reserve(this.bytesOf(pull, request)),
-        })
-      )
-        return undefined;
+      this.suspended.suspend(pull.topic, pull.queueId, {
+        request,
+        peer,
+        offset: pull.queueOffset,
+        filter,
+        deadlineMs,
+        reservation: this.deps.tenants.payerOf(request).reserve(this.bytesOf(pull, request)),
+      });
+      return undefined;
     }
     if (code === ResponseCode.SYSTEM_ERROR) throw new RequestRejected(code, damagedRemark(pull));
     if (code === ResponseCode.SUCCESS) {
@@ -271,7 +269,7 @@ function damagedRemark({ topic, queueId, queueOffset }: Pull): string {
 }
 
 /** Tells the client to retry from the same offset. */
-function againFrom(offset: number, remark: string): Response {
+export function againFrom(offset: number, remark: string): Response {
   const nextBeginOffset = String(offset);
   const header = { suggestWhichBrokerId: '0', nextBeginOffset, minOffset: '0', maxOffset: nextBeginOffset };
   return { code: ResponseCode.PULL_RETRY_IMMEDIATELY, remark, header };

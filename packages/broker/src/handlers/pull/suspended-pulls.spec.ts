@@ -22,8 +22,8 @@ describe('SuspendedPulls', () => {
       },
     },
   };
-  const make = (limit?: number): SuspendedPulls => {
-    const pulls = new SuspendedPulls(host, (pull) => woken.push(pull.request.opaque), limit);
+  const make = (): SuspendedPulls => {
+    const pulls = new SuspendedPulls(host, (pull) => woken.push(pull.request.opaque));
     pulls.start();
     return pulls;
   };
@@ -106,14 +106,6 @@ describe('SuspendedPulls', () => {
     peer.closed = true;
     sweep();
     expect([woken, pulls.size]).toEqual([[], 0]);
-  });
-
-  it('rejects pulls above the limit', () => {
-    const pulls = make(1);
-    expect(pulls.suspend('Orders', 0, pull(1))).toBe(true);
-    expect(pulls.suspend('Orders', 1, pull(2))).toBe(false);
-    pulls.wakeAll();
-    expect(pulls.suspend('Orders', 1, pull(2))).toBe(true);
   });
 
   it('resumes pulls for 20 ms per event-loop tick, users taking turns', () => {

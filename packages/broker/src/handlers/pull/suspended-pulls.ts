@@ -3,7 +3,7 @@ import type { Cancel, Clock, Timers } from '@batonmq/host';
 import { ChurnMap } from '@batonmq/host/internals';
 import { LMQ_PREFIX } from '@batonmq/message/internals';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
-import { SharedCount, type Reservation } from '@batonmq/remoting/internals';
+import type { Reservation } from '@batonmq/remoting/internals';
 import { TimeSlices } from '../../core/time-slices';
 
 export interface SuspendedPull {
@@ -12,7 +12,7 @@ export interface SuspendedPull {
   readonly offset: number;
   readonly filter: MessageFilter | undefined;
   readonly deadlineMs: number;
-  /** Released when the pull is resumed or dropped, or cannot be suspended. */
+  /** Released when the pull is resumed or dropped. */
   readonly reservation: Reservation;
 }
 
@@ -28,7 +28,7 @@ const FEW_PULLS = 32;
 /** Pulls that found nothing and wait for a message (long polling). @source PullRequestHoldService */
 export class SuspendedPulls {
   private readonly queues = new ChurnMap<string, SuspendedPull[]>();
-  private readonly count = new SharedCount();
+  private count = 0;
   /** Since the last sweep. */
   private comparisons = 0;
   /** Thousands of pulls may be waiting for the same message. */
@@ -39,7 +39,6 @@ export class SuspendedPulls {
     private readonly host: { readonly clock: Clock; readonly timers: Timers },
     /** Resumes the pull. It must not be suspended again. */
     private readonly wake: (pull: SuspendedPull) => void,
-    private readonly limit = 100_000,
   ) {
     this.slices = new TimeSlices(host);
   }
@@ -55,26 +54,20 @@ export class SuspendedPulls {
   }
 
   get size(): number {
-    return this.count.total;
+    return this.count;
   }
 
-  /** @returns false if the limit is reached; the caller must respond immediately */
-  suspend(topic: string, queueId: number, pull: SuspendedPull): boolean {
-    if (!this.count.allows(pull.reservation.user, this.limit)) {
-      pull.reservation.release();
-      return false;
-    }
+  suspend(topic: string, queueId: number, pull: SuspendedPull): void {
     const key = keyOf(topic, queueId);
     const waiting = this.queues.get(key);
     if (waiting === undefined) this.queues.set(key, [pull]);
     else waiting.push(pull);
-    this.count.add(pull.reservation.user, 1);
-    return true;
+    this.count += 1;
   }
 
   /** Wakes the pulls of the queue whose filter may match a newly visible message. */
   arrived(topic: string, queueId: number, maxOffset: number, tagsCode: number): void {
-    if (this.count.total === 0) return;
+    if (this.count === 0) return;
     const key = keyOf(topic, queueId);
     const waiting = this.queues.get(key);
     if (waiting === undefined) return;
@@ -105,7 +98,7 @@ export class SuspendedPulls {
   }
 
   private resume(pull: SuspendedPull): void {
-    this.count.add(pull.reservation.user, -1);
+    this.count -= 1;
     pull.reservation.release();
     if (!pull.peer.closed) this.wake(pull);
   }

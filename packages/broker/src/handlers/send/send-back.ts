@@ -1,4 +1,5 @@
 import type { MessageInput } from '@batonmq/broker-store';
+import { yieldToEventLoop } from '@batonmq/host/internals';
 import type { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type Incoming, type RemotingCommand, type Response } from '@batonmq/remoting';
 import type { Payer } from '@batonmq/remoting/internals';
@@ -28,7 +29,7 @@ const FIRST_DELAY_LEVEL = 3;
 /** The memory of a waiting copy besides its content. */
 const COPY_BYTES = 512;
 /** An inner batch can have 32,767 messages. */
-const COPIES_PER_TURN = 512;
+const COPIES_PER_TICK = 512;
 
 /**
  * CONSUMER_SEND_MSG_BACK (36): copies a failed message to the retry topic or the dead-letter queue. Unlike in RocketMQ,
@@ -56,16 +57,18 @@ export class SendBack {
   readonly handle = (incoming: Incoming<typeof Requests.ConsumerSendMsgBack>) =>
     readThrough(incoming, () => this.sendBack(incoming));
 
-  private sendBack({ header, request, peer }: Incoming<typeof Requests.ConsumerSendMsgBack>): Promise<Response> {
+  private sendBack({ header, request }: Incoming<typeof Requests.ConsumerSendMsgBack>): Promise<Response> {
     this.requireMaster();
     const { tenants, limits } = this.deps;
-    const payer = tenants.payerOf(request, peer);
+    const payer = tenants.payerOf(request);
     const charges = limits.of(request);
     const { failed, max } = this.find(header, request, charges);
-    const bytes = failed.reduce((sum, { length }) => sum + COPY_BYTES + length, 0);
+    const copiedBytes = failed.reduce((sum, { length }) => sum + length, 0);
+    const bytes = copiedBytes + COPY_BYTES * failed.length;
+    tenants.onCopy(request, copiedBytes);
     const put = async (original: ReceivedMessage) =>
       this.put(this.copy(original, header, max, charges), header.group, payer);
-    return tenants.holding({ request, peer }, () => this.inParts(failed, charges.user, put), bytes);
+    return tenants.holding(request, () => this.inParts(failed, put), bytes);
   }
 
   private requireMaster(): void {
@@ -76,15 +79,14 @@ export class SendBack {
   /** Ends with the first part that fails. */
   private async inParts(
     records: readonly Buffer[],
-    user: string | undefined,
     put: (original: ReceivedMessage) => Promise<Response>,
   ): Promise<Response> {
-    for (let at = 0; at < records.length; at += COPIES_PER_TURN) {
-      if (at > 0 && user !== undefined) await this.deps.host.network.timeShares?.turn(user);
+    for (let at = 0; at < records.length; at += COPIES_PER_TICK) {
+      if (at > 0) await yieldToEventLoop(this.deps.host.timers);
       this.requireMaster();
       const responses = await Promise.all(
         records
-          .slice(at, at + COPIES_PER_TURN)
+          .slice(at, at + COPIES_PER_TICK)
           .flatMap(decodeMessages)
           .map(put),
       );

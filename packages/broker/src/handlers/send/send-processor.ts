@@ -193,7 +193,7 @@ export class SendProcessor {
     return this.respond(
       request,
       peer,
-      putHooks.storeCharged(placed, this.deps.tenants.payerOf(request, peer), (one) => store.put(one)),
+      putHooks.storeCharged(placed, this.deps.tenants.payerOf(request), (one) => store.put(one)),
       reported,
       message.properties,
       putHooks.responseFieldsFor(placed),

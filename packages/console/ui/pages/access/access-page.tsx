@@ -1,14 +1,16 @@
 import { Pencil, Plus } from 'lucide-react';
-import { act, useApi, useSession } from '../../api';
+import { act, useApi } from '../../api';
 import { Action, DeleteAction } from '../../components/action';
 import { SearchBox } from '../../components/list';
 import { Badge, Card, Page } from '../../components/page';
 import { Empty, Loaded } from '../../components/states';
-import { Table, type Column } from '../../components/table';
+import { Table } from '../../components/table';
 import { formatList } from '../../format';
 import { t } from '../../i18n';
 import { useUrlState } from '../../links';
 import { PolicyForm, UserForm, type Accounts } from './access-forms';
+import { useActionColumn } from './action-column';
+import { Quotas } from './quotas';
 
 export function AccessPage() {
   const [{ search = '' }, setState] = useUrlState();
@@ -30,17 +32,13 @@ export function AccessPage() {
             <>
               <Users users={accounts.users.filter(matches)} />
               <Policies users={accounts.users} policies={accounts.policies.filter(matches)} />
+              {accounts.quotas && <Quotas users={accounts.users} quotas={accounts.quotas.filter(matches)} />}
             </>
           )
         }
       </Loaded>
     </Page>
   );
-}
-
-/** The column of a row's actions, unless the console is read-only. */
-function useActionColumn<Row>(cell: Column<Row>['cell']): Column<Row>[] {
-  return useSession().data?.readOnly ? [] : [{ header: t('Manage'), className: 'end', cell }];
 }
 
 function Users({ users }: Pick<Accounts, 'users'>) {
@@ -91,7 +89,7 @@ function Users({ users }: Pick<Accounts, 'users'>) {
   );
 }
 
-function Policies({ users, policies }: Accounts) {
+function Policies({ users, policies }: Pick<Accounts, 'users' | 'policies'>) {
   const actions = useActionColumn<Accounts['policies'][number]>((policy) => {
     const { username, resource, policyType } = policy;
     // Policies that were migrated from ACL 1.0 as defaults are changed with other requests.

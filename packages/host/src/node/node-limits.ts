@@ -1,0 +1,8 @@
+import type { Logger } from '../host';
+import { Limits, defaultClientMemory } from '../limits';
+import { nodeClock } from './clock';
+import { totalMemoryBytes } from './machine';
+
+/** The limits of a process that has the machine or container to itself. */
+export const nodeLimits = (log: Logger): Limits =>
+  new Limits({ clock: nodeClock, log }, defaultClientMemory(totalMemoryBytes()));

@@ -3,7 +3,7 @@ import { constants } from 'node:http2';
 import { connect } from 'node:net';
 import { inspect } from 'node:util';
 import { status } from '@grpc/grpc-js';
-import { nodeHost, nodeNetwork, silentLog } from '@batonmq/host';
+import { Limits, nodeHost, nodeNetwork, silentLog } from '@batonmq/host';
 import { RawGrpcClient, framed, prefixOf } from './raw-grpc-client';
 import { standaloneProxy } from './standalone-proxy';
 
@@ -13,8 +13,13 @@ const TOO_MANY_MB = 300;
 
 async function setUp(which: 'grpc' | 'remoting' = 'grpc') {
   const closed: unknown[] = [];
-  const log = { ...silentLog, warn: (fields: object) => void ('remote' in fields && closed.push(fields.remote)) };
-  const host = { ...nodeHost(log), network: nodeNetwork(silentLog, { trustedProxies: ['127.0.0.1'] }) };
+  const base = nodeHost(silentLog);
+  const log = { warn: (fields: object) => void closed.push(/connection of (\S+),/.exec(JSON.stringify(fields))?.[1]) };
+  const host = {
+    ...base,
+    limits: new Limits({ ...base, log }, 2048 * MB),
+    network: nodeNetwork(silentLog, { trustedProxies: ['127.0.0.1'] }),
+  };
   const port = (await standaloneProxy(host, { grpcMaxInboundMessageSize: 4 * MB }))[which];
   const socket = connect(port, '127.0.0.1');
   await new Promise((resolve) => socket.write('PROXY TCP4 10.1.2.3 10.0.0.1 4711 8081\r\n', resolve));
@@ -71,7 +76,7 @@ describe('a client that holds too much memory loses its connection, and no other
   it('through unread responses', async () => {
     const { greedy, modest, closed, repeat } = await setUp();
     const request = framed('AckMessage', largeAck);
-    await repeat(TOO_MANY_MB / 2, (sent) =>
+    await repeat(TOO_MANY_MB, (sent) =>
       greedy
         .begin('AckMessage')
         .once('response', () => sent())

@@ -6,6 +6,8 @@ import { RemotingError } from './errors';
 export interface FrameHolder {
   /** Undefined until the connection has sent an authenticated request. */
   readonly user?: string | undefined;
+  /** `ip:port` */
+  readonly remote?: string;
   abort(reason: RemotingError): void;
 }
 
@@ -61,7 +63,7 @@ export class BufferBudget {
     while (this.total > this.maxBytes) {
       const evicted = this.nextToAbort();
       this.release(evicted);
-      const reason = `closing a connection, because the buffers of all hold more than ${this.maxBytes} B`;
+      const reason = `closing the connection of ${evicted.remote}, because the buffers of all hold more than ${this.maxBytes} B`;
       evicted.abort(new RemotingError('FRAME_UNFINISHED', this.limits.reached(this.name, evicted.user, reason)));
     }
   }

@@ -160,7 +160,7 @@ async function measure(cluster, path, workload, topic) {
   if (messages)
     await eventually(
       async () => (lost = Math.max(0, messages - summary.errors - (await cluster.admin.count(topic)))) === 0,
-      8000,
+      30_000,
     );
   const [ms, brokerMs, proxyMs] = usage().map((value, index) => value - before[index]);
   const cpu = messages && { brokerUs: (1000 * brokerMs) / messages, proxyUs: (1000 * proxyMs) / messages };

@@ -5,7 +5,7 @@ import { SingleRequestCall } from './single-request-call';
 it("ends an expired call in its user's turn", () => {
   const timeShares = { run: jest.fn(), charge: jest.fn() };
   const timers = { after: (_ms: number, task: () => void) => task() };
-  const call = new SingleRequestCall({ user: 'tenant' } as never, {} as never, {} as never, {} as never);
+  const call = new SingleRequestCall({ user: 'tenant' } as never, {} as never, {} as never);
   const end = jest.spyOn(call, 'end').mockImplementation();
   call.expireAfter({ timers, network: { timeShares } } as never, 1);
   const [owner, task] = timeShares.run.mock.calls[0];
@@ -18,7 +18,7 @@ it('lets go of a call that closes before that turn', () => {
   const timeShares = { run: jest.fn(), charge: jest.fn() };
   const timers = { after: (_ms: number, task: () => void) => (task(), jest.fn()) };
   const [owner, stream] = [{ charge: jest.fn(), callClosed: jest.fn() }, new EventEmitter()];
-  const call = new SingleRequestCall(owner as never, { stream } as never, {} as never, {} as never);
+  const call = new SingleRequestCall(owner as never, { stream } as never, {} as never);
   const end = jest.spyOn(call, 'end').mockImplementation();
   call.expireAfter({ timers, network: { timeShares } } as never, 1);
   call.start();

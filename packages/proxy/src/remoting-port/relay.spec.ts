@@ -24,6 +24,7 @@ it('passes only declared fields between a broker and a client', async () => {
     invoke: async (_, request, { via }) =>
       (await via?.invoke(`127.0.0.1:${broker.port}`, request, 30_000)) ?? commandOf({ code: 1 }),
     nameOf: () => 'a',
+    hasMaster: () => true,
   };
   const groups = { names: async () => ['a'], substitute: () => undefined, failed: () => false, served() {} };
   const deps = {

@@ -59,7 +59,7 @@ export interface RelayDeps {
   readonly fallback?: AddressFallback;
   readonly requestBudget?: BufferBudget | undefined;
   readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network' | 'limits'>;
-  readonly brokers: Pick<Brokers, 'invoke' | 'nameOf'>;
+  readonly brokers: Pick<Brokers, 'invoke' | 'nameOf' | 'hasMaster'>;
   readonly routes: Pick<AdvertisedRoutes, 'groupsOf'>;
   readonly groups: Pick<ReplicaGroups, 'names' | 'substitute' | 'failed' | 'served'>;
   readonly access: Pick<ProxyAccess, 'verifiedSignerOf' | 'addClientAddress'> | undefined;
@@ -204,7 +204,10 @@ export class Relay {
     const origin =
       credentials && ForwardingHeader.encodeSome({ bornAt: this.peer.remote, sentBy: credentials.accessKey });
     const outgoing = relayedRequest(request, origin && { [SIGNATURE]: undefined, ...origin });
-    const mayRetry = (): boolean => !isAbandoned() && groups.failed(name, type.code, this.peer.user);
+    // Failing fast lets a client try another group. The sender of a one-way request would not.
+    const mayRetry = (): boolean =>
+      !isAbandoned() &&
+      (groups.failed(name, type.code, this.peer.user) || (isOneway(request) && brokers.hasMaster(name)));
     const context = { deadlineMs, via: this.via(call), credentials, user: this.peer.user, isAbandoned, mayRetry };
     const response = await brokers.invoke(name, outgoing, context);
     if (!isNotMaster(type, response)) groups.served(name, type.code, this.peer.user);

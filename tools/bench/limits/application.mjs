@@ -126,7 +126,10 @@ async function masterKill(cluster) {
 }
 
 const plainSends = (messages) => produce(messages, (client, topic) => client.send(topic, KB));
-/** Name, paths, workload and topic type. A workload returns how many `messages` its topic must have in the end. */
+/**
+ * Name, paths, workload and topic type. A workload returns how many `messages` its topic must have in the end.
+ * @type {[string, string[], Function, string?][]}
+ */
 const WORKLOADS = [
   ['warm-up', ['proxy'], plainSends(20_000)],
   ['sends', REMOTING, plainSends(30_000)],

@@ -23,7 +23,7 @@ const propertiesOf = (values) =>
     .join('');
 
 /** The body of a batch of `count` messages. */
-export function batchOf(count, bytes, properties = () => ({})) {
+export function batchOf(count, bytes, properties = (_index) => ({})) {
   return Buffer.concat(
     times(count, (index) => {
       const text = propertiesOf(properties(index));

@@ -88,7 +88,7 @@ it('a classic master identifies trusted connections and destroys others', async 
   const server = new ClassicServer(
     host,
     OPTIONS,
-    { maxOffset: () => 0 } as never,
+    { minOffset: () => -1, maxOffset: () => 0 } as never,
     () => {},
     () => true,
   );

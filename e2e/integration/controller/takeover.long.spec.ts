@@ -145,7 +145,7 @@ describe.each([
   });
 
   it('a master that keeps one of two slaves but no controller acknowledges nothing, and shows nothing new', async () => {
-    const group = await started(keys, 3);
+    const group = await started({ ...keys, haContinueWhenCutOff: 'false' }, 3);
     const { cluster, master } = group;
     const [kept, other] = slavesOf(group) as [BrokerNode, BrokerNode];
     const rest = [other, ...cluster.controllers].map(({ name }) => name);

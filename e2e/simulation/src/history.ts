@@ -18,6 +18,10 @@ export interface BrokerAck {
   readonly endOffset: number;
   readonly acceptedMs: number;
   readonly ackedMs: number;
+  /** The master went on without the controllers, under the only settings for which docs/replication.md allows that. */
+  readonly isCutOff: boolean;
+  /** The table of guarantees allows the loss of the message, and of the fencing if a forced election replaced its master. */
+  excusedBy?: 'replication-lag' | 'forced-election';
 }
 
 /** A message delivered to the consumer at virtual time `atMs`. */

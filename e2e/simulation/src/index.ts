@@ -1,5 +1,5 @@
 export { runScenario, type ScenarioReport } from './scenario/scenario';
-export { planScenario } from './scenario/deployment-plan';
+export { planScenario, withSiteRestart } from './scenario/deployment-plan';
 export { planFeatures, planReplication, withFaults, type ScenarioPlan } from './scenario/scenario-plan';
 export { deploymentMutants } from './mutants/deployment-mutants';
 export { detect } from './mutants/detect';

@@ -47,7 +47,7 @@ export interface HaOptions {
   /** BatonMQ extension: allows truncating below the confirm offset. Default false. */
   readonly haTruncateBelowConfirm?: boolean;
   /**
-   * BatonMQ extension: evicts a member without ack progress for this long, if `minInSyncReplicas` remain. Default 600;
+   * BatonMQ extension: evicts a member without ack progress for this long, if two members and those that sends need remain. Default 600;
    * grows up to 4 × for a slave that was only slow.
    */
   readonly haStalledSlaveMs?: number;
@@ -56,6 +56,12 @@ export interface HaOptions {
    * those of the other members, if two copies and `minInSyncReplicas` remain. Default 150; 0 disables it.
    */
   readonly haLateSlaveMs?: number;
+  /**
+   * BatonMQ extension: whether a master that reaches neither the controllers nor some member goes on acknowledging sends, as
+   * in RocketMQ. If it has been replaced meanwhile, those are lost. Applies only with `allAckInSyncStateSet` off and
+   * `inSyncReplicas` and `minInSyncReplicas` at 1. Default: true if the controller has said that it is the only voter.
+   */
+  readonly haContinueWhenCutOff?: boolean | undefined;
   /**
    * BatonMQ extension: enables the watchdog heartbeat, so that a hung master is replaced within 1.5 s. The file is
    * written and synced to probe the disk. If undefined, replacement takes `controllerHeartBeatTimeoutMills`.
@@ -91,6 +97,11 @@ export interface RoleListener {
    * @param epoch the last epoch of the master's log
    */
   beforeTransfer?(masterAddress: string, epoch: number): Promise<void>;
+  /**
+   * Called with true when this master has rejected all sends for 5 s because it is cut off, and with false when that ends.
+   * Meanwhile clients should not be routed to it as master.
+   */
+  withdrawnChanged?(isWithdrawn: boolean): void;
   /** Called with the initial set right before `becomeMaster`, and after every change. */
   syncStateSetChanged?(ids: readonly number[], epoch: number): void;
 }

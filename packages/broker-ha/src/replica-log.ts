@@ -37,6 +37,13 @@ export interface ReplicaLog {
   truncate(offset: number): Promise<void>;
   /** Makes all appended data durable. Called before the SyncStateSet shrinks. */
   sync?(): Promise<void>;
+  /**
+   * End of the data that may be confirmed or acknowledged to a master. A log that promises to lose nothing in a power failure
+   * (SYNC_FLUSH) returns its synced end, and calls the listeners of `onDurable` when that grows. Default: the written end.
+   */
+  durableOffset?(): number;
+  /** @returns an unsubscribe function */
+  onDurable?(listener: () => void): () => void;
   /** CRC-32 of the last record that starts before `offset`; undefined if that record is expired or damaged. */
   checksumBefore?(offset: number): number | undefined;
   /** Whether the last broker that used the store before this process was BatonMQ. */
@@ -49,7 +56,7 @@ export interface ReplicaLog {
   diskWaitMs?(): number;
   /** Whether a power failure may have lost acknowledged, unsynced data. Stays true until `clearLostTail`. */
   unsyncedTailLost?(): boolean;
-  /** Called once the loss has been reported to the controller. */
+  /** Called once this replica has caught up with a master, or has become master. */
   clearLostTail?(): void;
   /**
    * Truncates a partial message at the end, if any.

@@ -20,6 +20,7 @@ import { PlaintextPolicy } from './replication/plaintext-policy';
 import { HaAddressPusher } from './replication/ha-address-pusher';
 import { ReplicaProbe } from './replication/replica-probe';
 import { epochCacheBody, runtimeInfoBody } from './reports';
+import { AssignmentFile } from './role/assignment-file';
 import { DeclinedElection } from './role/declined-election';
 import { DiskHealthMonitor } from './role/disk-health-monitor';
 import { Mastership, type Acceptance } from './role/mastership';
@@ -50,6 +51,7 @@ export class ReplicationService implements ReplicaGroup {
   readonly replicas: Pick<ReplicaAddresses, 'memberAt' | 'others' | 'refresh'>;
   private readonly epochs: EpochFile;
   private readonly declined: DeclinedElection;
+  private readonly assignments: AssignmentFile;
   private readonly server: HaServer;
   private readonly client: HaClient;
   private readonly plaintextPolicy: PlaintextPolicy;
@@ -73,7 +75,8 @@ export class ReplicationService implements ReplicaGroup {
   ) {
     this.epochs = new EpochFile(host, options.storePathEpochFile);
     this.declined = new DeclinedElection(host, `${options.storePathEpochFile}.declined`);
-    this.logReporter = new LogReporter(host.clock, options, log);
+    this.assignments = new AssignmentFile(host, `${options.storePathEpochFile}.assignment`);
+    this.logReporter = new LogReporter(host, log);
     this.truncations = new TruncationReport(host.clock);
     const replicaAddresses = new ReplicaAddresses(
       () => host.clock.monotonicMs(),
@@ -101,8 +104,9 @@ export class ReplicationService implements ReplicaGroup {
       isComplete: (uncopiedBytes) => this.listener?.isComplete?.(uncopiedBytes) ?? true,
       guaranteedEnd: () =>
         this.declined.offsetIn(this.epochs.lastEpoch()) ?? log.confirmedEnd?.() ?? log.confirmOffset(),
-      onAligned: () => {
-        if (this.logReporter.verified()) this.session.heartbeat();
+      lossyEpoch: () => this.session.extensions.lossyEpoch,
+      onCaughtUp: () => {
+        if (this.logReporter.caughtUp()) this.session.heartbeat();
       },
       beforeTransfer: (address, epoch) => this.listener?.beforeTransfer?.(address, epoch),
       onLost: () => this.session.readSoon(),
@@ -113,6 +117,7 @@ export class ReplicationService implements ReplicaGroup {
       log,
       epochs: this.epochs,
       declined: this.declined,
+      assignments: this.assignments,
       server: this.server,
       client: this.client,
       createMastership: (scope) =>
@@ -120,16 +125,18 @@ export class ReplicationService implements ReplicaGroup {
           propose: (proposal) => this.session.propose(proposal),
           refreshAssignment: () => this.session.readSoon(),
           lastContactMs: () => this.session.lastContactMs,
+          isOnlyVoter: () => this.session.extensions.isOnlyVoter === true,
+          withdrawnChanged: (isWithdrawn) => this.listener?.withdrawnChanged?.(isWithdrawn),
           setAdopted: (ids, setEpoch) => this.listener?.syncStateSetChanged?.(ids, setEpoch),
           notifySlaves: () => this.server.notifySlaves(),
         }),
       listener: () => this.requireListener(),
       elect: () => this.session.elect(),
-      confirm: (declinedEpoch) => this.session.confirm(declinedEpoch),
-      fenced: () => this.session.heartbeat(),
+      respond: (response) => this.session.requestElection(response),
+      report: () => this.session.heartbeat(),
       changed: (masterScope) => {
         this.wasMember ||= masterScope !== undefined;
-        if (masterScope !== undefined) this.logReporter.verified();
+        if (masterScope !== undefined) this.logReporter.caughtUp();
         this.session.heartbeat();
         if (masterScope !== undefined) this.addressPusher.begin(masterScope);
       },
@@ -209,6 +216,7 @@ export class ReplicationService implements ReplicaGroup {
     this.client.detach();
     await this.server.stop();
     await this.client.whenIdle();
+    await this.assignments.whenIdle();
   }
 
   /** Otherwise the master could report the closed connection first. A master announces its stop when it steps down. */
@@ -287,6 +295,10 @@ export class ReplicationService implements ReplicaGroup {
 
   canAccept(): Acceptance {
     return this.mastership?.canAccept() ?? 'not-master';
+  }
+
+  cutOffReason(): string | undefined {
+    return this.mastership?.cutOffReason();
   }
 
   /** Resolves when the ack rule holds up to `endOffset`, after `slaveTimeout`, or on losing the master role. */
@@ -435,12 +447,24 @@ export class ReplicationService implements ReplicaGroup {
     return haAddress ? { haAddress, sendsHeldLog, commitLogFileSize, sharedSettings } : undefined;
   }
 
+  /** The file is outdated if a Java broker has used the store since, or the log has a later epoch. */
+  private followLastMaster(id: number): void {
+    const last = this.log.wasOurs?.() === false ? undefined : this.assignments.read();
+    if (last === undefined || last.masterId === id || last.epoch < this.epochs.lastEpoch()) return;
+    this.host.log.warn(
+      { master: last.masterAddress, epoch: last.epoch },
+      'no controller responds; following the last master',
+    );
+    this.requireListener().identified?.(id);
+    this.roles.resume(id, last);
+  }
+
   private makeSession(): ControllerSession {
     const { host, log } = this;
     return new ControllerSession(host, this.options, this.remoting, {
       heartbeat: () => ({
         epoch: this.epochs.lastEpoch(),
-        assignedEpoch: this.roles.assignedEpoch,
+        assignedEpoch: this.assignments.durableEpoch,
         maxOffset: log.maxOffset(),
         confirmOffset: log.confirmOffset(),
         truncation: this.truncations.current,
@@ -448,8 +472,10 @@ export class ReplicationService implements ReplicaGroup {
       }),
       identified: (id) => {
         this.requireListener().identified?.(id);
-        this.roles.setSelf(id);
+        this.logReporter.registered();
+        this.roles.registered(id);
       },
+      unreachable: (id) => this.followLastMaster(id),
       assignment: (assignment, readSentMs) => {
         // The set may still list the previous process, so membership counts only once this one has caught up.
         if (this.client.isCurrent && assignment.set?.includes(this.session.brokerId)) this.wasMember = true;
@@ -461,8 +487,6 @@ export class ReplicationService implements ReplicaGroup {
       },
       hasRole: () => this.roles.own.role !== 'none',
       isMaster: () => this.mastership !== undefined,
-      unsyncedTailLost: () => log.unsyncedTailLost?.() ?? false,
-      clearLostTail: () => log.clearLostTail?.(),
     });
   }
 }

@@ -80,21 +80,25 @@ it('while the set may be shrinking, an acknowledgement needs a local sync', asyn
   await group.until('the ack', () => group.acks.length === 1, 1000);
 });
 
-it('a lost tail is reported at registration, and cleared only after it succeeds', async () => {
+it('a lost tail is reported in every heartbeat until the replica has caught up', async () => {
   const group = await formed(16);
   let isLost = true;
   group.eachReplica = ({ log }) =>
     void Object.assign(log, { unsyncedTailLost: () => isLost, clearLostTail: () => (isLost = false) });
   const told: unknown[] = [];
-  group.controller.outcome = ({ code, extFields }) => {
-    if (code !== RequestCode.CONTROLLER_REGISTER_BROKER) return 'respond';
-    told.push(extFields['unsyncedTailLost']);
-    return told.length === 1 ? 'ignore' : 'respond';
-  };
   group.byId(3).machine.kill();
+  await group.world.run(10);
+  group.controller.outcome = ({ code, extFields }) => {
+    if (code === RequestCode.BROKER_HEARTBEAT && extFields['brokerId'] === '3') told.push(extFields['hasLostTail']);
+    return 'respond';
+  };
+  group.world.partition(['b1'], ['b3']);
   void group.byId(3).boot();
-  await group.until('3 follows', () => group.byId(3).service.state().role === 'slave', 10_000);
-  expect([told, isLost]).toEqual([['true', 'true'], false]);
+  await group.world.run(2000);
+  expect([new Set(told), isLost]).toEqual([new Set(['true']), true]);
+  group.world.heal();
+  await group.until('3 has caught up', () => told.at(-1) === undefined, 10_000);
+  expect(isLost).toBe(false);
 });
 
 it('an assignment for the previous process is ignored before registration', async () => {

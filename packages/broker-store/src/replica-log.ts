@@ -18,6 +18,8 @@ export interface ReplicaLogHooks {
   /** Called after an append, to schedule the end-of-tick work. */
   appended(): void;
   onAppended(listener: (maxOffset: number) => void): () => void;
+  durableOffset(): number;
+  onDurable(listener: () => void): () => void;
   /** Resolves when the written log is synced. */
   settle(): Promise<void>;
   heldOffset(): number;
@@ -72,6 +74,16 @@ export class ReplicaLog {
   /** End of the data written to the files, synced or not. */
   writtenOffset(): number {
     return this.commitLog.writtenEnd;
+  }
+
+  /** End of the data that is written (ASYNC_FLUSH) or synced (SYNC_FLUSH). */
+  durableOffset(): number {
+    return this.hooks.durableOffset();
+  }
+
+  /** With SYNC_FLUSH, calls `listener` after each sync. @returns a function that unsubscribes */
+  onDurable(listener: () => void): () => void {
+    return this.hooks.onDurable(listener);
   }
 
   /** The store's confirm offset: a commit log position, in bytes. */
@@ -188,7 +200,7 @@ export class ReplicaLog {
     return this.hooks.unsyncedTailLost();
   }
 
-  /** Clears the lost-tail flag once the possible loss has been reported. */
+  /** Clears the lost-tail flag once the log is known to be complete again. */
   clearLostTail(): void {
     this.hooks.clearLostTail();
   }

@@ -240,6 +240,8 @@ export class Controller implements Lifecycle {
       adoption,
       client,
       unclean,
+      isOnlyVoter: () =>
+        consensus.externalStore === undefined && consensus.members?.()?.filter(({ learner }) => !learner).length === 1,
       leadership: () => this.leadership?.scope,
       counters: this.counters,
       log,
@@ -285,8 +287,6 @@ export class Controller implements Lifecycle {
     this.failoverStats.applied(event, set, this.machine.elections);
     if (event.kind === 'brokerDataCleaned') this.leadership?.failover.examine(event.brokerName);
     if (set !== undefined) this.leadership?.failover.changed(set);
-    // The master must learn that its SyncStateSet has shrunk.
-    if (event.kind === 'tailLost' && isReadyLeader(this.consensus.status())) this.notify(set);
     if (event.kind !== 'masterElected' || event.masterBrokerId === undefined || set === undefined) return;
     if (isReadyLeader(this.consensus.status())) this.notify(set);
     else this.recent.add(set.brokerName);

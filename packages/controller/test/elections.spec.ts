@@ -65,9 +65,9 @@ test('known-losses: disk-dead-master: an elected broker that does not confirm is
   cluster.killController((cluster.leader() as Controller).status().selfId);
   await cluster.until(() => cluster.leader() !== undefined);
   expect(await cluster.until(() => cluster.set.masterBrokerId === 2)).toBeGreaterThan(4000);
-  expect((await cluster.settle((cluster.brokers.get(2) as FakeBroker).askForElection())).code).toBe(2011);
+  expect((await cluster.settle((cluster.brokers.get(2) as FakeBroker).askForElection(4))).code).toBe(2011);
   await cluster.pass(60_000);
-  expect(cluster.set).toMatchObject({ masterBrokerId: 2, masterEpoch: 4, electorate: undefined });
+  expect(cluster.set).toMatchObject({ masterBrokerId: 2, masterEpoch: 4, phase: { kind: 'confirmed' } });
 });
 
 test('an operator who designates the elected broker again does not confirm for it', async () => {
@@ -77,7 +77,7 @@ test('an operator who designates the elected broker again does not confirm for i
   cluster.world.machine('b1').kill();
   await cluster.until(() => cluster.set.masterBrokerId === 2);
   expect((await cluster.settle(three.designate(2))).code).toBe(2011);
-  expect(cluster.set).toMatchObject({ masterBrokerId: 2, electorate: [1, 2, 3] });
+  expect(cluster.set).toMatchObject({ masterBrokerId: 2, phase: { kind: 'provisional' } });
   cluster.world.machine('b2').kill();
   await cluster.until(() => cluster.set.masterBrokerId === 3);
 });
@@ -97,8 +97,8 @@ test('a preferred broker regains the master role after catching up, with backoff
   one.electionPriority = 1;
   // BatonMQ brokers confirm elections and support transfers. The master registers again, so 2 is elected.
   for (const fakeBroker of [two, three, one]) await cluster.settle(fakeBroker.register(true));
-  await cluster.settle(two.askForElection());
-  expect(cluster.set).toMatchObject({ masterBrokerId: 2, syncStateSet: [2], electorate: undefined });
+  await cluster.settle(two.askForElection(cluster.set.masterEpoch));
+  expect(cluster.set).toMatchObject({ masterBrokerId: 2, syncStateSet: [2], phase: { kind: 'confirmed' } });
   await cluster.pass(60_000);
   expect([two.successors, cluster.set.masterBrokerId]).toEqual([[], 2]); // 1 is behind
   const { masterEpoch, syncStateSetEpoch } = cluster.set;
@@ -110,7 +110,7 @@ test('a preferred broker regains the master role after catching up, with backoff
 
   // The required stable period doubles each time.
   await cluster.settle(one.register(true));
-  await cluster.settle(two.askForElection());
+  await cluster.settle(two.askForElection(cluster.set.masterEpoch));
   expect(cluster.set).toMatchObject({ masterBrokerId: 2, syncStateSet: [2] });
   await cluster.pass(2000); // wait for all heartbeats
   const again = cluster.set;
@@ -133,8 +133,8 @@ describe('a master that hangs', () => {
     const puppets = [2, 3, 1].map((id) => cluster.brokers.get(id) as FakeBroker);
     for (const fakeBroker of puppets) await cluster.settle(fakeBroker.register(true));
     const [two] = puppets as [FakeBroker];
-    await cluster.settle(two.askForElection());
-    await cluster.until(() => cluster.set.electorate === undefined);
+    await cluster.settle(two.askForElection(cluster.set.masterEpoch));
+    await cluster.until(() => cluster.set.phase.kind === 'confirmed');
     const { masterEpoch, syncStateSetEpoch } = cluster.set;
     expect((await cluster.settle(two.alterSyncStateSet([1, 2, 3], masterEpoch, syncStateSetEpoch))).code).toBe(0);
     for (const fakeBroker of puppets) fakeBroker.beat();

@@ -37,6 +37,7 @@ export class FakeBroker {
   epoch = 0;
   maxOffset = 0;
   electionPriority: number | undefined;
+  private assignedEpoch: number | undefined;
   /** Responds to requests but sends no heartbeats. */
   quiet = false;
   /** Successor ids of the transfer requests received. */
@@ -122,9 +123,12 @@ export class FakeBroker {
     return this.invoke(RequestCode.CONTROLLER_REGISTER_BROKER, Requests.ControllerRegisterBroker.header.encode(place));
   }
 
-  askForElection(): Promise<RemotingCommand> {
+  /** @param confirmedEpoch reports its log end for the election of that epoch, and confirms it */
+  askForElection(confirmedEpoch?: number): Promise<RemotingCommand> {
+    this.assignedEpoch = confirmedEpoch ?? this.assignedEpoch;
+    if (confirmedEpoch !== undefined) this.heartbeat();
     const { brokerName, brokerId } = this;
-    const header = { clusterName: 'DefaultCluster', brokerName, brokerId, designateElect: false };
+    const header = { clusterName: 'DefaultCluster', brokerName, brokerId, designateElect: false, confirmedEpoch };
     return this.invoke(RequestCode.CONTROLLER_ELECT_MASTER, Requests.ControllerElectMaster.header.encode(header));
   }
 
@@ -193,6 +197,7 @@ export class FakeBroker {
       epoch: this.epoch,
       maxOffset: this.maxOffset,
       confirmOffset: 0,
+      assignedEpoch: this.assignedEpoch,
       electionPriority: this.electionPriority,
     });
     for (const address of this.controllers) {

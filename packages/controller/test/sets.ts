@@ -1,4 +1,4 @@
-import type { BrokerSet } from '../src/core/broker-set';
+import type { BrokerSet, Phase } from '../src/core/broker-set';
 import type { LiveView } from '../src/core/live-view';
 import { LOWEST_PRIORITY } from '../src/core/liveness-table';
 
@@ -24,9 +24,13 @@ export function brokerSet(
     masterEpoch: 2,
     syncStateSet: [1, 2],
     syncStateSetEpoch: 4,
+    phase: { kind: 'masterBrokerId' in rest && rest.masterBrokerId === undefined ? 'vacant' : 'serving' },
+    everInSync: members,
     ...rest,
   };
 }
+
+export const PROVISIONAL: Phase = { kind: 'provisional', isImposed: false, previousSet: [1, 2], passedOver: [] };
 
 type Live = number | { id: number; epoch?: number; maxOffset?: number; priority?: number; cluster?: string };
 
@@ -44,7 +48,7 @@ export function liveView(alive: readonly Live[], change: Partial<Omit<LiveView, 
       return { clusterName: cluster, brokerId: id, epoch, maxOffset, electionPriority: priority };
     }),
     lost: [],
-    listening: false,
+    isInGracePeriod: false,
     ...change,
   };
 }

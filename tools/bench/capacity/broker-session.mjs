@@ -50,9 +50,8 @@ export class BrokerSession {
       assignment: (role) => (this.role = role),
       hasRole: () => this.role?.masterId !== undefined,
       isMaster: () => this.isMaster,
-      unsyncedTailLost: () => false,
       identified() {},
-      clearLostTail() {},
+      unreachable() {},
     });
     this.session.start();
   }

@@ -32,7 +32,7 @@ const undispatchedMib = ({ service }: BrokerNode): number =>
 it.each(['restart', 'pause'])(
   'a replica that copies a backlog after a %s joins once it is dispatched',
   async (fault) => {
-    const group = await start();
+    const group = await start({ haMaxTimeSlaveNotCatchup: '2000' });
     const { cluster, master, slave } = group;
     if (fault === 'restart') slave.kill();
     else cluster.partition([master.name], [slave.name]);

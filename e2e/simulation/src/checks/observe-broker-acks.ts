@@ -1,5 +1,6 @@
 import type { SimulatedCluster } from '@batonmq/testing';
 import type { History } from '../history';
+import { mayContinueCutOff } from '../model/guarantees';
 
 /** Records the time and epoch of each successful replication wait on every broker. */
 export function observeBrokerAcks(cluster: SimulatedCluster, history: History): void {
@@ -18,7 +19,11 @@ export function observeBrokerAcks(cluster: SimulatedCluster, history: History): 
         inner(endOffset, (outcome) => {
           if (hasFailed) return callback(outcome);
           const ackedMs = world.now();
-          const record = () => history.brokerAcks.push({ broker: node.name, epoch, endOffset, acceptedMs, ackedMs });
+          const isCutOff =
+            mayContinueCutOff(broker.core.config, cluster.controllers.length) &&
+            replication.cutOffReason() !== undefined;
+          const record = () =>
+            history.brokerAcks.push({ broker: node.name, epoch, endOffset, acceptedMs, ackedMs, isCutOff });
           // With SYNC_FLUSH the response also waits for the disk.
           const waitsForDisk = broker.core.config.flushDiskType === 'SYNC_FLUSH';
           if (outcome === 'ok' && waitsForDisk) broker.store.whenDurable(endOffset).then(record, () => {});

@@ -6,6 +6,9 @@ import { firstFew, type Check } from './check';
  * after its successor's first ack. In the final log, every acknowledged message precedes the successor's epoch. It may
  * be in an earlier epoch, because a re-forwarded send is deduplicated against the log.
  *
+ * This holds for messages whose loss the table of guarantees excuses too. The two exceptions are a master that its settings
+ * allow to continue while it is cut off, and one that a forced election has replaced.
+ *
  * A deposed master may respond late if a replica's ack was delayed. That is safe: the successor has the message.
  */
 export const oneAcknowledgingMaster: Check = {
@@ -21,8 +24,8 @@ export const oneAcknowledgingMaster: Check = {
     }
     const firsts = [...firstByEpoch.values()];
     for (const ack of history.brokerAcks) {
-      const { broker, epoch, endOffset, acceptedMs } = ack;
-      for (const later of firsts) {
+      const { broker, epoch, endOffset, acceptedMs, isCutOff, excusedBy } = ack;
+      for (const later of isCutOff || excusedBy === 'forced-election' ? [] : firsts) {
         if (later.epoch <= epoch || later.broker === broker || later.ackedMs >= acceptedMs) continue;
         // A duplicate send, found in the part of the log that the successor also has.
         if (endOffset <= (master.epochs.find((entry) => entry.epoch === later.epoch)?.startOffset ?? 0)) continue;
@@ -33,7 +36,7 @@ export const oneAcknowledgingMaster: Check = {
       const index = master.epochs.findLastIndex((entry) => entry.startOffset < endOffset);
       const owner = master.epochs[index]?.epoch;
       // The epochs of deleted files are unknown.
-      if (owner !== undefined && owner > epoch)
+      if (excusedBy === undefined && owner !== undefined && owner > epoch)
         wrong.push(
           `${broker} acknowledged up to ${endOffset} in epoch ${epoch}; that part of the log is epoch ${owner}'s`,
         );

@@ -9,6 +9,7 @@ interface ElectionRecord {
   readonly cause: string;
   readonly because?: string;
   readonly lossRisk?: string;
+  readonly candidates: readonly { readonly brokerId: number; readonly inSync: boolean }[];
 }
 
 /** The part of a controller that records elections. */
@@ -40,7 +41,9 @@ export function watchElections(environment: Environment): void {
     cluster.world.note(`election: ${what}${mayLoseMessages ? ', may lose messages' : ''}`);
     if (elected !== undefined) {
       const election = { group: brokerName, epoch: masterEpoch, atMs: cluster.world.now(), kind: kindOf(record) };
-      losses.elected({ ...election, former: lastElected.get(brokerName), elected });
+      const members = record.candidates.flatMap(({ brokerId, inSync }) => (inSync && nameOf(brokerId)) || []);
+      const compared = disruptions.areStartingTogether ? [elected, ...members] : [elected];
+      losses.elected({ ...election, former: lastElected.get(brokerName), elected, compared });
       lastElected.set(brokerName, elected);
     }
     if (cause !== 'operator' && cluster.learners.some(({ name }) => name === elected))

@@ -18,7 +18,8 @@ export const FILE_KINDS = {
   'the manifest': /^manifest\.json$/,
   'the key index': /^index\/\d+$/,
   'the checkpoint': /^checkpoint$/,
-  'a mark of how the last process ended': /^(abort|unsynced|index\.rebuilding|epochFileCheckpoint\.declined)$/,
+  'a mark of how the last process ended':
+    /^(abort|unsynced|index\.rebuilding|epochFileCheckpoint\.(declined|assignment))$/,
   'the lock': /^lock$/,
   'the epochs': /^epochFileCheckpoint$/,
   'the copy of the epochs': /^epochFileCheckpoint\.bak$/,
@@ -34,7 +35,8 @@ export const FILE_KINDS = {
   'the metadata journal': /^config\/tables-\d+\.journal(\.bak)?$/,
   'the metadata key': /^config\/metadata\.key$/,
   'the consumer offsets': /^config\/(lmqC|c)onsumerOffset\.json$/,
-  'a table': /^config\/(topics|subscriptionGroup|topicQueueMapping|messageRequestMode|tieredStore|auth[A-Z]\w*)\.json$/,
+  'a table':
+    /^config\/(topics|subscriptionGroup|topicQueueMapping|messageRequestMode|tieredStore|quotas|auth[A-Z]\w*)\.json$/,
   'the copy of a table': /^config\/[^/]*\.bak$/,
   'the seal of a table': /^config\/[^/]*\.sum$/,
 } as const;

@@ -13,6 +13,7 @@ import {
   type PlannedFault,
   type Target,
 } from './fault';
+import { restartSite } from './site-restart';
 import { chooseNode, chooseNodes, controllerLeader } from './targets';
 import { UntrustedPeer } from './untrusted-peer';
 
@@ -36,6 +37,8 @@ export class FaultRunner {
   private untrustedPeer: UntrustedPeer | undefined;
   /** Faults and operator actions that end by themselves, and have not yet. */
   private pending = 0;
+  /** How often the group did not recover until the simulation acted as its operator. */
+  operatorActs = 0;
 
   constructor(
     private readonly cluster: SimulatedCluster,
@@ -142,6 +145,7 @@ export class FaultRunner {
     for (const node of brokers) {
       const end = node.service?.core.group.state().role === 'slave' ? node.service.store.log.maxOffset() : 0;
       if (end === 0 || end >= masterStart) continue;
+      this.operatorActs++;
       world.note(`operator: emptying the store of ${node.name}, whose log has expired at the master`);
       const { files } = node.machine.boot();
       for (const name of files.list('/store')) if (name !== 'brokerIdentity') files.removeTree(`/store/${name}`);
@@ -149,27 +153,6 @@ export class FaultRunner {
       node.kill();
       node.start();
     }
-  }
-
-  /** The documented remedy if all members of the set have lost messages that a former member has (docs/troubleshooting.md). */
-  electBeyondMembers(): void {
-    const { cluster } = this;
-    const { masterBrokerId, masterEpoch, syncStateSet = [] } = cluster.groupState() ?? {};
-    if (masterBrokerId !== undefined || !this.isIdle()) return;
-    // All have started and have asked for an election in vain.
-    const states = cluster.brokers.map(({ service }) => service?.replication?.state());
-    if (!states.every((state) => state?.role === 'none' && state.masterEpoch === masterEpoch)) return;
-    const members = syncStateSet.map(
-      (id) => cluster.brokers.find(({ name }) => cluster.brokerIdOf(name) === id)?.service,
-    );
-    if (!members[0]?.core.config.allAckInSyncStateSet) return;
-    const end = Math.max(...members.map((member) => member?.store.log.maxOffset() ?? Infinity));
-    const [longest] = cluster.brokers
-      .filter(({ service }) => (service?.store.dispatchedOffset() ?? 0) > end)
-      .sort((a, b) => Number(b.service?.store.log.maxOffset()) - Number(a.service?.store.log.maxOffset()));
-    if (longest === undefined) return;
-    cluster.world.note(`operator: electing ${longest.name}, which has more than the members`);
-    this.elect(longest, { unclean: true });
   }
 
   private admits({ kind }: Fault, node: SimulatedNode): boolean {
@@ -213,11 +196,13 @@ export class FaultRunner {
         for (const broker of cluster.brokers) this.inject({ ...fault, kind: 'kill', target: 'replica' }, broker);
         return;
       case 'crash-all':
-        for (const [index, broker] of cluster.brokers.entries()) {
+        for (const broker of cluster.brokers) {
           broker.crash(fault);
-          this.startLater(broker, fault.downMs * (1 + index / 2));
+          this.startLater(broker, fault.downMs * (1 + cluster.world.random.next()));
         }
         return;
+      case 'site':
+        return restartSite(cluster, fault, this.onFault);
       case 'stop':
         return this.stop(node, fault.downMs);
       case 'crash':
@@ -330,13 +315,12 @@ export class FaultRunner {
   }
 
   /** As `mqadmin electMaster`. */
-  private elect({ name }: SimulatedNode, options: { unclean?: boolean } = {}): void {
+  private elect({ name }: SimulatedNode): void {
     const header = {
       clusterName: CLUSTER_NAME,
       brokerName: BROKER_NAME,
       brokerId: this.cluster.brokerIdOf(name),
       designateElect: true,
-      ...options,
     };
     this.pending++;
     void this.operator.call(RequestCode.CONTROLLER_ELECT_MASTER, header).then(() => this.pending--);

@@ -2,12 +2,13 @@ import type { Prng } from '@batonmq/simulator';
 import { DAMAGES, type Damage } from './damage';
 
 /**
- * The fault model. Durations are in virtual ms. Except in `crash-all`, one SyncStateSet member keeps its data:
+ * The fault model. Durations are in virtual ms. Except in `crash-all` and `site`, one SyncStateSet member keeps its data:
  *
  * - Any process may be killed at any time, even all brokers at once, because the page cache survives.
  * - One broker may lose power, and unsynced data with it, if the set has another member. It may restart immediately.
  *   The next may follow only after recovery: with ASYNC_FLUSH, an ack only covers each member's page cache.
  * - All brokers of a group may lose power at once, unless one of them has not recovered from an earlier loss.
+ * - A whole healthy site, with its controllers and name servers, may be stopped, be killed or lose power.
  * - One broker's disk may temporarily fail or fill up, or be replaced by an empty one, under the same rule as power loss.
  * - One file of one broker may be damaged, once in a run. If it is in the commit log, another member has the same records.
  * - Without controllers, only slaves may lose data.
@@ -25,6 +26,14 @@ export type Fault =
   | { readonly kind: 'crash'; readonly target: Target; readonly downMs: number; readonly silent: boolean }
   | { readonly kind: 'kill-all'; readonly downMs: number }
   | { readonly kind: 'crash-all'; readonly downMs: number; readonly silent: boolean }
+  | {
+      readonly kind: 'site';
+      readonly how: 'stop' | 'kill' | 'crash';
+      readonly downMs: number;
+      /** The machines start at random times within this period. */
+      readonly spreadMs: number;
+      readonly silent: boolean;
+    }
   | { readonly kind: 'freeze'; readonly target: Target; readonly ms: number }
   | { readonly kind: 'isolate'; readonly target: Target; readonly from: Peers; readonly direction: Direction }
   | { readonly kind: 'split'; readonly mask: number; readonly direction: Direction }
@@ -66,6 +75,7 @@ export const FAULT_KINDS = Object.keys({
   ...{ kill: 0, 'kill-all': 0, stop: 0, crash: 0, freeze: 0, isolate: 0, split: 0, 'slow-link': 0, 'slow-disk': 0 },
   ...{ 'bad-disk': 0, 'full-disk': 0, 'replace-disk': 0, switch: 0, 'lose-store': 0, clock: 0, impersonate: 0 },
   'crash-all': 0,
+  site: 0,
   damage: 0,
 } satisfies Record<Exclude<Fault['kind'], 'heal'>, 0>);
 
@@ -152,6 +162,16 @@ export function generateDamage(prng: Prng): Extract<Fault, { kind: 'damage' }> {
     when,
     ms: prng.between(1, 1500),
     promote: prng.chance(0.7),
+  };
+}
+
+export function generateSiteFault(prng: Prng): Extract<Fault, { kind: 'site' }> {
+  return {
+    kind: 'site',
+    how: prng.pick(['stop', 'kill', 'crash', 'crash']),
+    downMs: prng.between(0.1, 1) * prng.pick([3000, 3000, 3000, 30_000, 30_000, 150_000]),
+    spreadMs: prng.pick([100, 5000, 5000, 5000, 30_000]),
+    silent: prng.chance(0.5),
   };
 }
 

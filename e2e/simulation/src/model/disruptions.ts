@@ -24,10 +24,13 @@ const DUPLICATES_PER_FAULT = 3;
 const LATEST_DUPLICATE_MS = 70_000;
 
 /** These affect every replica, whichever node they name. */
-const OF_ALL_NODES: readonly Fault['kind'][] = ['kill-all', 'crash-all', 'split', 'impersonate'];
+const OF_ALL_NODES: readonly Fault['kind'][] = ['kill-all', 'crash-all', 'site', 'split', 'impersonate'];
 /** A master that is healthy and reachable must keep its role despite these. */
 const KEEPS_MASTER: readonly Fault['kind'][] = ['clock', 'slow-link'];
 const PLANNED: readonly Fault['kind'][] = ['switch', 'stop'];
+
+/** Replicas that start this close together report within the wait of docs/replication.md, whenever the controllers return. */
+const TOGETHER_MS = 5000;
 
 interface Period {
   readonly kind: Fault['kind'];
@@ -43,6 +46,7 @@ export class Disruptions {
   readonly beforeEachCheck: (() => void)[] = [];
   private masterChangedMs = -1;
   private calmSinceMs = 0;
+  private startsTogetherFromMs = Infinity;
 
   constructor(private readonly now: () => number) {}
 
@@ -50,7 +54,18 @@ export class Disruptions {
     this.periods.push({ kind, node, fromMs: this.now(), toMs: Infinity });
   }
 
+  /** The machines of a site that is going down will start within `spreadMs`, after `downMs`. */
+  restartsSite(downMs: number, spreadMs: number): void {
+    if (spreadMs <= TOGETHER_MS) this.startsTogetherFromMs = this.now() + downMs;
+  }
+
+  /** Whether all replicas are starting together, and nothing else is wrong. */
+  get areStartingTogether(): boolean {
+    return this.now() >= this.startsTogetherFromMs;
+  }
+
   recovered(): void {
+    this.startsTogetherFromMs = Infinity;
     this.calmSinceMs = this.now();
     for (const period of this.periods) period.toMs = Math.min(period.toMs, this.now());
   }

@@ -45,11 +45,19 @@ export interface DurabilityKeys {
   readonly inSyncReplicas: number;
   readonly minInSyncReplicas: number;
   readonly flushDiskType: string;
+  readonly haContinueWhenCutOff?: boolean | undefined;
 }
 
 export function guaranteeOf({ allAckInSyncStateSet, inSyncReplicas, flushDiskType }: DurabilityKeys): Guarantee {
   const ack = allAckInSyncStateSet ? 'all' : inSyncReplicas > 1 ? 'several' : 'one';
   return GUARANTEES.find((one) => one.ack === ack && one.flush === flushDiskType) as Guarantee;
+}
+
+/** Whether a master that reaches neither the controllers nor every member goes on acknowledging sends. */
+export function mayContinueCutOff(keys: DurabilityKeys, controllers: number): boolean {
+  return (
+    guaranteeOf(keys).ack === 'one' && keys.minInSyncReplicas <= 1 && (keys.haContinueWhenCutOff ?? controllers === 1)
+  );
 }
 
 /** Whether sends stop waiting for one slave of a complete group that stays slow. */

@@ -24,6 +24,14 @@ it.each<[Election['kind'], Copy, Fault['kind'], string, string[]]>([
   const syncedMs = copy === 'a synced' ? 20 : Infinity;
   const copies = new Map(copy === 'no' ? [] : [['broker-2', { writtenMs: 11, syncedMs }]]);
   const record = { group: 'a', broker: 'broker-1', epoch: 1, atMs: 10, copies };
-  const election = { group: 'a', epoch: 2, atMs: 40, former: 'broker-1', elected: 'broker-2', kind };
+  const election = {
+    group: 'a',
+    epoch: 2,
+    atMs: 40,
+    former: 'broker-1',
+    elected: 'broker-2',
+    compared: ['broker-2'],
+    kind,
+  };
   expect(hazardsOf(record, [election], disruptions)).toEqual(expected);
 });

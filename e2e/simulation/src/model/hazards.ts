@@ -11,6 +11,8 @@ export interface Election {
   /** The last broker that was elected before. */
   readonly former: string | undefined;
   readonly elected: string;
+  /** The replicas that it must not do worse than: itself, and all members if they have just started together. */
+  readonly compared: readonly string[];
   /** `forced`: the operator has allowed it to lose messages. `planned`: a switch, or a graceful stop of the master. */
   readonly kind: 'forced' | 'planned' | 'failover';
 }
@@ -21,12 +23,12 @@ const LOSES_UNSYNCED: readonly Fault['kind'][] = ['crash', 'crash-all', 'bad-dis
 
 /**
  * The columns of the table of guarantees that explain why a record is gone. There are none if every replica that was
- * elected since had copied the record, and no fault took it from that replica's disk.
+ * elected since had copied the record, and no fault took it from that replica's disk, or if it should have yielded to such a replica.
  */
 export function hazardsOf(record: Written, elections: readonly Election[], disruptions: Disruptions): Hazard[] {
   const lacking = elections.filter(
-    ({ group, epoch, elected }) =>
-      group === record.group && epoch > record.epoch && !mustHave(elected, record, disruptions),
+    ({ group, epoch, compared }) =>
+      group === record.group && epoch > record.epoch && !compared.some((name) => mustHave(name, record, disruptions)),
   );
   const [first] = lacking;
   if (first === undefined) return [];

@@ -1,6 +1,6 @@
 import { DLQ_PREFIX, RETRY_PREFIX } from '@batonmq/message';
 import { BROKER_NAME } from '@batonmq/testing';
-import { bodyOf, type History } from '../history';
+import { bodyOf, type BrokerAck, type History } from '../history';
 import type { Disruptions } from './disruptions';
 import type { Guarantee, Hazard } from './guarantees';
 import { hazardsOf, type Election } from './hazards';
@@ -11,7 +11,8 @@ import type { WrittenRecord, WrittenRecords } from './written-records';
  * a record that is discarded without such a reason excuses nothing.
  */
 export class Losses {
-  private readonly lost: (WrittenRecord & { readonly hazards: readonly Hazard[] })[] = [];
+  private readonly lost: (WrittenRecord & { readonly hazards: readonly Hazard[]; readonly lackingEpoch: number })[] =
+    [];
   private readonly elections: Election[] = [];
   private readonly lostPlaces = new Set<string>();
   private guarantee: Guarantee | undefined;
@@ -68,17 +69,42 @@ export class Losses {
     return this.logs.some(({ all }) => all.some(hasReusedOffset));
   }
 
+  /**
+   * The losses that replication lag does not explain. A successor may lack what was acknowledged until its election, and
+   * for as long afterwards as the old master's lease could last.
+   */
+  beyondLag(history: History, leaseMs: number): string[] {
+    return this.acksOfLost(history).flatMap(({ ack, record }) => {
+      const { broker, epoch, acceptedMs, isCutOff } = ack;
+      const last = this.elections.findLast((one) => one.group === record.group && one.atMs + leaseMs < acceptedMs);
+      if (last === undefined || last.epoch <= epoch || last.elected === broker) return [];
+      if (isCutOff || record.hazards.includes('forced-election')) return [];
+      return [
+        `${broker} accepted and acknowledged a message ${Math.round(acceptedMs - last.atMs)} ms after the election of ${last.elected}`,
+      ];
+    });
+  }
+
+  private acksOfLost({ brokerAcks }: History): { ack: BrokerAck; record: Losses['lost'][number] }[] {
+    const byEnd = new Map(this.update().map((record) => [`${record.broker} ${record.endOffset}`, record]));
+    return brokerAcks.flatMap((ack) => {
+      const record = byEnd.get(`${ack.broker} ${ack.endOffset}`);
+      // The same broker can write the same offset again, as the master of a later epoch.
+      return record === undefined || ack.epoch >= record.lackingEpoch ? [] : [{ ack, record }];
+    });
+  }
+
   /** Removes the lost messages of a topic from its history. */
   removeFrom(history: History, topic: string): void {
     if (this.count === 0) return;
     const starts = new Set(this.lost.map(({ message }) => `${message.physicalOffset} ${String(message.body)}`));
-    const ends = new Set(this.lost.map(({ broker, endOffset }) => `${broker} ${endOffset}`));
     const isKept = ({ number, physicalOffset }: { number: number; physicalOffset: number }): boolean =>
       !starts.has(`${physicalOffset} ${String(bodyOf(number))}`);
     for (const { number } of history.delivered) history.excused.add(number);
     history.acknowledged = history.acknowledged.filter(isKept);
     history.delivered = history.delivered.filter(isKept);
-    history.brokerAcks = history.brokerAcks.filter(({ broker, endOffset }) => !ends.has(`${broker} ${endOffset}`));
+    for (const { ack, record } of this.acksOfLost(history))
+      ack.excusedBy = record.hazards.includes('forced-election') ? 'forced-election' : 'replication-lag';
     for (const { number } of history.acknowledged)
       if (!history.excused.has(number) && this.mayBeSkipped(topic, String(bodyOf(number)))) history.excused.add(number);
   }
@@ -90,7 +116,11 @@ export class Losses {
         (hazard) => this.guarantee?.loses[hazard] !== 'nothing',
       );
       if (hazards.length === 0) continue;
-      this.lost.push({ ...record, hazards });
+      this.lost.push({
+        ...record,
+        hazards,
+        lackingEpoch: this.elections.findLast(({ group }) => group === record.group)?.epoch ?? Infinity,
+      });
       for (const place of placesOf(record)) this.lostPlaces.add(place);
     }
     return this.lost;

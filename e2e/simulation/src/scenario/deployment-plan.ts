@@ -4,10 +4,12 @@ import {
   generateDamage,
   generateFaults,
   generateLastingFault,
+  generateSiteFault,
   type Fault,
   type PlannedFault,
 } from '../faults/fault';
 import { failoverAndBack, failoverWithLag, quietFailoverAndBack } from '../faults/sequences';
+import { siteDownMs } from '../faults/site-restart';
 import { workloads } from '../workloads';
 import { planFeatures, withFaults, type Round, type ScenarioPlan } from './scenario-plan';
 import { DEPLOYMENT_SETTINGS, type Setting } from './settings';
@@ -24,8 +26,8 @@ const TINY_LIMITS: Properties = {
   maxIndexNum: '64',
 };
 const HOUR_MS = 3_600_000;
-const NEED_CONTROLLERS: readonly Setting[] = ['learner', 'unclean-elections', 'power-loss-of-set'];
-const LOSE_LOGS: readonly Setting[] = ['unclean-elections', 'power-loss-of-set', 'sync-from-last-file'];
+const NEED_CONTROLLERS: readonly Setting[] = ['learner', 'unclean-elections', 'power-loss-of-set', 'site-restart'];
+const LOSE_LOGS: readonly Setting[] = ['unclean-elections', 'power-loss-of-set', 'site-restart', 'sync-from-last-file'];
 const SLOW_SLAVE = { target: 'replica', how: 'slow' } as const;
 /** The workloads whose state a replica must have although it has not copied the older files of the log. */
 const WITHOUT_OLD_FILES = ['compaction', 'groups', 'users'];
@@ -40,7 +42,8 @@ const AT_HIGH_RATE = ['replication', 'sends', 'timers', 'compaction', 'compactio
 export function planScenario(seed: number): ScenarioPlan {
   const prng = new Prng(seed).split('deployment');
   const steps = [drawReplication, drawFaultMix, drawSettings, drawSequence, drawLastingFault, drawRestarts, drawDamage];
-  return steps.reduce((plan, step, index) => step(plan, prng.split(`step ${index}`)), planFeatures(seed));
+  const plan = steps.reduce((drawn, step, index) => step(drawn, prng.split(`step ${index}`)), planFeatures(seed));
+  return plan.settings.includes('site-restart') ? withSiteRestart(plan, prng.split('site')) : plan;
 }
 
 function drawReplication(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
@@ -93,6 +96,8 @@ const APPLY: Record<keyof typeof DEPLOYMENT_SETTINGS, (plan: ScenarioPlan, prng:
       return { ...round, faults: [...round.faults, planned] };
     }),
   }),
+  // Its round is added last, because the other steps would add faults to it.
+  'site-restart': (plan) => plan,
   'tiny-limits': (plan) => withProperties(plan, TINY_LIMITS),
   'sync-from-last-file': (plan) => {
     const kept = WITHOUT_OLD_FILES.filter((name) => name !== 'users' || plan.settings.includes('acl'));
@@ -229,6 +234,15 @@ function drawDamage(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
   const planned = { atMs: prng.next() * chosen.durationMs, fault, random: prng.next() };
   const damaged = rounds.map((round) => (round === chosen ? { ...round, faults: [...round.faults, planned] } : round));
   return withProperties({ ...plan, workloads: kept, rounds: damaged }, { scrubInterval: '2000' });
+}
+
+/** Adds a round in which nothing fails but the whole site, under load. */
+export function withSiteRestart(plan: ScenarioPlan, prng: Prng, fault = generateSiteFault(prng)): ScenarioPlan {
+  const atMs = prng.between(200, 1000);
+  const durationMs = atMs + siteDownMs(fault) + fault.spreadMs;
+  const round = { durationMs, faults: [{ atMs, fault, random: 0 }], quiet: [], loadMs: atMs + 1200 };
+  // A round with a lasting fault stays the last one.
+  return { ...plan, rounds: plan.rounds.toSpliced(plan.rounds.at(-1)?.lasting ? -1 : plan.rounds.length, 0, round) };
 }
 
 const hasFaults = ({ rounds }: ScenarioPlan): boolean => rounds.some(({ faults }) => faults.length > 0);

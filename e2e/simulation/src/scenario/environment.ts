@@ -97,7 +97,7 @@ export class Environment {
   async allowLosses(): Promise<void> {
     if (this.has('classic')) return;
     const brokers = [...this.groups.values()].flat().map(({ service }) => service as Broker);
-    if (this.has('power-loss-of-set') || this.has('unclean-elections'))
+    if (this.has('power-loss-of-set') || this.has('site-restart') || this.has('unclean-elections'))
       await Promise.all(brokers.map(({ store }) => store.log.sync()));
     this.losses.allow(guaranteeOf((brokers[0] as Broker).core.config), this.logs);
   }

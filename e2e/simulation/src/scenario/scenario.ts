@@ -12,6 +12,7 @@ import { DAMAGE_LOGS } from '../faults/damage';
 import { isLogIntact } from '../faults/damager';
 import type { Fault } from '../faults/fault';
 import { FaultRunner } from '../faults/fault-runner';
+import { siteDownMs } from '../faults/site-restart';
 import { workloads } from '../workloads';
 import { replication } from '../workloads/replication';
 import type { Workload } from '../workloads/workload';
@@ -19,6 +20,7 @@ import { Availability } from './availability';
 import { Environment } from './environment';
 import { expireLog } from './retention';
 import type { Round, ScenarioPlan } from './scenario-plan';
+import { leaseMs } from './time-limits';
 import type { Phase } from './traffic';
 import { WorkloadContext } from './workload-context';
 
@@ -30,6 +32,8 @@ export interface ScenarioReport {
   readonly faults: number;
   /** Records that were lost as the table of guarantees allows. */
   readonly lost: number;
+  /** How often the group recovered only after a remedy that docs/durability.md leaves to an operator. */
+  readonly operatorActs: number;
   /** Each injected fault, paired with each feature that was in use. */
   readonly encounters: readonly (readonly [feature: string, fault: string])[];
   readonly virtualMs: number;
@@ -77,6 +81,7 @@ export async function runScenario(
     confirmed: [...scenario.contexts.keys()].reduce((sum, { traffic }) => sum + traffic.confirmed, 0),
     faults: scenario.faults,
     lost: environment.losses.count,
+    operatorActs: scenario.operatorActs,
     encounters: scenario.encounters,
     virtualMs: world.now(),
     events: world.events,
@@ -89,6 +94,7 @@ class Scenario {
   readonly contexts: ReadonlyMap<WorkloadContext, Workload>;
   readonly encounters: [string, string][] = [];
   faults = 0;
+  operatorActs = 0;
   private readonly operator: WorkloadContext;
   /** Idle periods and retention are added once they have happened. */
   private readonly features: string[];
@@ -151,10 +157,10 @@ class Scenario {
     await environment.untilHealthy('the group is complete again', () => {
       runner.restartFailedStarts();
       runner.emptyExpiredReplicas();
-      if (disruptions.isInEffect('crash-all')) runner.electBeyondMembers();
       return runner.isIdle();
     });
     stopLoad();
+    this.operatorActs += runner.operatorActs;
     disarm?.();
     this.enter('probe');
     // A restarted name server has no routes until the brokers register again.
@@ -171,6 +177,7 @@ class Scenario {
     const { disruptions, errorLogs, groups } = this.environment;
     this.faults++;
     disruptions.begin(fault.kind, node);
+    if (fault.kind === 'site') disruptions.restartsSite(siteDownMs(fault), fault.spreadMs);
     // Damage is reported when it is read, which can be much later.
     if (fault.kind === 'damage') errorLogs.expect(DAMAGE_LOGS, (name) => name === node.name);
     for (const feature of this.features) this.encounters.push([feature, fault.kind]);
@@ -245,6 +252,8 @@ class Scenario {
     const { environment } = this;
     const { cluster, history } = environment;
     const { master } = cluster;
+    const unexplained = environment.losses.beyondLag(history, leaseMs(environment.timeouts));
+    for (const line of firstFew(unexplained)) environment.fail(`loss is bounded: ${line}`);
     environment.losses.removeFrom(history, replication.name);
     if (master === undefined)
       return environment.fail(`there is no master at the end: ${JSON.stringify(cluster.groupState())}`);

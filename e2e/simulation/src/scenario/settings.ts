@@ -3,7 +3,7 @@ export const SETTINGS = {
   /** Authentication and authorization; each client has the least privileges that it needs. */
   acl: 0.25,
   /** RocketMQ's heartbeat and replication timeouts instead of shortened ones. Turns the watchdog on. */
-  'default-timeouts': 0.3,
+  'default-timeouts': 0.45,
   'two-groups': 0.12,
   /** Consecutive messages share their UNIQ_KEY. */
   'reused-keys': 0.4,
@@ -24,6 +24,8 @@ export const DEPLOYMENT_SETTINGS = {
   'unclean-elections': 0.08,
   /** All replicas lose power at once in each round. */
   'power-loss-of-set': 0.12,
+  /** In one more round, all machines go down and return in any order, after seconds or minutes. */
+  'site-restart': 0.25,
   /** The smallest tail cache, short queue and index files, and a few messages per pull. */
   'tiny-limits': 0.15,
   'sync-from-last-file': 0.04,

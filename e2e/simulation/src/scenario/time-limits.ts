@@ -42,6 +42,10 @@ export function recoveryLimitMs(timeouts: Timeouts): number {
   return stepsMs + 3 * REQUEST_TIMEOUT_MS + ROUND_TRIPS_MS;
 }
 
+/** The longest lease of a master (docs/replication.md). Only the default heartbeat timeout comes with the watchdog's short one. */
+export const leaseMs = ({ controllerHeartBeatTimeoutMills: timeoutMs }: Timeouts): number =>
+  timeoutMs === 10_000 ? 800 : timeoutMs;
+
 const masterSilenceMs = (timeouts: Timeouts): number =>
   timeouts.controllerHeartBeatTimeoutMills + timeouts.scanNotActiveBrokerInterval;
 

@@ -5,7 +5,15 @@ import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@baton
 const FIRST_OF_OURS = 30_000;
 
 /** Header fields unknown to RocketMQ's brokers. */
-const EXTENSIONS = ['linkProof', 'linkProven', 'provenBrokerId', 'confirmsMastership', 'unsyncedTailLost'];
+const EXTENSIONS = [
+  'linkProof',
+  'linkProven',
+  'provenBrokerId',
+  'confirmsMastership',
+  'hasLostTail',
+  'confirmedEpoch',
+  'heldConfirmOffset',
+];
 
 /** Makes a broker emulate RocketMQ's protocol, without BatonMQ's requests and fields. */
 export function useRocketMqProtocol({ core }: Broker): void {

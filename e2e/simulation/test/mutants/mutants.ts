@@ -71,11 +71,13 @@ export const mutants: readonly Mutant[] = [
     adjust: powerLosses,
     from: 101,
     mutate: inBrokers(({ replication }) => {
-      const { roles } = replication as unknown as { roles: { selfId: number; offer(word: unknown): void } };
+      const { roles } = replication as unknown as {
+        roles: { registered(id: number): void; offer(word: unknown): void };
+      };
       const { session } = replication as unknown as { session: { brokerId: number } };
       const offer = roles.offer.bind(roles);
       roles.offer = (word) => {
-        if (roles.selfId < 0) roles.selfId = session.brokerId;
+        if (session.brokerId > 0) roles.registered(session.brokerId);
         offer(word);
       };
     }),

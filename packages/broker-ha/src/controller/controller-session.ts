@@ -1,6 +1,7 @@
 import { codeOf, textOf, type Cancel, type Host } from '@batonmq/host';
+import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
-import type { RoleAssignment } from '../core/role-machine';
+import type { ElectionResponse, RoleAssignment } from '../core/role-machine';
 import type { Proposal, ProposalOutcome } from '../core/sync-state-set';
 import type { HaOptions } from '../options';
 import { Backoff } from '../replication/backoff';
@@ -30,9 +31,8 @@ export interface SessionPorts {
   /** A broker without a role polls more often. */
   hasRole(): boolean;
   isMaster(): boolean;
-  /** Whether a power failure may have lost the log tail. Reported to the controller. */
-  unsyncedTailLost(): boolean;
-  clearLostTail(): void;
+  /** No controller has responded since the start, so this broker cannot register for now. */
+  unreachable(id: number): void;
 }
 
 /** Poll interval and duration after an event that suggests a master change. */
@@ -41,6 +41,8 @@ const FAST_POLL_DURATION_MS = 4000;
 const ROLELESS_PERIOD_MS = 500;
 const SHORT_LEASE_PERIOD_MS = 250;
 const REQUEST_TIMEOUT_MS = 1000;
+/** Longer than a reachable controller takes to be found, and shorter than a send waits for a restarted slave. */
+const UNREACHABLE_AFTER_MS = 1000;
 
 /** The broker's session with the controllers: id, registration, heartbeats, role polling and SyncStateSet proposals. */
 export class ControllerSession {
@@ -50,12 +52,15 @@ export class ControllerSession {
   private readonly pause: InterruptibleSleep;
   private readonly logLimiter: OncePerMinute;
   private id = -1;
+  private isRegistered = false;
   private stopped = false;
   private suspended = false;
   private leaving: Leaving | undefined;
   private fastPollUntilMs = -Infinity;
   private contactMs = -Infinity;
   private readonly cancels: Cancel[] = [];
+  /** BatonMQ's fields of the last poll; see `Requests.ControllerGetReplicaInfo`. A Java controller sends none. */
+  extensions: { readonly lossyEpoch?: number | undefined; readonly isOnlyVoter?: boolean | undefined } = {};
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'files' | 'log' | 'watchdog' | 'network'>,
@@ -104,7 +109,7 @@ export class ControllerSession {
   suspendHeartbeats(reason: Leaving): void {
     this.leaving = reason;
     // A second announcement would make the controllers count this broker as alive again.
-    const announcement = this.suspended || this.id <= 0 ? undefined : this.buildHeartbeat();
+    const announcement = this.suspended || !this.isRegistered ? undefined : this.buildHeartbeat();
     this.suspended = true;
     this.controller.closeConnections(announcement);
     this.readSoon();
@@ -123,7 +128,7 @@ export class ControllerSession {
   }
 
   heartbeat(): void {
-    if (this.id > 0 && !this.suspended) this.controller.heartbeat(this.buildHeartbeat());
+    if (this.isRegistered && !this.suspended) this.controller.heartbeat(this.buildHeartbeat());
   }
 
   /**
@@ -133,24 +138,22 @@ export class ControllerSession {
   async elect(): Promise<RoleAssignment | undefined> {
     if (this.options.asyncLearner) return undefined;
     await this.heartbeatAndWait();
-    return this.confirm();
+    return this.requestElection();
   }
 
   /**
-   * Requests an election for this broker. If it is already elected, this confirms its role (controller.md 5.1: 2011).
-   * @param declinedEpoch gives up the election of that epoch instead. A Java controller ignores it and names the same epoch.
+   * Requests an election for this broker, or responds to its election. A Java controller ignores `response`, and names the
+   * same master and epoch (controller.md 5.1: 2011).
    */
-  async confirm(declinedEpoch?: number): Promise<RoleAssignment | undefined> {
+  async requestElection(response?: ElectionResponse): Promise<RoleAssignment | undefined> {
     if (this.suspended) return undefined;
     // Sent first on the same connection: the controller compares this log end with those of the other candidates.
     this.heartbeat();
-    const request = electRequest(this.options, this.id, this.host.clock.wallMs(), declinedEpoch);
-    const response = await this.controller.call(request);
-    const elected =
-      response.code === ResponseCode.SUCCESS || response.code === ResponseCode.CONTROLLER_MASTER_STILL_EXIST;
-    const assignment = elected ? assignmentOf(response) : undefined;
+    const reply = await this.controller.call(electRequest(this.options, this.id, this.host.clock.wallMs(), response));
+    const elected = reply.code === ResponseCode.SUCCESS || reply.code === ResponseCode.CONTROLLER_MASTER_STILL_EXIST;
+    const assignment = elected ? assignmentOf(reply) : undefined;
     if (assignment?.masterId !== undefined) return assignment;
-    this.logFailure('elect', `${response.code} ${response.remark ?? ''}`.trim());
+    this.logFailure('elect', `${reply.code} ${reply.remark ?? ''}`.trim());
     return undefined;
   }
 
@@ -181,7 +184,13 @@ export class ControllerSession {
       this.id = await this.registration.obtainId();
     });
     if (this.stopped) return;
+    const cancelWait = this.host.timers.every(UNREACHABLE_AFTER_MS, () => {
+      if (this.controller.leader !== undefined || this.isRegistered || this.stopped) return;
+      cancelWait();
+      this.ports.unreachable(this.id);
+    });
     await this.retryUntilDone('register', () => this.join());
+    cancelWait();
     if (this.stopped) return;
     this.watchdogHeartbeat.start(this.id);
     const { brokerHeartbeatInterval, syncControllerMetadataPeriod } = this.options;
@@ -198,9 +207,8 @@ export class ControllerSession {
   /** Registers, waits until a heartbeat is recorded, and requests an election if there is no master. */
   private async join(): Promise<void> {
     const sentMs = this.now();
-    const lost = this.ports.unsyncedTailLost();
-    const assignment = await this.registration.register(this.id, lost);
-    if (lost) this.ports.clearLostTail();
+    const assignment = await this.registration.register(this.id);
+    this.isRegistered = true;
     // Only after registration: a delayed assignment for the previous process must not make this one master.
     this.ports.identified(this.id);
     await this.heartbeatAndWait();
@@ -218,6 +226,7 @@ export class ControllerSession {
     if (response.code !== ResponseCode.SUCCESS)
       return this.logFailure('read', `${response.code} ${response.remark ?? ''}`);
     this.contact(sentMs);
+    this.extensions = Requests.ControllerGetReplicaInfo.response.header.of(response);
     this.ports.assignment(assignmentOf(response), sentMs);
   }
 

@@ -1,50 +1,70 @@
-import type { Clock } from '@batonmq/host';
-import type { HaOptions } from '../options';
+import { textOf, type Host } from '@batonmq/host';
 import type { ReplicaLog } from '../replica-log';
 
-/** The heartbeat fields by which a controller detects a replica that was restored from an older backup, or is damaged. */
+/** The heartbeat fields that tell the controllers how far this replica's log can be trusted (docs/replication.md, "Reports"). */
 export interface LogReport {
   /** End of the last message that this replica knows to be acknowledged. */
   readonly acknowledgedOffset?: number | undefined;
-  /** Time since the start, as long as this replica has neither led nor followed a master. */
-  readonly unverifiedForMs?: number | undefined;
+  /** Time since this process registered, as long as it has neither led nor caught up with a master. */
+  readonly sinceRestartMs?: number | undefined;
+  /** A power loss may have removed messages that this replica had acknowledged, and it has not caught up since. */
+  readonly hasLostTail?: true | undefined;
   /** The log has damage that is not repaired yet. */
   readonly isDamaged?: true | undefined;
 }
 
+/** Tracks what has happened to the log between the start of this process and the first time that it is known to be current. */
 export class LogReporter {
-  private unverifiedSinceMs: number | undefined;
-  private isLossExpected = false;
+  private isCurrent = false;
+  private hasLostTail = false;
+  private registeredMs: number | undefined;
 
   constructor(
-    private readonly clock: Clock,
-    private readonly options: Pick<HaOptions, 'allAckInSyncStateSet'>,
+    private readonly host: Pick<Host, 'clock' | 'log'>,
     private readonly log: ReplicaLog,
   ) {}
 
   /** Call once the log has been recovered. */
   start(): void {
-    this.unverifiedSinceMs = this.clock.monotonicMs();
-    // These settings accept losing the newest messages in a power loss, which must not leave the group without a master.
-    this.isLossExpected = !this.options.allAckInSyncStateSet && this.log.unsyncedTailLost?.() === true;
+    this.hasLostTail = this.log.unsyncedTailLost?.() === true;
   }
 
-  /** This replica has become master, or has aligned its log with one. @returns whether for the first time */
-  verified(): boolean {
-    const isFirst = this.unverifiedSinceMs !== undefined;
-    this.unverifiedSinceMs = undefined;
-    return isFirst;
+  /** The wait for the other replicas counts from here: without a controller, they could not have reported either. */
+  registered(): void {
+    this.registeredMs ??= this.host.clock.monotonicMs();
+  }
+
+  /**
+   * This replica has become master, or has copied all that its master had when it connected. Either way, it again has
+   * everything that it acknowledged and that the group has kept.
+   * @returns whether that changes the report
+   */
+  caughtUp(): boolean {
+    if (this.isCurrent) return false;
+    this.isCurrent = true;
+    try {
+      if (this.hasLostTail) this.log.clearLostTail?.();
+    } catch (error) {
+      this.host.log.warn(
+        { error: textOf(error) },
+        'failed to record the catch-up; the next start will report the power loss again',
+      );
+    }
+    return true;
   }
 
   report(): LogReport {
-    return { ...this.progress(), isDamaged: this.log.isDamaged?.() || undefined };
-  }
-
-  private progress(): LogReport {
     // Not the confirm offset: that may lie inside a message, which a restarted replica has rightly truncated.
-    const acknowledgedOffset = this.log.dispatchedOffset?.();
-    if (this.unverifiedSinceMs === undefined) return { acknowledgedOffset };
-    if (this.isLossExpected) return {};
-    return { acknowledgedOffset, unverifiedForMs: Math.round(this.clock.monotonicMs() - this.unverifiedSinceMs) };
+    const always = {
+      acknowledgedOffset: this.log.dispatchedOffset?.(),
+      isDamaged: this.log.isDamaged?.() || undefined,
+    };
+    if (this.isCurrent) return always;
+    const nowMs = this.host.clock.monotonicMs();
+    return {
+      ...always,
+      sinceRestartMs: Math.round(nowMs - (this.registeredMs ?? nowMs)),
+      hasLostTail: this.hasLostTail || undefined,
+    };
   }
 }

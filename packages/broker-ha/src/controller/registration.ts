@@ -51,12 +51,11 @@ export class Registration {
   }
 
   /**
-   * @param unsyncedTailLost the log may lack acknowledged data; the broker is not electable until it has caught up
    * @returns the role assignment, if there is a live master
    * @throws HaError HA_CONTROLLER
    */
-  async register(id: number, unsyncedTailLost: boolean): Promise<RoleAssignment | undefined> {
-    const request = registerRequest(this.options, id, this.host.clock.wallMs(), unsyncedTailLost);
+  async register(id: number): Promise<RoleAssignment | undefined> {
+    const request = registerRequest(this.options, id, this.host.clock.wallMs());
     const response = await this.controller.call(request);
     if (response.code !== ResponseCode.SUCCESS) throw rejected('register at the controller', response);
     const assignment = assignmentOf(response);

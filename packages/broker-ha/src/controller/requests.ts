@@ -1,7 +1,7 @@
 import { Requests } from '@batonmq/protocol';
 import { internalAddressOf } from '@batonmq/protocol/internals';
 import { ResponseCode, type OutgoingRequest, type RemotingCommand } from '@batonmq/remoting';
-import type { RoleAssignment } from '../core/role-machine';
+import type { ElectionResponse, RoleAssignment } from '../core/role-machine';
 import type { Proposal, ProposalOutcome } from '../core/sync-state-set';
 import type { HaOptions } from '../options';
 import type { LogReport } from './log-reporter';
@@ -35,7 +35,8 @@ export function heartbeatRequest(names: Names, values: HeartbeatValues): Outgoin
     maxOffset: values.maxOffset,
     confirmOffset: values.confirmOffset,
     acknowledgedOffset: values.acknowledgedOffset,
-    unverifiedForMs: values.unverifiedForMs,
+    sinceRestartMs: values.sinceRestartMs,
+    hasLostTail: values.hasLostTail,
     isDamaged: values.isDamaged,
     heartbeatTimeoutMills: values.timeoutMs,
     electionPriority: values.priority,
@@ -60,7 +61,6 @@ export function registerRequest(
   names: Names & Pick<HaOptions, 'haServerAddr' | 'allAckInSyncStateSet' | 'inSyncReplicas' | 'asyncLearner'>,
   brokerId: number,
   invokeTime: number,
-  unsyncedTailLost: boolean,
 ): OutgoingRequest {
   const { brokerClusterName: clusterName, brokerName, brokerAddr: brokerAddress } = names;
   const internalAddress = internalAddressOf(brokerAddress, names.haServerAddr);
@@ -68,7 +68,6 @@ export function registerRequest(
   const extra = {
     internalAddress,
     confirmsMastership: true,
-    unsyncedTailLost,
     ackReplicas,
     learner: names.asyncLearner,
   };
@@ -80,15 +79,15 @@ export function electRequest(
   names: Names,
   brokerId: number,
   invokeTime: number,
-  declinedEpoch?: number,
+  response?: ElectionResponse,
 ): OutgoingRequest {
   const { brokerClusterName: clusterName, brokerName } = names;
-  const values = { clusterName, brokerName, brokerId, designateElect: false, invokeTime, declinedEpoch };
+  const values = { clusterName, brokerName, brokerId, designateElect: false, invokeTime, ...response };
   return Requests.ControllerElectMaster.request(values);
 }
 
 export function replicaInfoRequest({ brokerName }: Names): OutgoingRequest {
-  return Requests.ControllerGetReplicaInfo.request({ brokerName });
+  return Requests.ControllerGetReplicaInfo.request({ brokerName, withExtensions: true });
 }
 
 export function alterSetRequest(
@@ -97,7 +96,8 @@ export function alterSetRequest(
   proposal: Proposal,
   now: number,
 ): OutgoingRequest {
-  const values = { brokerName: names.brokerName, masterBrokerId, masterEpoch: proposal.masterEpoch, invokeTime: now };
+  const { masterEpoch, heldConfirmOffset } = proposal;
+  const values = { brokerName: names.brokerName, masterBrokerId, masterEpoch, invokeTime: now, heldConfirmOffset };
   return Requests.ControllerAlterSyncStateSet.request(values, {
     syncStateSet: proposal.ids,
     syncStateSetEpoch: proposal.baseSetEpoch,
@@ -107,12 +107,17 @@ export function alterSetRequest(
 export interface SetBody {
   readonly ids: readonly number[];
   readonly setEpoch: number | undefined;
+  readonly hasEligibleReplicas: true | undefined;
 }
 
 /** Parses `{"syncStateSet":[1,2],"syncStateSetEpoch":3}`; undefined if the body has no set. */
 function readSet(body: Buffer | undefined): SetBody | undefined {
-  const { syncStateSet: ids, syncStateSetEpoch: setEpoch } = Requests.ControllerElectMaster.response.body.of({ body });
-  return ids && { ids, setEpoch };
+  const {
+    syncStateSet: ids,
+    syncStateSetEpoch: setEpoch,
+    eligibleReplicas,
+  } = Requests.ControllerElectMaster.response.body.of({ body });
+  return ids && { ids, setEpoch, hasEligibleReplicas: eligibleReplicas && true };
 }
 
 /** Parses the role assignment from a response to 1002, 1003 or 1004, or from notification 1008. */
@@ -125,6 +130,7 @@ export function assignmentOf(command: RemotingCommand): RoleAssignment {
     masterAddress: header.masterAddress ?? '',
     set: set?.ids,
     setEpoch: set?.setEpoch ?? header.syncStateSetEpoch,
+    hasEligibleReplicas: set?.hasEligibleReplicas,
   };
 }
 
@@ -147,5 +153,5 @@ export function outcomeOf(response: RemotingCommand): ProposalOutcome {
   if (set === undefined) return { kind: 'unknown' };
   const setEpoch =
     set.setEpoch ?? Requests.ControllerAlterSyncStateSet.response.header.field(response, 'newSyncStateSetEpoch');
-  return setEpoch !== undefined ? { kind: 'accepted', ids: set.ids, setEpoch } : { kind: 'unknown' };
+  return setEpoch !== undefined ? { kind: 'accepted', ...set, setEpoch } : { kind: 'unknown' };
 }

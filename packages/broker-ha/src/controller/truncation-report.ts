@@ -5,7 +5,7 @@ export interface Truncation {
   /** The slave's last epoch before. */
   readonly epoch: number;
   readonly bytes: number;
-  /** The part that allAckInSyncStateSet had promised to keep. */
+  /** The part that was confirmed under a rule that promises a second copy. */
   readonly confirmedBytes: number;
 }
 

@@ -6,6 +6,16 @@ export interface AckRule {
   readonly minInSyncReplicas: number;
 }
 
+/** Whether a slave has each acknowledged message, so that no failover may lose one. */
+export function promisesCopies(rule: Pick<AckRule, 'allAckInSyncStateSet' | 'inSyncReplicas'>): boolean {
+  return rule.allAckInSyncStateSet || rule.inSyncReplicas > 1;
+}
+
+/** The smallest SyncStateSet with which sends succeed. */
+export function requiredMembers({ allAckInSyncStateSet, inSyncReplicas, minInSyncReplicas }: AckRule): number {
+  return Math.max(minInSyncReplicas, allAckInSyncStateSet ? 1 : inSyncReplicas);
+}
+
 /**
  * Computes the commit log offset up to which sends may be acknowledged.
  *

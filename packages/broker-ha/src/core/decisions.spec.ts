@@ -62,7 +62,15 @@ describe('joining the SyncStateSet', () => {
 });
 
 describe('leaving the SyncStateSet', () => {
-  const rule = { minInSyncReplicas: 1, maxNotCaughtUpMs: 15_000, stalledMs: 2500, written: 1000, nowMs: 100_000 };
+  const rule = {
+    allAckInSyncStateSet: true,
+    inSyncReplicas: 1,
+    minInSyncReplicas: 1,
+    maxNotCaughtUpMs: 15_000,
+    stalledMs: 2500,
+    written: 1000,
+    nowMs: 100_000,
+  };
   const member = (facts: {
     connection: number;
     ack: number;

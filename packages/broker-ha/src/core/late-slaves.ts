@@ -1,28 +1,24 @@
 import type { Replica } from './replica';
-import { memberVerdict, type ShrinkRule } from './shrink';
+import { membersToKeep, memberVerdict, type ShrinkRule } from './shrink';
 
 export interface LateRule extends ShrinkRule {
-  /** With any other ack rule, sends do not wait for the latest slave. */
-  readonly allAckInSyncStateSet: boolean;
   /** haLateSlaveMs; 0 disables the rule. */
   readonly lateMs: number;
 }
 
-/** Lateness alone never leaves the master with the only copy. */
-const MIN_COPIES = 2;
-
 /**
- * Updates which slaves are late (docs/decisions/0024). Call before deciding who leaves or joins the SyncStateSet.
+ * Updates which slaves are late (docs/replication.md). Call before deciding who leaves or joins the SyncStateSet.
  *
  * A slave is compared with the members that sends would have to wait for without it. A slow master, or a delay that all
  * slaves have, therefore makes none late. Without enough such members the slave is needed, however late it is.
  */
 export function reviewLateness(slaves: readonly Replica[], memberIds: readonly number[], rule: LateRule): void {
+  // With any other ack rule, sends do not wait for the latest slave.
   if (!rule.allAckInSyncStateSet || rule.lateMs === 0) return;
   const { nowMs } = rule;
   const isMember = ({ id }: Replica): boolean => memberIds.includes(id);
   const isHealthy = (one: Replica): boolean => isMember(one) && one.ack >= 0 && memberVerdict(one, rule) === 'stay';
-  const neededSlaves = Math.max(MIN_COPIES, rule.minInSyncReplicas) - 1;
+  const neededSlaves = membersToKeep(rule) - 1;
   for (const slave of slaves) {
     const { lateness, lastDelay } = slave;
     const others = slaves.filter((one) => one !== slave && isHealthy(one));

@@ -6,7 +6,12 @@ export interface RoleAssignment {
   /** The SyncStateSet and its epoch, if included. */
   readonly set?: readonly number[] | undefined;
   readonly setEpoch?: number | undefined;
+  /** See `RecordedSet`. */
+  readonly hasEligibleReplicas?: boolean | undefined;
 }
+
+/** An elected broker's response to its election: it has synced its log and will serve, or it has not served and never will. */
+export type ElectionResponse = { readonly confirmedEpoch: number } | { readonly declinedEpoch: number };
 
 /** A replica's replication role; `none` while it is neither master nor slave. */
 export type Role = 'master' | 'slave' | 'none';

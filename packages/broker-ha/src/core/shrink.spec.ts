@@ -12,6 +12,13 @@ it.each([
   member.sentUpTo(10, 10, 0);
   member.acked(10, 10, delayMs);
   member.sentUpTo(20, 20, delayMs);
-  const rule = { minInSyncReplicas: 1, maxNotCaughtUpMs: 15_000, stalledMs: 600, written: 20 };
+  const rule = {
+    allAckInSyncStateSet: true,
+    inSyncReplicas: 1,
+    minInSyncReplicas: 1,
+    maxNotCaughtUpMs: 15_000,
+    stalledMs: 600,
+    written: 20,
+  };
   expect(memberVerdict(member, { ...rule, nowMs: delayMs + silentMs })).toBe(verdict);
 });

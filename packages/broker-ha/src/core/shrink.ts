@@ -1,7 +1,7 @@
+import { requiredMembers, type AckRule } from './ack-rule';
 import type { Replica } from './replica';
 
-export interface ShrinkRule {
-  readonly minInSyncReplicas: number;
+export interface ShrinkRule extends AckRule {
   readonly maxNotCaughtUpMs: number;
   readonly stalledMs: number;
   /** End of the master's written log. */
@@ -17,7 +17,7 @@ const FIRST_CONNECT_MS = 3000;
 /**
  * Decides whether a member should leave the SyncStateSet. Disconnected members leave immediately, or after a grace
  * period if they never connected. A `stalled` member (no ack progress for `stalledMs` with data outstanding) leaves
- * only if `minInSyncReplicas` remain (`hung-slave-stalls`). For `late`, see `reviewLateness`.
+ * only if `membersToKeep` remain (`hung-slave-stalls`). For `late`, see `reviewLateness`.
  * @source AutoSwitchHAService.maybeShrinkSyncStateSet
  */
 export function memberVerdict(member: Replica, rule: ShrinkRule): MemberVerdict {
@@ -32,13 +32,19 @@ export function memberVerdict(member: Replica, rule: ShrinkRule): MemberVerdict 
   return member.lateness.isLate ? 'late' : 'stay';
 }
 
+/**
+ * The size below which only RocketMQ's rules shrink the set: a closed connection, or haMaxTimeSlaveNotCatchup. Evicting the
+ * slave with the second copy any sooner would leave no successor if the master failed next.
+ */
+export const membersToKeep = (rule: AckRule): number => Math.max(2, requiredMembers(rule));
+
 /** Ids of the members that should leave the set. `members` are all but the master. */
 export function membersToDrop(members: readonly Replica[], rule: ShrinkRule): number[] {
   const verdicts = members.map((member) => ({ id: member.id, verdict: memberVerdict(member, rule) }));
   const gone = verdicts.filter(({ verdict }) => verdict !== 'stay' && verdict !== 'stalled');
   const stalled = verdicts.filter(({ verdict }) => verdict === 'stalled');
   const rest = 1 + members.length - gone.length - stalled.length;
-  if (rest < rule.minInSyncReplicas) return gone.map(({ id }) => id);
+  if (rest < membersToKeep(rule)) return gone.map(({ id }) => id);
   for (const member of members) if (stalled.some(({ id }) => id === member.id)) member.markEvicted(rule.nowMs);
   return [...gone, ...stalled].map(({ id }) => id);
 }

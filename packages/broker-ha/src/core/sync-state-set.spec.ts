@@ -62,6 +62,42 @@ class Fixture {
   }
 }
 
+describe('below minInSyncReplicas', () => {
+  function shrunk(options: Partial<SyncStateSetOptions> = {}, hasEligibleReplicas = true): Fixture {
+    const fixture = new Fixture([1, 2], { minInSyncReplicas: 2, ...options });
+    fixture.connect(2, 1000);
+    fixture.write(1100);
+    fixture.set.closed(2, 20);
+    const proposal = fixture.propose();
+    expect(proposal).toMatchObject({ ids: [1], heldConfirmOffset: 1000 });
+    fixture.set.proposalCompleted(
+      proposal,
+      { kind: 'accepted', ids: [1], setEpoch: 8, hasEligibleReplicas },
+      fixture.nowMs,
+    );
+    return fixture;
+  }
+
+  it('the confirm offset is held while the controller may elect the member that left', () => {
+    const { set, nowMs } = shrunk();
+    expect([set.confirmOffset, set.takeProposal(nowMs)]).toEqual([1000, undefined]);
+  });
+
+  it('it is not held for a Java controller', () => {
+    const { set, nowMs } = shrunk({}, false);
+    expect([set.confirmOffset, set.takeProposal(nowMs)]).toEqual([1100, undefined]);
+  });
+
+  it('a record of the master is confirmed only after the controller has released the hold', () => {
+    const fixture = shrunk();
+    fixture.set.releaseHold();
+    const proposal = fixture.propose();
+    expect([proposal.ids, proposal.heldConfirmOffset, fixture.set.confirmOffset]).toEqual([[1], undefined, 1000]);
+    fixture.accepted(proposal);
+    expect(fixture.set.confirmOffset).toBe(1100);
+  });
+});
+
 describe('confirm offset', () => {
   it('alone: the end of the written log', () => {
     const { set } = new Fixture([1]);
@@ -141,9 +177,9 @@ describe('expand-window', () => {
     const fixture = new Fixture([1]);
     fixture.connect(2, 1000);
     fixture.set.proposalCompleted(fixture.propose(), { kind: 'unknown' }, fixture.nowMs);
-    fixture.set.adopt([1], 7, fixture.nowMs + 5);
+    fixture.set.adopt({ ids: [1], setEpoch: 7 }, fixture.nowMs + 5);
     expect(fixture.set.union).toEqual([1, 2]);
-    fixture.set.adopt([1, 2], 8, fixture.nowMs + 10);
+    fixture.set.adopt({ ids: [1, 2], setEpoch: 8 }, fixture.nowMs + 10);
     expect([fixture.set.ids, fixture.set.union]).toEqual([
       [1, 2],
       [1, 2],
@@ -156,7 +192,7 @@ describe('expand-window', () => {
     fixture.set.proposalCompleted(fixture.propose(), { kind: 'unknown' }, fixture.nowMs);
     fixture.set.closed(2, 20);
     fixture.advance(LOST_PROPOSAL_MS);
-    fixture.set.adopt([1], 7, fixture.nowMs);
+    fixture.set.adopt({ ids: [1], setEpoch: 7 }, fixture.nowMs);
     expect(fixture.set.union).toEqual([1]);
   });
 
@@ -223,7 +259,7 @@ describe('hung-slave-stalls', () => {
     const fixture = new Fixture([1, 2, 3], { stalledMs: 600, lateMs: 0 });
     const found: number[] = [];
     for (let end = 1100; found.length < times; end += 100) {
-      fixture.set.adopt([1, 2, 3], fixture.set.epoch + 1);
+      fixture.set.adopt({ ids: [1, 2, 3], setEpoch: fixture.set.epoch + 1 });
       fixture.connect(2, fixture.set.written);
       if (found.length === 0) fixture.connect(3, fixture.set.written);
       else fixture.ack(3, fixture.set.written);

@@ -1,4 +1,4 @@
-import { ackedOffset, enoughInSync, safeOffset, type AckRule } from './ack-rule';
+import { ackedOffset, enoughInSync, promisesCopies, safeOffset, type AckRule } from './ack-rule';
 import { reviewLateness } from './late-slaves';
 import { Replica } from './replica';
 import { membersToDrop } from './shrink';
@@ -8,7 +8,7 @@ import { mayJoin, type JoinVerdict } from './expand';
 export interface SyncStateSetOptions extends AckRule {
   /** haMaxTimeSlaveNotCatchup */
   readonly maxNotCaughtUpMs: number;
-  /** A member without ack progress for this long is evicted, provided that `minInSyncReplicas` remain. */
+  /** A member without ack progress for this long is evicted, provided that `membersToKeep` remain. */
   readonly stalledMs: number;
   /** haLateSlaveMs; see `reviewLateness`. */
   readonly lateMs: number;
@@ -34,6 +34,16 @@ export interface Proposal {
   readonly masterEpoch: number;
   readonly baseSetEpoch: number;
   readonly ids: readonly number[];
+  /** The confirm offset, if the master offers to hold it so that the leaving members remain eligible for election. */
+  readonly heldConfirmOffset?: number | undefined;
+}
+
+/** A SyncStateSet as the controller has recorded it. */
+export interface RecordedSet {
+  readonly ids: readonly number[];
+  readonly setEpoch: number;
+  /** The controller may also elect replicas that have left the set, so the master must not confirm anything further. */
+  readonly hasEligibleReplicas?: boolean | undefined;
 }
 
 /**
@@ -41,9 +51,7 @@ export interface Proposal {
  * required until a poll shows a newer set, or still shows the old one after `LOST_PROPOSAL_MS`.
  */
 export type ProposalOutcome =
-  | { readonly kind: 'accepted'; readonly ids: readonly number[]; readonly setEpoch: number }
-  | { readonly kind: 'rejected' }
-  | { readonly kind: 'unknown' };
+  ({ readonly kind: 'accepted' } & RecordedSet) | { readonly kind: 'rejected' } | { readonly kind: 'unknown' };
 
 /** A candidate's acks are required immediately. It is proposed on reaching `point`, the confirm offset at that time. */
 interface Joining {
@@ -69,6 +77,9 @@ export const LOST_PROPOSAL_MS = 10_000;
  * With `inSyncReplicas` = k, elections rely on k members of the controller's set having every acknowledged message. Acks
  * of leaving members therefore do not count, and a set is proposed only when it has k copies.
  *
+ * A set that falls below `minInSyncReplicas` accepts no sends, so the members that left it keep every confirmed message and
+ * can still succeed the master. The master holds its confirm offset for as long as the controller lists them as eligible.
+ *
  * Invariants: the master is in the local set. The confirm offset never decreases within an epoch, and never advances
  * beyond the written log or what a clean election can lose under the ack rule.
  */
@@ -93,6 +104,8 @@ export class SyncStateSet {
   private writtenEnd = 0;
   private confirm = 0;
   private acked = 0;
+  /** `held`: see `RecordedSet.hasEligibleReplicas`. `releasing`: the next proposal asks the controller to end that. */
+  private hold: 'none' | 'held' | 'releasing' = 'none';
 
   constructor(private readonly options: SyncStateSetOptions) {}
 
@@ -109,7 +122,7 @@ export class SyncStateSet {
     this.confirm = keepReplicas ? Math.max(this.confirm, start.confirm) : start.confirm;
     this.acked = this.confirm;
     this.setEpoch = -1;
-    this.adopt(start.set, start.setEpoch);
+    this.adopt({ ids: start.set, setEpoch: start.setEpoch });
   }
 
   /** The SyncStateSet epoch of the set last adopted. */
@@ -148,6 +161,10 @@ export class SyncStateSet {
   get mayHaveShrunk(): boolean {
     return this.proposedOut.size > 0;
   }
+  /** Whether the confirm offset is held for the sake of eligible replicas. */
+  get isHeld(): boolean {
+    return this.hold !== 'none';
+  }
   /** The proposed set whose outcome is not yet known; undefined if there is none. */
   get inFlight(): Proposal | undefined {
     return this.pendingProposal;
@@ -185,6 +202,11 @@ export class SyncStateSet {
   /** Whether the adopted or the proposed set has at least `minInSyncReplicas` members. */
   enough(): boolean {
     return enoughInSync(this.options, this.localIds.length, this.pendingProposal?.ids.length ?? 0);
+  }
+
+  /** The master has a record of its own to confirm, such as a new topic, and gives up the eligible replicas for it. */
+  releaseHold(): void {
+    if (this.isHeld) this.hold = 'releasing';
   }
 
   /** Records the new end of the written log. */
@@ -234,14 +256,21 @@ export class SyncStateSet {
     if (this.pendingProposal !== undefined || nowMs < this.nextProposalMs) return undefined;
     const ids = this.wanted(nowMs);
     this.leaving = this.localIds.filter((id) => !ids.includes(id));
-    if (sameIds(ids, this.localIds)) {
+    const { options } = this;
+    const holds = promisesCopies(options) && ids.length < options.minInSyncReplicas && this.hold !== 'releasing';
+    if (sameIds(ids, this.localIds) && (holds || !this.isHeld)) {
       this.recompute();
       return undefined;
     }
     // The controller may apply the removals without the addition.
     const staying = ids.filter((id) => this.localIds.includes(id));
     if (!this.hasEnoughCopies(ids) || !this.hasEnoughCopies(staying)) return undefined;
-    this.pendingProposal = { masterEpoch: this.start.masterEpoch, baseSetEpoch: this.setEpoch, ids };
+    this.pendingProposal = {
+      masterEpoch: this.start.masterEpoch,
+      baseSetEpoch: this.setEpoch,
+      ids,
+      ...(holds && { heldConfirmOffset: this.confirm }),
+    };
     for (const id of this.leaving) this.proposedOut.add(id);
     for (const id of ids) {
       this.proposed.add(id);
@@ -256,7 +285,7 @@ export class SyncStateSet {
     if (this.pendingProposal !== proposal) return;
     this.pendingProposal = undefined;
     if (outcome.kind === 'accepted') {
-      this.adopt(outcome.ids, outcome.setEpoch);
+      this.adopt(outcome);
       return;
     }
     this.nextProposalMs = nowMs + RETRY_PROPOSAL_MS;
@@ -277,7 +306,7 @@ export class SyncStateSet {
    * @param readSentMs send time of the poll that returned the set; used to expire proposals with unknown outcome
    * @returns whether the set was new
    */
-  adopt(ids: readonly number[], setEpoch: number, readSentMs?: number): boolean {
+  adopt({ ids, setEpoch, hasEligibleReplicas = false }: RecordedSet, readSentMs?: number): boolean {
     if (setEpoch <= this.setEpoch) {
       this.forgetLost(setEpoch, readSentMs);
       return false;
@@ -285,6 +314,7 @@ export class SyncStateSet {
     if (!ids.includes(this.start.selfId)) return false;
     this.localIds = [...ids].sort((a, b) => a - b);
     this.setEpoch = setEpoch;
+    if (hasEligibleReplicas !== this.isHeld) this.hold = hasEligibleReplicas ? 'held' : 'none';
     this.forgetProposed();
     this.lostSinceMs = undefined;
     this.nextProposalMs = 0;
@@ -382,6 +412,7 @@ export class SyncStateSet {
   }
 
   private recompute(): void {
+    if (this.isHeld) return;
     const { options, writtenEnd } = this;
     const acked = ackedOffset(options, writtenEnd, this.acksOf(this.countedIds()));
     this.confirm = Math.max(this.confirm, acked, options.allAckInSyncStateSet ? -1 : this.replicatedToAll());

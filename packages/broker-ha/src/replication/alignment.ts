@@ -14,8 +14,10 @@ export interface OwnHistory {
   readonly assignedEpoch: number;
   /** Accepts a last epoch below the assigned one, because Java masters do not record empty epochs. */
   readonly acceptUnrecorded: boolean;
-  /** Whether data below the confirm offset is guaranteed to survive a failover (allAck). */
+  /** Whether data below the confirm offset is guaranteed to survive a failover. */
   readonly confirmIsGuaranteed: boolean;
+  /** The last epoch whose election, according to the controller, was allowed to lose confirmed messages. */
+  readonly lossyEpoch?: number | undefined;
   /** haTruncateBelowConfirm */
   readonly mayTruncateConfirmed: boolean;
 }
@@ -37,8 +39,10 @@ export function alignWith(master: HandshakeResponse, own: OwnHistory): Consisten
     const text = `no common epoch: own ${show(own.epochs)} up to ${own.maxOffset}, master's ${show(master.epochs)}`;
     throw new HaError('HA_NO_COMMON_EPOCH', text, { hint: 'empty the store directory, keep the identity file' });
   }
-  // Discarding the whole log always needs the operator's permission, even without allAck.
-  const broken = found.point < own.confirmOffset && (own.confirmIsGuaranteed || found.point === 0);
+  // This replica may hold the last copy of what it confirmed, so it gives that up only for a loss that the controller has
+  // recorded. Discarding the whole log always needs the operator's permission.
+  const isGuaranteed = own.confirmIsGuaranteed && ownLast >= (own.lossyEpoch ?? -1);
+  const broken = found.point < own.confirmOffset && (isGuaranteed || found.point === 0);
   if (broken && !own.mayTruncateConfirmed) {
     const text = `the master has only ${found.point} of this log, of which ${own.confirmOffset} was confirmed`;
     const hint =

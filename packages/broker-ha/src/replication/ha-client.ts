@@ -1,5 +1,6 @@
 import { Scope, codeOf, parseAddress, textOf, type Host } from '@batonmq/host';
 import type { Truncation } from '../controller/truncation-report';
+import { promisesCopies } from '../core/ack-rule';
 import type { EpochFile } from '../epochs/epoch-file';
 import { HaError } from '../errors';
 import type { HaOptions } from '../options';
@@ -15,6 +16,7 @@ import type { LinkSecurity } from './plaintext-policy';
 export type HaClientOptions = Pick<
   HaOptions,
   | 'allAckInSyncStateSet'
+  | 'inSyncReplicas'
   | 'haTruncateBelowConfirm'
   | 'sharedSettings'
   | 'asyncLearner'
@@ -52,8 +54,10 @@ export interface HaClientPorts {
   onTruncated(truncation: Truncation): void;
   /** The end of the confirmed log, which every later master has if the ack rule guarantees that. */
   guaranteedEnd(): number;
-  /** The log is now a prefix of the master's. */
-  onAligned(): void;
+  /** See `OwnHistory.lossyEpoch`. */
+  lossyEpoch(): number | undefined;
+  /** The log now has all that the master had when this connection began. */
+  onCaughtUp(): void;
   /** See `RoleListener.beforeTransfer`. */
   beforeTransfer(masterAddress: string, epoch: number): Promise<void> | undefined;
   /** See `RoleListener.isComplete`. */
@@ -201,7 +205,7 @@ export class HaClient {
     scope.throwIfEnded();
     const connection = await connectToMaster(this.host.network, target, security);
     if (scope.hasEnded) return connection.destroy();
-    const promisedEnd = this.options.allAckInSyncStateSet ? this.ports.guaranteedEnd() : 0;
+    const promisedEnd = promisesCopies(this.options) ? this.ports.guaranteedEnd() : 0;
     const link: MasterLink = new MasterLink(this.host, connection, this.log, this.epochs, {
       handshake: {
         brokerId: this.ownId(),
@@ -215,6 +219,7 @@ export class HaClient {
       isLearner: () => this.isLearner(),
       beforeTransfer: ({ lastEpoch }) => this.ports.beforeTransfer(master.address, lastEpoch),
       onTransfer: () => this.onTransfer(master),
+      onCaughtUp: () => this.ports.onCaughtUp(),
       onTruncated: (point, { epoch, end }) => {
         const [bytes, confirmedBytes] = [Math.max(0, end - point), Math.max(0, Math.min(end, promisedEnd) - point)];
         if (epoch > 0 && epoch < master.epoch) this.ports.onTruncated({ epoch, bytes, confirmedBytes });
@@ -284,7 +289,8 @@ export class HaClient {
       confirmOffset: this.ports.guaranteedEnd(),
       assignedEpoch: this.master?.epoch ?? -1,
       acceptUnrecorded: queriedMaster && graceElapsed,
-      confirmIsGuaranteed: options.allAckInSyncStateSet,
+      confirmIsGuaranteed: promisesCopies(options),
+      lossyEpoch: this.ports.lossyEpoch(),
       mayTruncateConfirmed: options.haTruncateBelowConfirm === true,
     });
   }
@@ -309,7 +315,6 @@ export class HaClient {
   }
 
   private onTransfer(master: Master): void {
-    this.ports.onAligned();
     this.host.log.info({ master: master.id, ha: this.haAddress, from: this.log.maxOffset() }, 'following the master');
   }
 

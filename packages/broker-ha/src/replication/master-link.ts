@@ -26,6 +26,8 @@ export interface MasterLinkOptions {
   compareContent(point: number): Promise<number> | undefined;
   /** Called when the transfer starts. */
   onTransfer(): void;
+  /** Called once the log has reached the end that the master had at the handshake. */
+  onCaughtUp(): void;
   /** Called once the log ends at the truncation point, which may have been its end already. */
   onTruncated(point: number, before: { epoch: number; end: number }): void;
   /** Called for each valid packet. A master that rejects the slave's offset sends none. */
@@ -38,7 +40,7 @@ export interface MasterLinkOptions {
 
 /**
  * Slave side of one HA connection: handshake, truncate, report, then append incoming data and report the written offset
- * once per tick. Never reports beyond the log end.
+ * once per tick, or with SYNC_FLUSH the synced one. Never reports beyond the log end.
  */
 export class MasterLink {
   readonly done: Promise<Error | undefined>;
@@ -49,6 +51,8 @@ export class MasterLink {
   private truncation: Promise<void> = Promise.resolve();
   private written: number;
   private reported = -1;
+  /** The master's log end at the handshake; Infinity once it has been reached. */
+  private catchUpEnd = Infinity;
   private masterConfirm = -1;
   private learnedEpoch = -1;
   private readonly reader: MasterMessageReader;
@@ -89,6 +93,7 @@ export class MasterLink {
     });
     this.cancels.push(
       this.log.onAppended((written) => this.onWritten(written)),
+      this.log.onDurable?.(() => this.onWritten(this.written)) ?? (() => {}),
       this.host.timers.every(Math.max(10, Math.min(this.options.heartbeatMs, this.options.silenceMs) / 4), () =>
         this.tick(),
       ),
@@ -122,6 +127,7 @@ export class MasterLink {
     if (this.state !== 'handshake') throw new HaError('HA_PROTOCOL', 'a second handshake response');
     this.state = 'truncating';
     this.connection.pause();
+    this.catchUpEnd = response.maxOffset;
     const { point, epoch } = this.options.align(response);
     const truncate = (commonEnd: number): void => {
       if (this.state !== 'truncating') return;
@@ -142,6 +148,8 @@ export class MasterLink {
       this.host.log.info({ from: before.end, to: point, confirm: this.log.confirmOffset() }, 'truncating the log');
       await this.log.truncate(point);
     }
+    // The master sends from the first reported offset, so all of the log must be fit to be reported.
+    if ((this.log.durableOffset?.() ?? Infinity) < this.log.maxOffset()) await this.log.sync?.();
     this.epochs.dropAbove(epoch);
     this.epochs.truncateSuffix(point);
     this.options.onTruncated(point, before);
@@ -197,7 +205,12 @@ export class MasterLink {
     this.written = written;
     if (this.state !== 'transfer') return;
     this.raiseConfirm();
-    if (written > this.reported) this.report();
+    if (this.durableEnd() > this.reported) this.report();
+  }
+
+  /** A SYNC_FLUSH replica does not report a power loss, so it must not acknowledge anything that one could take from it. */
+  private durableEnd(): number {
+    return Math.min(this.written, this.log.durableOffset?.() ?? Infinity);
   }
 
   /** Follows the master's confirm offset, capped at the local log end. Only truncation lowers it. */
@@ -214,8 +227,11 @@ export class MasterLink {
   private report(): void {
     this.closeIfLearnerChanged();
     if (this.state === 'closed') return;
-    this.reported = this.written;
-    this.write(encodeReport(this.written));
+    this.reported = this.durableEnd();
+    this.write(encodeReport(this.reported));
+    if (this.reported < this.catchUpEnd) return;
+    this.catchUpEnd = Infinity;
+    this.options.onCaughtUp();
   }
 
   private write(bytes: Buffer): void {

@@ -1,7 +1,15 @@
 import { textOf, type Cancel, type Host, type Scope } from '@batonmq/host';
+import { requiredMembers } from '../core/ack-rule';
 import { ConfirmBarriers } from '../core/confirm-barriers';
+import { Lease, LEASE_CHECK_INTERVAL_MS } from '../core/lease';
 import { ReplicationWaiters, type ReplicatedCallback, type ReplicationOutcome } from '../core/replication-waiters';
-import { SyncStateSet, type MastershipStart, type Proposal, type ProposalOutcome } from '../core/sync-state-set';
+import {
+  SyncStateSet,
+  type MastershipStart,
+  type Proposal,
+  type ProposalOutcome,
+  type RecordedSet,
+} from '../core/sync-state-set';
 import type { HaOptions } from '../options';
 import type { ReplicaLog } from '../replica-log';
 import type { SlaveListener } from '../replication/ha-server';
@@ -13,6 +21,10 @@ export interface MastershipPorts {
   refreshAssignment(): void;
   /** Monotonic send time of the last request that the controller leader responded to. */
   lastContactMs(): number;
+  /** Whether that leader is the only voter among the controllers. */
+  isOnlyVoter(): boolean;
+  /** See `RoleListener.withdrawnChanged`. */
+  withdrawnChanged(isWithdrawn: boolean): void;
   setAdopted(ids: readonly number[], setEpoch: number): void;
   /** Confirm offset or epoch changed. */
   notifySlaves(): void;
@@ -30,11 +42,7 @@ const TRANSFER_TIMEOUT_MS = 500;
 const ELECTION_MS = 3000;
 /** Cooldown after a failed transfer, so that repeated requests cannot block sends. */
 const TRANSFER_COOLDOWN_MS = 30_000;
-/**
- * With the watchdog enabled, a master may be replaced after one second of silence. It must stop acknowledging
- * unreplicated messages before that.
- */
-const SHORT_LEASE_MS = 800;
+const DEFAULT_STALLED_MS = 600;
 /** A successor that lags more cannot catch up within the transfer timeout. */
 const MAX_TRANSFER_LAG_BYTES = 16 << 20;
 
@@ -57,7 +65,10 @@ export class Mastership implements SlaveListener {
   private cancelTransferTimer: Cancel = () => {};
   private nextTransferMs = Number.NEGATIVE_INFINITY;
   private isDeadlineArmed = false;
-  private wasCutOff = false;
+  private readonly lease: Lease;
+  private lastCutOffReason: string | undefined;
+  /** The log end when the confirm offset began to be held. A record beyond it ends the hold. */
+  private heldAtEnd: number | undefined;
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'log' | 'halt'>,
@@ -66,6 +77,7 @@ export class Mastership implements SlaveListener {
     private readonly log: ReplicaLog,
     private readonly ports: MastershipPorts,
   ) {
+    this.lease = new Lease(options);
     this.set = new SyncStateSet({
       allAckInSyncStateSet: options.allAckInSyncStateSet,
       inSyncReplicas: options.inSyncReplicas,
@@ -75,7 +87,7 @@ export class Mastership implements SlaveListener {
       get maxNotCaughtUpMs() {
         return options.haMaxTimeSlaveNotCatchup;
       },
-      stalledMs: options.haStalledSlaveMs ?? 600,
+      stalledMs: options.haStalledSlaveMs ?? DEFAULT_STALLED_MS,
       lateMs: options.haLateSlaveMs ?? 150,
     });
   }
@@ -91,7 +103,13 @@ export class Mastership implements SlaveListener {
     // The unconfirmed tail of a restarted master may contain ranges that were passed to `replicateToAll`.
     if (start.confirm < start.written) this.barriers.add(start.confirm, start.written);
     scope.timers.every(Math.min(CHECK_INTERVAL_MS, this.options.checkSyncStateSetPeriod), () => this.check());
-    scope.onEnd(() => this.fence());
+    scope.timers.every(LEASE_CHECK_INTERVAL_MS, () => this.checkLease());
+    const unsubscribe = this.log.onDurable?.(() => this.settle());
+    scope.onEnd(() => {
+      unsubscribe?.();
+      this.fence();
+      if (this.lease.shouldWithdraw) this.ports.withdrawnChanged(false);
+    });
     this.settle();
   }
 
@@ -103,6 +121,7 @@ export class Mastership implements SlaveListener {
   /** Starts a new epoch, keeping connections and acks. */
   renew(start: Omit<MastershipStart, 'nowMs'>): void {
     this.renewing = false;
+    this.heldAtEnd = undefined;
     this.endTransfer();
     this.set.begin({ ...start, nowMs: this.now() }, true);
     this.settle();
@@ -171,6 +190,14 @@ export class Mastership implements SlaveListener {
     return this.set.enough() ? 'ok' : 'not-enough-in-sync';
   }
 
+  /** See `ReplicaGroup.cutOffReason`. */
+  cutOffReason(): string | undefined {
+    if (!this.lease.isContinuing && !this.isCutOff()) return undefined;
+    const found = 'the master reaches neither a controller nor every member of its SyncStateSet';
+    if (this.lease.isContinuing || !this.lease.isContinuingPossible) return `${found}; start or reconnect either`;
+    return `${found}; start or reconnect either, or set haContinueWhenCutOff=true on it, which loses the sends if it has been replaced`;
+  }
+
   /** See {@link ConfirmBarriers}. Call in the tick in which the range was appended. */
   replicateToAll(start: number, end: number): Promise<ReplicationOutcome> {
     return new Promise((resolve) => {
@@ -197,11 +224,12 @@ export class Mastership implements SlaveListener {
   appended(written: number): void {
     this.set.appended(written);
     this.settle();
+    if (this.set.isHeld) this.check();
   }
 
   /** A set read from the controller. @param readSentMs when the read was sent */
-  adopt(ids: readonly number[], setEpoch: number, readSentMs?: number): void {
-    if (this.set.adopt(ids, setEpoch, readSentMs)) this.adopted();
+  adopt(recorded: RecordedSet, readSentMs?: number): void {
+    if (this.set.adopt(recorded, readSentMs)) this.adopted();
     this.settle();
     this.check();
   }
@@ -212,9 +240,7 @@ export class Mastership implements SlaveListener {
 
   /** A member, a slave that is joining, or any candidate while the set is too small for sends. */
   isNeeded(slaveId: number, learner: boolean): boolean {
-    const { allAckInSyncStateSet, inSyncReplicas, minInSyncReplicas } = this.options;
-    const required = Math.max(minInSyncReplicas, allAckInSyncStateSet ? 1 : inSyncReplicas);
-    return this.set.union.includes(slaveId) || (!learner && this.set.ids.length < required);
+    return this.set.union.includes(slaveId) || (!learner && this.set.ids.length < requiredMembers(this.options));
   }
 
   sent(slaveId: number, link: number, sent: number): void {
@@ -239,29 +265,37 @@ export class Mastership implements SlaveListener {
     return this.now() - this.ports.lastContactMs();
   }
 
-  /** Whether the last controller contact is recent enough to rule out that a successor was elected for silence. */
-  private hasLease(): boolean {
-    const { controllerHeartBeatTimeoutMills: timeoutMs, watchdogProbeFile } = this.options;
-    return this.msSinceContact() <= (watchdogProbeFile === undefined ? timeoutMs : Math.min(SHORT_LEASE_MS, timeoutMs));
-  }
-
-  /**
-   * Neither the controller nor some member responds, so a send could only time out. Rejecting it lets the client try
-   * another broker.
-   */
   private isCutOff(): boolean {
-    const { controllerHeartBeatTimeoutMills, slaveTimeout } = this.options;
-    return (
-      this.msSinceContact() > controllerHeartBeatTimeoutMills && this.set.hasSilentMember(this.now(), slaveTimeout)
-    );
+    return this.lease.isCutOff(this.msSinceContact(), this.hasTimedOutMember);
   }
 
-  /**
-   * The offset beyond which nothing may be acknowledged or shown to consumers, whatever the ack rule allows. Without
-   * the lease it is what all members have: any successor is among them, and has stopped acknowledging this master.
-   */
+  private readonly hasTimedOutMember = (): boolean => this.set.hasSilentMember(this.now(), this.options.slaveTimeout);
+
+  /** The offset beyond which nothing may be acknowledged or shown to consumers, whatever the ack rule allows. See `Lease`. */
   private fenceOffset(): number {
-    return this.options.allAckInSyncStateSet || this.hasLease() ? Infinity : this.set.replicatedToAll();
+    if (this.options.allAckInSyncStateSet) return Infinity;
+    return this.lease.needsAllMembers(this.msSinceContact()) ? this.set.replicatedToAll() : Infinity;
+  }
+
+  private checkLease(): void {
+    const { lease, ports } = this;
+    const wasWithdrawn = lease.shouldWithdraw;
+    const hasSilentMember = this.set.hasSilentMember(this.now(), this.options.haStalledSlaveMs ?? DEFAULT_STALLED_MS);
+    lease.check(
+      { msSinceContact: this.msSinceContact(), isOnlyVoter: ports.isOnlyVoter(), hasSilentMember },
+      this.isCutOff(),
+    );
+    const reason = this.cutOffReason();
+    if (reason !== undefined && reason !== this.lastCutOffReason) {
+      const fields = { set: this.set.union, reason };
+      this.host.log.warn(
+        fields,
+        lease.isContinuing ? 'acknowledging sends alone (haContinueWhenCutOff)' : 'rejecting sends',
+      );
+    }
+    this.lastCutOffReason = reason;
+    if (lease.shouldWithdraw !== wasWithdrawn) ports.withdrawnChanged(lease.shouldWithdraw);
+    this.settle();
   }
 
   private settle(): void {
@@ -273,7 +307,12 @@ export class Mastership implements SlaveListener {
       this.barriers.truncate(this.log.maxOffset());
       this.barriers.release(this.set.replicatedToAll());
     }
-    const confirmOffset = Math.min(safe, this.barriers.limit, this.fenceOffset());
+    const confirmOffset = Math.min(
+      safe,
+      this.barriers.limit,
+      this.fenceOffset(),
+      this.log.durableOffset?.() ?? Infinity,
+    );
     if (confirmOffset > this.log.confirmOffset()) {
       this.log.setConfirmOffset(confirmOffset);
       this.ports.notifySlaves();
@@ -322,13 +361,7 @@ export class Mastership implements SlaveListener {
   }
 
   private check(): void {
-    const isCutOff = this.isCutOff();
-    if (isCutOff && !this.wasCutOff)
-      this.host.log.warn(
-        { set: this.set.union },
-        'rejecting sends: neither a controller nor every member of the SyncStateSet responds',
-      );
-    this.wasCutOff = isCutOff;
+    if (this.log.maxOffset() > (this.heldAtEnd ?? Infinity)) this.set.releaseHold();
     const proposal = this.set.takeProposal(this.now());
     this.settle();
     if (proposal !== undefined) this.scope.spawn('change the SyncStateSet', () => this.send(proposal));
@@ -363,7 +396,9 @@ export class Mastership implements SlaveListener {
   }
 
   private adopted(): void {
-    const { ids, epoch } = this.set;
+    const { ids, epoch, isHeld } = this.set;
+    // An administrative change that still waits for its confirmation needs the hold to end, as a later one would.
+    this.heldAtEnd = isHeld ? (this.heldAtEnd ?? Math.min(this.log.maxOffset(), this.barriers.limit)) : undefined;
     this.host.log.info({ set: ids, setEpoch: epoch }, 'SyncStateSet adopted');
     try {
       this.ports.setAdopted(ids, epoch);

@@ -1,6 +1,6 @@
 import { Scope, codeOf, textOf, type Host } from '@batonmq/host';
 import { isScopeEnded } from '@batonmq/host/internals';
-import { decideRole, mustFence, type RoleAssignment, type OwnRole } from '../core/role-machine';
+import { decideRole, mustFence, type ElectionResponse, type RoleAssignment, type OwnRole } from '../core/role-machine';
 import type { EpochFile } from '../epochs/epoch-file';
 import { HaError } from '../errors';
 import type { RoleListener } from '../options';
@@ -9,6 +9,7 @@ import { Backoff } from '../replication/backoff';
 import type { HaClient } from '../replication/ha-client';
 import type { HaServer } from '../replication/ha-server';
 import { OncePerMinute } from '../replication/once-per-minute';
+import type { AssignmentFile } from './assignment-file';
 import type { DeclinedElection } from './declined-election';
 import type { Mastership } from './mastership';
 import { TakeoverWatch } from './takeover-watch';
@@ -17,6 +18,7 @@ export interface RoleChangerDeps {
   readonly log: ReplicaLog;
   readonly epochs: EpochFile;
   readonly declined: DeclinedElection;
+  readonly assignments: AssignmentFile;
   readonly server: HaServer;
   readonly client: HaClient;
   createMastership(scope: Scope): Mastership;
@@ -27,10 +29,10 @@ export interface RoleChangerDeps {
    * @returns the assignment, if there is a master now
    */
   elect(): Promise<RoleAssignment | undefined>;
-  /** Confirms this broker's election, or with `declinedEpoch` gives it up. */
-  confirm(declinedEpoch?: number): Promise<RoleAssignment | undefined>;
-  /** `assignedEpoch` has grown. */
-  fenced(): void;
+  /** Confirms this broker's election of that epoch, or gives it up. */
+  respond(response: ElectionResponse): Promise<RoleAssignment | undefined>;
+  /** The controllers should receive a new report of this replica's log. */
+  report(): void;
   /** @param masterScope set if the role is master */
   changed(masterScope: Scope | undefined): void;
 }
@@ -43,7 +45,9 @@ export interface RoleChangerDeps {
 export class RoleChanger {
   private role: OwnRole = { role: 'none', epoch: 0, masterId: undefined, masterAddress: '' };
   private selfId = -1;
-  private highestEpoch = 0;
+  private isRegistered = false;
+  /** The assignment with the highest epoch. This replica acknowledges nothing to a master that it has replaced. */
+  private latest: RoleAssignment | undefined;
   private next: RoleAssignment | undefined;
   private target: RoleAssignment | undefined;
   private working = false;
@@ -71,29 +75,40 @@ export class RoleChanger {
     return this.role;
   }
 
-  /** The highest epoch that this process was assigned. It acknowledges nothing for the masters that this replaced. */
-  get assignedEpoch(): number {
-    return this.highestEpoch;
-  }
-
   /** Set from the confirmation of an election until the master role has ended. */
   get mastership(): Mastership | undefined {
     return this.current;
   }
 
-  /** Assignments are ignored until this is called. */
-  setSelf(id: number): void {
+  /** Assignments are ignored until this is called: earlier ones were meant for the previous process. */
+  registered(id: number): void {
     this.selfId = id;
+    this.isRegistered = true;
+  }
+
+  /** Follows the master of the previous process while no controller is reachable. A master never resumes its role. */
+  resume(selfId: number, assignment: RoleAssignment): void {
+    if (this.isRegistered || assignment.masterId === selfId) return;
+    this.selfId = selfId;
+    this.accept(assignment);
   }
 
   /** @param readSentMs send time of the poll (1004), if the assignment came from one */
   offer(assignment: RoleAssignment, readSentMs?: number): void {
-    if (this.stopped || this.selfId < 0) return;
+    if (!this.isRegistered) return;
+    this.accept(assignment, readSentMs);
+    // Repeats a save that has failed.
+    if ((this.latest?.epoch ?? 0) > this.deps.assignments.durableEpoch && readSentMs !== undefined) this.saveLatest();
+  }
+
+  private accept(assignment: RoleAssignment, readSentMs?: number): void {
+    if (this.stopped) return;
     const pending = this.next ?? this.target;
     if (pending !== undefined && !isNewer(assignment, pending)) return;
     const decision = decideRole(assignment, this.role, this.selfId);
     if (decision.kind === 'adopt-set') {
-      if (assignment.set !== undefined) this.current?.adopt(assignment.set, assignment.setEpoch ?? -1, readSentMs);
+      const { set: ids, setEpoch = -1, hasEligibleReplicas } = assignment;
+      if (ids !== undefined) this.current?.adopt({ ids, setEpoch, hasEligibleReplicas }, readSentMs);
       return;
     }
     if (decision.kind === 'ignore') {
@@ -121,9 +136,17 @@ export class RoleChanger {
       this.current?.fence();
       this.deps.client.detach();
     }
-    if (assignment.epoch <= this.highestEpoch) return;
-    this.highestEpoch = assignment.epoch;
-    this.deps.fenced();
+    if (assignment.epoch < (this.latest?.epoch ?? 0)) return;
+    const isNewEpoch = assignment.epoch !== this.latest?.epoch;
+    this.latest = assignment;
+    // With inSyncReplicas=1, the election does not wait long for the final report, and this one has the same log end.
+    if (isNewEpoch) this.deps.report();
+    this.saveLatest();
+  }
+
+  private saveLatest(): void {
+    if (this.latest === undefined || this.stopped) return;
+    void this.deps.assignments.save(this.latest).then((hasGrown) => hasGrown && !this.stopped && this.deps.report());
   }
 
   /** Continues with the assignment in a response to this broker's own request, unless a newer one was offered meanwhile. */
@@ -195,8 +218,9 @@ export class RoleChanger {
    * only member, so its log is synced first (`lazy-flush`).
    */
   private async confirm(assignment: RoleAssignment, attempt: Scope): Promise<RoleAssignment> {
-    await attempt.wait(this.deps.log.sync?.());
-    return this.requireOwn(assignment, await attempt.wait(this.watch.excusing(this.deps.confirm())), attempt);
+    await attempt.wait(Promise.all([this.deps.log.sync?.(), this.deps.assignments.save(assignment)]));
+    const response = this.deps.respond({ confirmedEpoch: assignment.epoch });
+    return this.requireOwn(assignment, await attempt.wait(this.watch.excusing(response)), attempt);
   }
 
   /** Ends the attempt unless the controller's response `now` still names this broker in the assigned epoch. */
@@ -213,7 +237,7 @@ export class RoleChanger {
 
   /** Our controllers respond with a later epoch. RocketMQ's cannot elect another broker, so this one tries again. */
   private async decline(assignment: RoleAssignment, attempt: Scope): Promise<void> {
-    this.requireOwn(assignment, await attempt.wait(this.deps.confirm(assignment.epoch)), attempt);
+    this.requireOwn(assignment, await attempt.wait(this.deps.respond({ declinedEpoch: assignment.epoch })), attempt);
     this.deps.declined.clear();
     this.declinedEpoch = undefined;
     this.next ??= assignment;

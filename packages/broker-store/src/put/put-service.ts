@@ -17,6 +17,8 @@ export class PutService {
   putRejected = 0;
   /** The log end last reported to listeners. */
   notifiedEnd = 0;
+  /** Called after each sync, with SYNC_FLUSH only. */
+  readonly synced: Listeners<[]>;
   private readonly durable = new OffsetWaiters();
   private readonly sync: boolean;
 
@@ -29,6 +31,7 @@ export class PutService {
     const { host, options, commitLog } = deps;
     this.sync = options.flushDiskType === 'SYNC_FLUSH';
     this.appended = new Listeners(host.log);
+    this.synced = new Listeners(host.log);
     this.flusher = new LogFlusher(
       host,
       commitLog,
@@ -99,6 +102,7 @@ export class PutService {
     checkpoint.logTimestamp = this.flusher.flushedTimestamp;
     if (!this.sync) return;
     this.durable.reach(this.flusher.flushed);
+    this.synced.call();
     if (!options.enableControllerMode) this.tickScheduler.schedule();
   }
 

@@ -98,7 +98,7 @@ export class DirectoryLock {
     this.writeAbort('', '');
   }
 
-  /** Clears the lost-tail flag once the possible loss has been reported. */
+  /** Clears the lost-tail flag once the log is known to be complete again. */
   clearLostTail(): void {
     if (!this.lostTail) return;
     this.lostTail = false;

@@ -70,6 +70,8 @@ export class StoreServices {
         deps.appender.lastTimestamp = Math.max(deps.appender.lastTimestamp, timestamp);
       },
       onAppended: (listener) => this.putService.appended.add(listener),
+      durableOffset: () => this.putService.durableEnd,
+      onDurable: (listener) => this.putService.synced.add(listener),
       backUp: (offset) => {
         const { storePathRootDir: root } = options;
         backUpTail(host.files, host.log, root, deps.commitLog, offset, 'superseded');

@@ -36,6 +36,8 @@ export interface AckWaiterPorts {
   /** Calls back when enough replicas have it. */
   readonly whenReplicated: (endOffset: number, done: (result: 'ok' | 'timeout' | 'not-master') => void) => void;
   readonly canAccept: () => 'ok' | 'not-master' | 'not-enough-in-sync';
+  /** See `ReplicaGroup.cutOffReason`. */
+  readonly cutOffReason?: () => string | undefined;
 }
 
 /**
@@ -53,7 +55,7 @@ export class AckWaiter {
       case 'not-master':
         return {
           code: ResponseCode.SERVICE_NOT_AVAILABLE,
-          remark: 'service not available now: this broker is not master',
+          remark: `service not available now: ${this.ports.cutOffReason?.() ?? 'this broker is not master'}`,
         };
       case 'not-enough-in-sync':
         return {

@@ -198,6 +198,7 @@ export class BrokerCore implements Lifecycle {
     this.limits = new TableLimits(this);
     this.acks = new AckWaiter({
       canAccept: () => group.canAccept(),
+      cutOffReason: () => group.cutOffReason?.(),
       whenDurable: (endOffset, done) => {
         this.store.whenDurable(endOffset).then(
           () => done('ok'),

@@ -27,6 +27,9 @@ export function haOptions(config: BrokerConfig): HaOptions {
     get haMaxTimeSlaveNotCatchup() {
       return config.haMaxTimeSlaveNotCatchup;
     },
+    get haContinueWhenCutOff() {
+      return config.haContinueWhenCutOff;
+    },
     get haFlowControlEnable() {
       return config.haFlowControlEnable;
     },

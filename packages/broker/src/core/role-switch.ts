@@ -107,6 +107,10 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     this.core.role.inSync = ids;
   }
 
+  withdrawnChanged(isWithdrawn: boolean): void {
+    this.core.registration.setWithdrawn(isWithdrawn);
+  }
+
   async beforeTransfer(masterAddress: string, epoch: number): Promise<void> {
     const { metadataSync } = this.core;
     const scope = this.scope as Scope;

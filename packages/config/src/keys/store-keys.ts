@@ -1,4 +1,4 @@
-import { choice, clamped, flag, int, long, optionalText, ratio, text } from '../key-spec';
+import { choice, clamped, flag, int, long, optionalFlag, optionalText, ratio, text } from '../key-spec';
 import { haKeys } from './ha-keys';
 import { noFilterBitmaps, noLocks, noMmap, noRocksDb, noThreads, unusedInRocketMq } from './no-effect';
 import { timerKeys } from './timer-keys';
@@ -220,12 +220,15 @@ const ownKeys = {
   haStalledSlaveMs: int(600, {
     min: 100,
     unit: 'ms',
-    doc: 'time without ack progress after which a slave is removed from the SyncStateSet, if enough replicas remain',
+    doc: 'time without ack progress after which a slave is removed from the SyncStateSet, if two members and those that sends need remain',
   }),
   haLateSlaveMs: int(150, {
     min: 0,
     unit: 'ms',
     doc: 'with allAckInSyncStateSet, a slave that is persistently this much later than the others leaves the SyncStateSet, if enough replicas remain; 0 disables it',
+  }),
+  haContinueWhenCutOff: optionalFlag('true if there is only one controller, with Raft', {
+    doc: 'a master that reaches neither a controller nor some member goes on acknowledging sends, which are lost if it has been replaced; only without allAckInSyncStateSet, and with inSyncReplicas and minInSyncReplicas at 1',
   }),
   haTruncateBelowConfirm: flag(false, {
     doc: 'allows truncating confirmed messages that the master lacks after an unclean election',

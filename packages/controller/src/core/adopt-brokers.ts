@@ -1,7 +1,7 @@
 import type { BrokerSet } from './broker-set';
 import type { AdoptBrokersCommand } from './command';
 import { accept, type Decision } from './decision';
-import { electionOf } from './elect-master';
+import { electionEvent } from './election-events';
 import { ascending, type Event } from './event';
 import { liveBroker } from './live-view';
 
@@ -28,6 +28,7 @@ export function adoptBrokers(set: BrokerSet | undefined, command: AdoptBrokersCo
   const known = (id: number): boolean => all.has(id);
   const serving = masterBrokerId !== undefined && known(masterBrokerId) ? masterBrokerId : undefined;
   const step = command.syncStateSetEpochStep ?? ADOPTED_SET_EPOCH_STEP;
+  const syncStateSet = serving === undefined ? ascending(command.syncStateSet.filter(known)) : [serving];
   const adopted: BrokerSet = {
     clusterName,
     brokerName,
@@ -36,17 +37,19 @@ export function adoptBrokers(set: BrokerSet | undefined, command: AdoptBrokersCo
     masterBrokerId: undefined,
     // Never 0, which would elect the first requester regardless of its log.
     masterEpoch: Math.max(1, command.masterEpoch, set?.masterEpoch ?? 0) + 1,
-    syncStateSet: serving === undefined ? ascending(command.syncStateSet.filter(known)) : [serving],
+    syncStateSet,
     syncStateSetEpoch: Math.max(command.syncStateSetEpoch, set?.syncStateSetEpoch ?? 0) + step,
+    phase: { kind: 'vacant' },
+    everInSync: syncStateSet,
     adopted: true,
-    untaken: true,
+    isUnchangedSinceAdoption: true,
   };
   const events: Event[] = [
     { kind: 'setAdopted', brokerName, set: { ...adopted, members: [...adopted.members.values()] } },
   ];
   // Until its first heartbeat arrives, the serving broker is only the sole candidate.
   if (serving !== undefined && liveBroker(live, adopted, serving) !== undefined) {
-    events.push(electionOf(adopted, serving, live, 'serving'));
+    events.push(electionEvent(adopted, serving, live, { because: 'serving', confirmation: 'none' }));
   }
   return accept({ header: { adopted: 'true' } }, ...events);
 }

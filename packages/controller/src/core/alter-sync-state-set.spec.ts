@@ -80,7 +80,7 @@ test('remark of an unknown set', () => {
 });
 
 test('an unseen broker cannot join during the grace period', () => {
-  expect(alterSyncStateSet(brokerSet(), command({ live: liveView([1, 2], { listening: true }) })).outcome.code).toBe(
-    2006,
-  );
+  expect(
+    alterSyncStateSet(brokerSet(), command({ live: liveView([1, 2], { isInGracePeriod: true }) })).outcome.code,
+  ).toBe(2006);
 });

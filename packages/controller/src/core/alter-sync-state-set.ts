@@ -1,6 +1,6 @@
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode } from '@batonmq/remoting';
-import type { BrokerSet } from './broker-set';
+import { candidatesOf, type BrokerSet, type EligibleReplicas } from './broker-set';
 import type { AlterSyncStateSetCommand } from './command';
 import { accept, reject, syncStateSetBody, type Decision } from './decision';
 import { ascending } from './event';
@@ -28,7 +28,9 @@ export function alterSyncStateSet(set: BrokerSet | undefined, command: AlterSync
     return rejected(ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED, 'Broker metadata is not existed');
   }
   const wanted = ascending(command.syncStateSet);
-  if (sameIds(wanted, set.syncStateSet)) {
+  const eligible = eligibleAfter(set, command);
+  const releasesEligible = set.eligible !== undefined && eligible === undefined;
+  if (sameIds(wanted, set.syncStateSet) && !releasesEligible) {
     return rejected(
       ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED,
       `the SyncStateSet of ${brokerName} is [${wanted}] already`,
@@ -66,10 +68,22 @@ export function alterSyncStateSet(set: BrokerSet | undefined, command: AlterSync
   return accept(
     {
       header: Requests.ControllerAlterSyncStateSet.response.header.encode({ newSyncStateSetEpoch }),
-      body: syncStateSetBody({ syncStateSet: wanted, syncStateSetEpoch: newSyncStateSetEpoch }),
+      body: syncStateSetBody({
+        syncStateSet: wanted,
+        syncStateSetEpoch: newSyncStateSetEpoch,
+        phase: { kind: 'serving' },
+        eligible,
+      }),
     },
-    { kind: 'syncStateSetAltered', brokerName, syncStateSet: wanted },
+    { kind: 'syncStateSetAltered', brokerName, syncStateSet: wanted, eligible },
   );
+}
+
+/** Replicas that leave remain candidates for as long as the master promises to confirm nothing without them. */
+function eligibleAfter(set: BrokerSet, command: AlterSyncStateSetCommand): EligibleReplicas | undefined {
+  const { syncStateSet, heldConfirmOffset: confirmOffset } = command;
+  const ids = ascending(candidatesOf(set).filter((id) => !syncStateSet.includes(id)));
+  return confirmOffset === undefined || ids.length === 0 ? undefined : { ids, confirmOffset };
 }
 
 function validateReplica(set: BrokerSet, id: number, live: LiveView): Decision | undefined {

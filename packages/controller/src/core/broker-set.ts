@@ -16,10 +16,57 @@ export interface Member {
 }
 
 /**
+ * Where a replica group is between two masters (docs/replication.md, "States").
+ *
+ * RocketMQ shrinks the SyncStateSet to the elected broker at once, so the group has no candidate left if that broker
+ * fails before it serves. The two middle phases remember the previous SyncStateSet until that can no longer happen.
+ */
+export type Phase =
+  /** There is no master. The SyncStateSet is that of the last master. */
+  | { readonly kind: 'vacant' }
+  /** The elected broker has not confirmed its election, so it has acknowledged nothing and can be replaced. */
+  | ({
+      readonly kind: 'provisional';
+      /** An operator or an unclean election chose the broker, so its log is not compared with the others. */
+      readonly isImposed: boolean;
+    } & Takeover)
+  /** The elected broker has confirmed and may be serving. Only the broker itself can still declare that it has not. */
+  | ({ readonly kind: 'confirmed'; readonly previousAckReplicas: number | undefined } & Takeover)
+  /** The master has changed its SyncStateSet, or its election needed no confirmation. */
+  | { readonly kind: 'serving' };
+
+/** What the group falls back on if the elected broker fails to take over. */
+export interface Takeover {
+  /** The SyncStateSet of the last master. */
+  readonly previousSet: readonly number[];
+  /** The brokers that were running but failed to take over since that master, the latest last. */
+  readonly passedOver: readonly number[];
+}
+
+/** The last broker whose election was final. */
+export interface LastMaster {
+  readonly brokerId: number;
+  readonly epoch: number;
+  /** Its `Member.ackReplicas` at that time. */
+  readonly ackReplicas?: number | undefined;
+}
+
+/**
+ * Replicas that left a SyncStateSet which thereby fell below minInSyncReplicas. The master confirms nothing while this
+ * list exists, so they cannot fall behind and remain candidates.
+ * @source Kafka's KIP-966, "Eligible Leader Replicas"
+ */
+export interface EligibleReplicas {
+  readonly ids: readonly number[];
+  /** The master's confirm offset when they left. A replica with a shorter log has been emptied or restored. */
+  readonly confirmOffset: number;
+}
+
+/**
  * The replicated state of all brokers with one brokerName. Immutable.
  *
- * Invariants: the master is in `members`, `syncStateSet` and any `electorate`. Both lists are ascending and contain
- * only members. Epochs never decrease while the set exists. `highestBrokerId` is at least every id ever assigned.
+ * Invariants: there is a master unless the phase is `vacant`, and it is in `syncStateSet`. All lists of ids
+ * contain only `members`. Epochs never decrease while the set exists. `highestBrokerId` is at least every id ever assigned.
  * @source BrokerReplicaInfo, SyncStateInfo (controller.md 4.1)
  */
 export interface BrokerSet {
@@ -35,28 +82,20 @@ export interface BrokerSet {
   /** The members that have all confirmed messages. */
   readonly syncStateSet: readonly number[];
   readonly syncStateSetEpoch: number;
+  readonly phase: Phase;
+  readonly lastMaster?: LastMaster | undefined;
+  readonly eligible?: EligibleReplicas | undefined;
+  /** The replicas that have ever been in the SyncStateSet, and therefore have the state that the log cannot give them. */
+  readonly everInSync: readonly number[];
   /**
-   * The SyncStateSet that the master was elected from, until it confirms. It has acknowledged nothing yet, so any of
-   * these members may replace it.
+   * The last epoch whose master was elected although it may lack confirmed messages, as the table of guarantees allows.
+   * Replicas of earlier epochs may truncate such messages.
    */
-  readonly electorate?: readonly number[] | undefined;
-  /** The elected broker may confirm only after the candidates have reported their log ends (`log-reports.ts`). */
-  readonly awaitsReports?: boolean | undefined;
-  /** The last broker whose election was final, with its epoch and its acknowledgement rule at that time. */
-  readonly lastMaster?: (Pick<Member, 'brokerId' | 'ackReplicas'> & { readonly epoch: number }) | undefined;
-  /**
-   * The electorate of a master that has confirmed and not yet changed the SyncStateSet. These members still have all
-   * acknowledged messages if that master declares that it has not served.
-   */
-  readonly formerElectorate?: readonly number[] | undefined;
-  /**
-   * Members removed for a lost log tail while no master was serving. They become candidates again if all lost theirs.
-   */
-  readonly doubtful?: readonly number[] | undefined;
+  readonly lossyEpoch?: number | undefined;
   /** Adopted from another controller or a saved state. */
   readonly adopted?: boolean | undefined;
   /** The SyncStateSet is unchanged since adoption; a Java master with a higher set epoch may be ignoring it. */
-  readonly untaken?: boolean | undefined;
+  readonly isUnchangedSinceAdoption?: boolean | undefined;
 }
 
 /** The JSON form of a replica group. */
@@ -78,21 +117,30 @@ export function internalAddressIn(sets: BrokerSets, address: string): string | u
   return members.findLast((member) => member.address === address)?.internalAddress;
 }
 
-/** The members eligible for a clean election. */
-export function candidatesOf(set: BrokerSet): readonly number[] {
-  return set.electorate ?? set.syncStateSet;
+/** The SyncStateSet of the last master that may have acknowledged messages. */
+export function lastSyncStateSet({ phase, syncStateSet }: BrokerSet): readonly number[] {
+  return phase.kind === 'provisional' ? phase.previousSet : syncStateSet;
 }
+
+/** The replicas among which the last master's acknowledgement rule has placed every confirmed message. */
+export function candidatesOf(set: BrokerSet): readonly number[] {
+  return [...new Set([...lastSyncStateSet(set), ...(set.eligible?.ids ?? [])])];
+}
+
+/** Whether the group has a master whose election is final. The master may have died since. */
+export const hasFinalMaster = ({ phase }: BrokerSet): boolean => phase.kind === 'confirmed' || phase.kind === 'serving';
 
 /** Describes the invariant that the transition violates; undefined if it is valid. */
 export function brokenInvariant(previous: BrokerSet | undefined, next: BrokerSet): string | undefined {
-  const { masterBrokerId, members, syncStateSet, electorate } = next;
+  const { masterBrokerId, members, syncStateSet, phase } = next;
   if (masterBrokerId !== undefined && !members.has(masterBrokerId)) return `master ${masterBrokerId} is not a member`;
   if (masterBrokerId !== undefined && !syncStateSet.includes(masterBrokerId)) {
     return `master ${masterBrokerId} is not in the SyncStateSet`;
   }
   if (!syncStateSet.every((id) => members.has(id))) return 'the SyncStateSet contains non-members';
-  if (electorate?.every((id) => members.has(id)) === false) return 'the electorate contains non-members';
-  if (electorate !== undefined && masterBrokerId === undefined) return 'an electorate without an elected master';
+  if (!candidatesOf(next).every((id) => members.has(id))) return 'the candidates include non-members';
+  if ((phase.kind === 'vacant') !== (masterBrokerId === undefined))
+    return `the phase is ${phase.kind}, but the master is ${masterBrokerId ?? 'none'}`;
   if (previous === undefined) return undefined;
   if (next.masterEpoch < previous.masterEpoch) return 'the master epoch decreased';
   if (next.syncStateSetEpoch < previous.syncStateSetEpoch) return 'the SyncStateSet epoch decreased';

@@ -35,7 +35,7 @@ const rows: Row[] = [
   ['1b one of several alive', brokerSet(), '2;3', false, liveView([3]), 2009, [1, 2, 3]],
   ['1b all dead', brokerSet(), '2;3', false, liveView([1]), 0, [1]],
   ['1b a separator at the end', brokerSet(), '3;', false, liveView([]), 0, [1, 2]],
-  ['1b unheard by a new leader', brokerSet(), '3', false, liveView([1], { listening: true }), 2009, [1, 2, 3]],
+  ['1b unheard by a new leader', brokerSet(), '3', false, liveView([1], { isInGracePeriod: true }), 2009, [1, 2, 3]],
   ['2 living, ids honoured', brokerSet(), '2', true, liveView([1, 2, 3]), 0, [1, 3]],
   ['2 living, no ids', brokerSet(), undefined, true, liveView([1, 2, 3]), 0, undefined],
   ['2 living, unreadable ids', brokerSet(), ';', true, liveView([]), 2009, [1, 2, 3]],
@@ -78,7 +78,7 @@ test.each([
   ['live master', brokerSet(), liveView([1]), [1, 2, 3]],
   ['dead master, live slave', brokerSet(), liveView([3]), [1, 2, 3]],
   ['no master, live slave', vacant, liveView([3]), [1, 2, 3]],
-  ['grace period of a new leader', vacant, liveView([], { listening: true }), [1, 2, 3]],
+  ['grace period of a new leader', vacant, liveView([], { isInGracePeriod: true }), [1, 2, 3]],
 ])('removes a whole group only if no replica may be alive: %s', (_name, set, live, left) => {
   const { brokerIds } = withExplicitIds(set, {
     kind: 'cleanBrokerData',

@@ -1,3 +1,4 @@
+import { ControllerError } from '../controller-error';
 import type { Member } from './broker-set';
 import type { ElectionCause, Truncation } from './election-record';
 import type { LiveView } from './live-view';
@@ -11,6 +12,8 @@ export interface AlterSyncStateSetCommand {
   readonly syncStateSet: readonly number[];
   /** The epoch that the proposal is based on. */
   readonly syncStateSetEpoch: number;
+  /** The master's confirm offset, if it promises to confirm nothing with this set. See `EligibleReplicas`. */
+  readonly heldConfirmOffset?: number | undefined;
   readonly live: LiveView;
 }
 
@@ -24,6 +27,8 @@ export interface ElectMasterCommand {
   readonly designateElect: boolean;
   /** The proposer's enableElectUncleanMaster; part of the command because configuration is not replicated. */
   readonly unclean: boolean;
+  /** The operator has asked for `brokerId` with --unclean, which overrides every check of its log. */
+  readonly isForced?: boolean | undefined;
   /** Precondition on the master epoch, so that a late or duplicate election has no effect. */
   readonly ifMasterEpoch?: number | undefined;
   /** Overrides the cause derived from the other fields. */
@@ -32,6 +37,8 @@ export interface ElectMasterCommand {
   readonly isTransferred?: boolean | undefined;
   /** Replace a live master that has not confirmed its election, if there is another candidate. */
   readonly passOver?: boolean | undefined;
+  /** `brokerId` has synced its log, and confirms its election of this epoch. */
+  readonly confirmedEpoch?: number | undefined;
   /** `brokerId` gives up its election of this epoch, in which it has not served. */
   readonly declinedEpoch?: number | undefined;
   readonly live: LiveView;
@@ -48,8 +55,6 @@ export interface RegisterBrokerCommand {
   readonly internalAddress?: string | undefined;
   readonly ackReplicas?: number | undefined;
   readonly learner?: boolean | undefined;
-  /** A power failure may have lost acknowledged, unsynced data. */
-  readonly unsyncedTailLost?: boolean | undefined;
   readonly live: LiveView;
 }
 
@@ -118,20 +123,36 @@ export type Command =
   | AdoptBrokersCommand
   | ObserveCommand;
 
-/** Command format version. Other versions are rejected. */
-const VERSION = 1;
+/**
+ * The version of the rules under which a command is evaluated. Every controller evaluates every command, also when it
+ * replays its log after an upgrade, so the outcome of a command must never change. A release that changes a rule raises
+ * this number, keeps the old rule for older commands, and writes the new version only once all controllers know it.
+ * `test/recorded-commands.spec.ts` fails if a rule changes within a version.
+ */
+export const RULES_VERSION = 2;
 
 /** Encodes a command as versioned UTF-8 JSON for the Raft log. */
 export function encodeCommand(command: Command): Buffer {
-  return Buffer.from(JSON.stringify({ v: VERSION, ...command }), 'utf8');
+  return Buffer.from(JSON.stringify({ v: RULES_VERSION, ...command }), 'utf8');
 }
 
-/** @returns undefined if `data` is not JSON or has another version */
+/**
+ * @returns undefined if `data` is not a command of any version, which all controllers agree on
+ * @throws ControllerError COMMAND_UNSUPPORTED for another version: skipping it would let this controller's state diverge
+ */
 export function decodeCommand(data: Buffer): Command | undefined {
+  const { v, ...command } = parseObject(data);
+  if (v === RULES_VERSION) return command as unknown as Command;
+  if (typeof v !== 'number') return undefined;
+  throw new ControllerError('COMMAND_UNSUPPORTED', `a command of version ${v}, expected ${RULES_VERSION}`, {
+    hint: 'run the release that wrote it, or a later one, on this controller',
+  });
+}
+
+function parseObject(data: Buffer): Record<string, unknown> {
   try {
-    const { v, ...command } = JSON.parse(data.toString('utf8')) as { v: number } & Command;
-    return v === VERSION ? (command as Command) : undefined;
+    return { ...(JSON.parse(data.toString('utf8')) as object) };
   } catch {
-    return undefined;
+    return {};
   }
 }

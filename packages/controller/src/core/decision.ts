@@ -1,4 +1,5 @@
 import { ResponseCode, type ExtFields } from '@batonmq/remoting';
+import type { BrokerSet } from './broker-set';
 import type { Event } from './event';
 
 /** The response to a request. `code` is a `ResponseCode`; `body` is a JSON value. */
@@ -23,10 +24,12 @@ export function reject(code: number, remark: string, header?: ExtFields): Decisi
   return { outcome: { code, remark, header }, events: [] };
 }
 
-/** RocketMQ's SyncStateSet body (controller.md 3). */
-export function syncStateSetBody(set: {
-  readonly syncStateSet: readonly number[];
-  readonly syncStateSetEpoch: number;
-}) {
-  return { syncStateSet: set.syncStateSet, syncStateSetEpoch: set.syncStateSetEpoch };
+/** RocketMQ's SyncStateSet body (controller.md 3). `eligibleReplicas` tells a BatonMQ master to confirm nothing. */
+export function syncStateSetBody(set: Pick<BrokerSet, 'syncStateSet' | 'syncStateSetEpoch' | 'phase' | 'eligible'>) {
+  const { syncStateSet, syncStateSetEpoch, phase, eligible } = set;
+  return {
+    syncStateSet,
+    syncStateSetEpoch,
+    ...(eligible && phase.kind === 'serving' && { eligibleReplicas: eligible.ids }),
+  };
 }

@@ -120,6 +120,11 @@ describe('5.4: SyncStateSet {1,2}, master 1, members 1,2,3', () => {
   });
 });
 
+test('an unclean election prefers any member of the SyncStateSet to a more complete log outside it', () => {
+  const live = liveView([2, { id: 3, epoch: 9 }]);
+  expect(elect(brokerSet(), { unclean: true, live }).after?.masterBrokerId).toBe(2);
+});
+
 describe('16 brokers leaving and returning', () => {
   test('6 after "no master" the old one returns as the only candidate, in a higher epoch', () => {
     const vacant = elect(brokerSet(), { live: liveView([3]) }).after;
@@ -162,7 +167,10 @@ describe('16 brokers leaving and returning', () => {
 
 describe('known-losses: restart-of-all-controllers', () => {
   const listening = (alive: number[], lost: number[] = []) =>
-    liveView(alive, { listening: true, lost: lost.map((brokerId) => ({ clusterName: 'DefaultCluster', brokerId })) });
+    liveView(alive, {
+      isInGracePeriod: true,
+      lost: lost.map((brokerId) => ({ clusterName: 'DefaultCluster', brokerId })),
+    });
   test('a slave that connects before its master is not elected', () => {
     expect(elect(brokerSet(), { brokerId: 2, live: listening([2]) })).toMatchObject({ code: 2011, eventCount: 0 });
   });

@@ -5,7 +5,7 @@ import { ControllerStateMachine } from './state-machine';
 const clusterName = 'c';
 const viewAt = (atMs: number, ...ids: number[]): LiveView => ({
   alive: ids.map((brokerId) => ({ clusterName, brokerId, epoch: 0, maxOffset: 0, electionPriority: 1 })),
-  ...{ lost: [], listening: false, atMs },
+  ...{ lost: [], isInGracePeriod: false, atMs },
 });
 const elect = (brokerName: string, brokerId: number, live: LiveView): Command => ({
   ...{ kind: 'electMaster', brokerName, brokerId, designateElect: false, unclean: true, live },

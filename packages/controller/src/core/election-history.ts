@@ -1,4 +1,4 @@
-import type { BrokerSet } from './broker-set';
+import { hasFinalMaster, type BrokerSet } from './broker-set';
 import type { Command, Observation } from './command';
 import { electionRecord, MAX_LISTED, outageRecord, type ElectionRecord, type Vacancy } from './election-record';
 import type { Event } from './event';
@@ -66,8 +66,6 @@ export class ElectionHistory {
     if (before === undefined || after === undefined || !('live' in command)) return;
     const vacancy = this.vacancies.get(brokerName);
     if (event.kind === 'masterElected') this.add(electionRecord(before, event, command, vacancy), false);
-    if (event.kind === 'tailLost' && vacancy !== undefined)
-      this.vacancies.set(brokerName, { ...vacancy, lostTails: [...new Set([...vacancy.lostTails, event.brokerId])] });
     for (const change of syncStateChanges(before, after, event, command.live)) this.changes.add(change);
     // Only a serving master confirms its election or changes the SyncStateSet.
     if (['masterElected', 'masterConfirmed', 'syncStateSetAltered'].includes(event.kind))
@@ -104,13 +102,14 @@ export class ElectionHistory {
   private add(record: ElectionRecord, isOutage: boolean): void {
     const { brokerName, sinceMs } = record;
     this.elections.add(record);
-    this.vacancies.set(brokerName, { sinceMs, isOutage, lostTails: this.vacancies.get(brokerName)?.lostTails ?? [] });
+    this.vacancies.set(brokerName, { sinceMs, isOutage });
   }
 
   /** Ends the vacancy, if the set has a master whose election is final. */
-  private close({ clusterName, brokerName, masterBrokerId, electorate }: BrokerSet, { atMs = 0 }: LiveView): void {
+  private close(set: BrokerSet, { atMs = 0 }: LiveView): void {
+    const { clusterName, brokerName } = set;
     const vacancy = this.vacancies.get(brokerName);
-    if (vacancy === undefined || masterBrokerId === undefined || electorate !== undefined) return;
+    if (vacancy === undefined || !hasFinalMaster(set)) return;
     this.vacancies.delete(brokerName);
     this.elections.of(clusterName).forEach((record, at, records) => {
       if (record.sinceMs === vacancy.sinceMs && record.brokerName === brokerName)

@@ -27,7 +27,7 @@ export type ElectionCause =
 /**
  * Why the new master may lack acknowledged messages (docs/durability.md).
  * - forced: an unclean election, or an operator's choice among too few replicas.
- * - power-loss: it lost power before it had synced its log, and no replica with an intact log was left.
+ * - power-loss: so many replicas lost power that none provably had every acknowledged message.
  * - unreplicated: the last master acknowledged messages without waiting for a slave.
  * - unknown: a Java broker is involved, or the last master is not known.
  */
@@ -48,7 +48,7 @@ export interface ElectionCandidate {
 export interface Truncation {
   readonly brokerId: number;
   readonly bytes: number;
-  /** The part that allAckInSyncStateSet had promised to keep; see haTruncateBelowConfirm. */
+  /** The part that was confirmed under a rule that promises a second copy; see haTruncateBelowConfirm. */
   readonly confirmedBytes: number;
 }
 
@@ -84,8 +84,6 @@ export interface Vacancy {
   readonly sinceMs: number;
   /** The newest record is an outage. */
   readonly isOutage: boolean;
-  /** Members that have reported a power loss meanwhile. */
-  readonly lostTails: readonly number[];
 }
 
 type Election = Extract<Event, { kind: 'masterElected' }>;
@@ -114,7 +112,7 @@ export function electionRecord(
   command: ViewedCommand,
   vacancy: Vacancy | undefined,
 ): ElectionRecord {
-  const lossRisk = riskOf(set, event, command, vacancy);
+  const lossRisk = riskOf(set, event, command);
   return {
     ...outageRecord(set, command.live, vacancy),
     masterEpoch: event.masterEpoch,
@@ -159,19 +157,20 @@ function causeOf(set: BrokerSet, command: ViewedCommand): ElectionCause {
   return departed ?? (command.brokerId < 0 && set.masterBrokerId !== undefined ? 'master-lost' : 'broker-request');
 }
 
-function riskOf(set: BrokerSet, event: Election, command: ViewedCommand, vacancy?: Vacancy): LossRisk | undefined {
-  const { masterBrokerId: elected, because } = event;
+function riskOf(set: BrokerSet, event: Election, command: ViewedCommand): LossRisk | undefined {
+  const { masterBrokerId: elected, because, basis } = event;
   if (elected === undefined || set.masterEpoch === 0 || because === 'serving') return undefined;
-  if (event.mayLoseMessages === true) return 'forced';
-  if (vacancy?.lostTails.includes(elected) === true) return 'power-loss';
+  if (basis === 'forced') return 'forced';
+  const hasLostTail = liveBroker(command.live, set, elected)?.hasLostTail === true;
+  if (basis === 'all-reported' || (basis === 'best-effort' && hasLostTail)) return 'power-loss';
   const last = set.lastMaster;
   if (last === undefined) return 'unknown';
   if (last.brokerId === elected) return undefined;
   const isTransferred = command.kind === 'electMaster' && command.isTransferred === true;
   if (isTransferred || departureOf(command.live, last.brokerId)?.isReplicated === true) return undefined;
   if ([last.brokerId, elected].some((id) => set.members.get(id)?.confirmsMastership !== true)) return 'unknown';
-  // The risk was recorded with the election that this one replaces.
-  return (last.ackReplicas ?? Infinity) <= 1 && set.electorate === undefined ? 'unreplicated' : undefined;
+  // After a provisional election, the risk has been recorded with that one.
+  return basis === 'best-effort' && set.phase.kind !== 'provisional' ? 'unreplicated' : undefined;
 }
 
 /** A longer log of an earlier epoch does not count: an earlier election has given up its tail. */

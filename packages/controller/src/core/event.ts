@@ -1,4 +1,12 @@
-import { candidatesOf, type BrokerSet, type Member, type StoredSet } from './broker-set';
+import {
+  lastSyncStateSet,
+  type BrokerSet,
+  type EligibleReplicas,
+  type Member,
+  type Phase,
+  type StoredSet,
+} from './broker-set';
+import type { Basis } from './candidates';
 
 /** What an accepted request changes in one replica group (controller.md 4.2). */
 export type Event =
@@ -9,34 +17,19 @@ export type Event =
       readonly member: Member;
     }
   | { readonly kind: 'memberUpdated'; readonly brokerName: string; readonly member: Member }
-  | { readonly kind: 'syncStateSetAltered'; readonly brokerName: string; readonly syncStateSet: readonly number[] }
-  /** If `masterBrokerId` is undefined, no successor was found and the candidates are unchanged. */
   | {
-      readonly kind: 'masterElected';
+      readonly kind: 'syncStateSetAltered';
       readonly brokerName: string;
-      readonly masterBrokerId: number | undefined;
-      readonly masterEpoch: number;
-      /** The reason returned by the election policy. */
-      readonly because?: string | undefined;
-      /** Until it confirms, another member of the previous SyncStateSet may replace the master. */
-      readonly unconfirmed?: boolean;
-      /** See `BrokerSet`. */
-      readonly awaitsReports?: boolean | undefined;
-      /** The settings promised that no acknowledged message is lost, and this election cannot keep that promise. */
-      readonly mayLoseMessages?: boolean | undefined;
+      readonly syncStateSet: readonly number[];
+      readonly eligible?: EligibleReplicas | undefined;
     }
-  /** The elected broker has synced its log and starts serving. */
-  | { readonly kind: 'masterConfirmed'; readonly brokerName: string }
-  /** The elected broker has not served and never will in this epoch, so its confirmation is void. */
-  | { readonly kind: 'electionDeclined'; readonly brokerName: string }
-  /** A member may have lost confirmed messages in a power failure. */
-  | {
-      readonly kind: 'tailLost';
-      readonly brokerName: string;
-      readonly brokerId: number;
-      /** The recorded master is down too, so it has acknowledged nothing without this member. */
-      readonly isMasterDown?: boolean | undefined;
-    }
+  | MasterElected
+  /** The elected broker has synced its log and starts serving. `isLossy`: see `BrokerSet.lossyEpoch`. */
+  | { readonly kind: 'masterConfirmed'; readonly brokerName: string; readonly isLossy?: boolean | undefined }
+  /** The elected broker runs, but has not served and never will in this epoch. Any confirmation of it is void. */
+  | { readonly kind: 'masterPassedOver'; readonly brokerName: string }
+  /** A broker that was passed over has restarted, so whatever held it up may be gone. */
+  | { readonly kind: 'memberRestarted'; readonly brokerName: string; readonly brokerId: number }
   /** From another controller or a saved state; replaces any existing set. */
   | { readonly kind: 'setAdopted'; readonly brokerName: string; readonly set: StoredSet }
   /** Without ids, removes the whole set. */
@@ -45,6 +38,22 @@ export type Event =
       readonly brokerName: string;
       readonly brokerIds: readonly number[] | undefined;
     };
+
+/** If `masterBrokerId` is undefined, no successor was found and the candidates are unchanged. */
+export interface MasterElected {
+  readonly kind: 'masterElected';
+  readonly brokerName: string;
+  readonly masterBrokerId: number | undefined;
+  readonly masterEpoch: number;
+  /** For the history: why this broker, or none, was chosen. */
+  readonly because?: string | undefined;
+  /** For the history. `forced`: the settings promised that nothing is lost, and this election cannot keep that promise. */
+  readonly basis?: Basis | 'forced' | undefined;
+  /** What makes the election final: nothing more, the broker's confirmation, or also a comparison of the logs. */
+  readonly confirmation?: 'none' | 'unchecked' | 'checked' | undefined;
+  /** See `BrokerSet.lossyEpoch`. */
+  readonly isLossy?: boolean | undefined;
+}
 
 /**
  * The set after the event; undefined: there is no such set any more. Never fails: an event for a set that has vanished
@@ -57,31 +66,19 @@ export function applyEvent(set: BrokerSet | undefined, event: Event): BrokerSet 
     case 'memberUpdated':
       return set?.members.has(event.member.brokerId) === true ? withMember(set, event.member) : set;
     case 'syncStateSetAltered':
-      return (
-        set &&
-        withSyncStateSet({ ...confirmed(set), formerElectorate: undefined, untaken: undefined }, event.syncStateSet)
-      );
-    case 'masterElected': {
-      if (set === undefined) return undefined;
-      const { masterBrokerId, masterEpoch, unconfirmed, awaitsReports } = event;
-      if (masterBrokerId === undefined) return { ...vacant(set), masterEpoch };
-      const elected = withSyncStateSet({ ...set, masterBrokerId, masterEpoch, formerElectorate: undefined }, [
-        masterBrokerId,
-      ]);
-      return unconfirmed === true ? { ...elected, electorate: candidatesOf(set), awaitsReports } : final(elected);
-    }
+      return set && altered(set, event.syncStateSet, event.eligible);
+    case 'masterElected':
+      return set && elected(set, event);
     case 'masterConfirmed':
-      return set && { ...confirmed(set), formerElectorate: set.electorate };
-    case 'electionDeclined':
-      return set && { ...set, electorate: set.formerElectorate ?? candidatesOf(set), formerElectorate: undefined };
-    case 'tailLost':
-      return set && withoutTail(withoutFormer(set, [event.brokerId]), event.brokerId, event.isMasterDown);
+      return set && withLoss(confirmed(set), event.isLossy);
+    case 'masterPassedOver':
+      return set && passedOver(set);
+    case 'memberRestarted':
+      return set && { ...set, phase: withIds(set.phase, 'passedOver', (id) => id !== event.brokerId) };
     case 'setAdopted':
       return { ...event.set, members: new Map(event.set.members.map((member) => [member.brokerId, member])) };
     case 'brokerDataCleaned':
-      return event.brokerIds === undefined || set === undefined
-        ? undefined
-        : without(withoutFormer(set, event.brokerIds), event.brokerIds);
+      return event.brokerIds === undefined || set === undefined ? undefined : without(set, event.brokerIds);
     default:
       return event satisfies never;
   }
@@ -97,6 +94,8 @@ function emptySet(clusterName: string, brokerName: string): BrokerSet {
     masterEpoch: 0,
     syncStateSet: [],
     syncStateSetEpoch: 0,
+    phase: { kind: 'vacant' },
+    everInSync: [],
   };
 }
 
@@ -112,63 +111,95 @@ function withSyncStateSet(set: BrokerSet, ids: readonly number[]): BrokerSet {
   return { ...set, syncStateSet: ascending(ids), syncStateSetEpoch: set.syncStateSetEpoch + 1 };
 }
 
-/** A serving master makes the earlier candidates obsolete. */
-function confirmed(set: BrokerSet): BrokerSet {
-  return { ...final(set), doubtful: undefined };
-}
+const withLoss = (set: BrokerSet, isLossy = false): BrokerSet =>
+  isLossy ? { ...set, lossyEpoch: set.masterEpoch } : set;
 
-function final(set: BrokerSet): BrokerSet {
+/** Makes the master's election final. From now on it may acknowledge messages that only its own SyncStateSet has. */
+function withFinalMaster(set: BrokerSet, phase: Phase): BrokerSet {
   const { brokerId, ackReplicas } = set.members.get(set.masterBrokerId as number) as Member;
   const lastMaster = { brokerId, ackReplicas, epoch: set.masterEpoch };
-  return { ...set, electorate: undefined, awaitsReports: undefined, lastMaster };
+  const everInSync = ascending([...set.everInSync, ...set.syncStateSet]);
+  return { ...set, phase, lastMaster, eligible: undefined, everInSync };
 }
 
-/** Clears the master and restores the SyncStateSet from before an unconfirmed election. */
-function vacant(set: BrokerSet): BrokerSet {
-  const next = {
-    ...set,
-    masterBrokerId: undefined,
-    electorate: undefined,
-    awaitsReports: undefined,
-    formerElectorate: undefined,
+function altered(set: BrokerSet, ids: readonly number[], eligible: EligibleReplicas | undefined): BrokerSet {
+  const next = withFinalMaster(withSyncStateSet(set, ids), { kind: 'serving' });
+  return { ...next, eligible, isUnchangedSinceAdoption: undefined };
+}
+
+function elected(
+  set: BrokerSet,
+  { masterBrokerId, masterEpoch, confirmation = 'none', isLossy }: MasterElected,
+): BrokerSet {
+  if (masterBrokerId === undefined) return { ...vacant(set), masterEpoch };
+  const next = withLoss(withSyncStateSet({ ...set, masterBrokerId, masterEpoch }, [masterBrokerId]), isLossy);
+  if (confirmation === 'none') return withFinalMaster(next, { kind: 'serving' });
+  const phase: Phase = {
+    kind: 'provisional',
+    isImposed: confirmation === 'unchecked',
+    previousSet: lastSyncStateSet(set),
+    passedOver: set.phase.kind === 'provisional' ? set.phase.passedOver : [],
   };
-  return set.electorate === undefined ? next : withSyncStateSet(next, set.electorate);
+  return { ...next, phase };
 }
 
-function withoutFormer(set: BrokerSet, ids: readonly number[]): BrokerSet {
-  return { ...set, formerElectorate: set.formerElectorate?.filter((id) => !ids.includes(id)) };
+function confirmed(set: BrokerSet): BrokerSet {
+  if (set.phase.kind !== 'provisional') return set;
+  const { previousSet, passedOver } = set.phase;
+  return withFinalMaster(set, {
+    kind: 'confirmed',
+    // An elected replica from outside the SyncStateSet now has at least what the members had.
+    previousSet: ascending([...previousSet, ...set.syncStateSet]),
+    passedOver,
+    previousAckReplicas: set.lastMaster?.ackReplicas,
+  });
 }
 
-function withCandidates(set: BrokerSet, ids: readonly number[]): BrokerSet {
-  return set.electorate === undefined ? withSyncStateSet(set, ids) : { ...set, electorate: ascending(ids) };
+/** Makes the election provisional again, and moves the broker to the end of the list of those that failed. */
+function passedOver(set: BrokerSet): BrokerSet {
+  const { phase, lastMaster, syncStateSet } = set;
+  const { previousSet, passedOver: before } =
+    'previousSet' in phase ? phase : { previousSet: syncStateSet, passedOver: [] };
+  const masterId = set.masterBrokerId as number;
+  return {
+    ...set,
+    phase: {
+      kind: 'provisional',
+      isImposed: false,
+      previousSet,
+      passedOver: [...before.filter((id) => id !== masterId), masterId],
+    },
+    // The confirmed messages were placed by the earlier master's rule, since this one has acknowledged none.
+    lastMaster:
+      phase.kind === 'confirmed' && lastMaster ? { ...lastMaster, ackReplicas: phase.previousAckReplicas } : lastMaster,
+  };
 }
 
-/** Removes a candidate. If it is the last, all have lost their tails, and those removed earlier are eligible again. */
-function withoutTail(set: BrokerSet, brokerId: number, isMasterDown = false): BrokerSet {
-  const candidates = candidatesOf(set);
-  if (!candidates.includes(brokerId)) return set;
-  const rest = candidates.filter((id) => id !== brokerId);
-  const lost = ascending([...(set.doubtful ?? []), brokerId]);
-  if (rest.length === 0) return { ...withCandidates(set, lost), doubtful: undefined };
-  const served = set.masterBrokerId !== undefined && set.electorate === undefined && !isMasterDown;
-  return { ...withCandidates(set, rest), doubtful: served ? undefined : lost };
+/** Clears the master and restores the SyncStateSet from before a provisional election. */
+function vacant(set: BrokerSet): BrokerSet {
+  const next: BrokerSet = { ...set, masterBrokerId: undefined, phase: { kind: 'vacant' } };
+  return set.phase.kind === 'provisional' ? withSyncStateSet(next, set.phase.previousSet) : next;
+}
+
+function withIds(phase: Phase, list: 'previousSet' | 'passedOver', keeps: (id: number) => boolean): Phase {
+  return 'previousSet' in phase ? { ...phase, [list]: phase[list].filter(keeps) } : phase;
 }
 
 /** Unlike RocketMQ, raises the affected epochs; otherwise brokers would not notice the change (controller.md 15.21). */
 function without(set: BrokerSet, brokerIds: readonly number[]): BrokerSet | undefined {
-  const members = new Map(set.members);
-  for (const id of brokerIds) members.delete(id);
+  const remains = (id: number): boolean => !brokerIds.includes(id);
+  const members = new Map([...set.members].filter(([id]) => remains(id)));
   if (members.size === 0) return undefined;
-  const present = (ids: readonly number[] | undefined) => ids?.filter((id) => members.has(id));
-  const masterGone = set.masterBrokerId !== undefined && !members.has(set.masterBrokerId);
-  const base = masterGone ? { ...vacant(set), masterEpoch: set.masterEpoch + 1 } : set;
-  const next = { ...base, members, electorate: present(base.electorate), doubtful: present(base.doubtful) };
-  const left = next.syncStateSet.filter((id) => members.has(id));
-  // By removing the last complete replica, the operator accepts those with a lost tail.
-  if (left.length === 0 && next.doubtful?.length) {
-    return { ...withSyncStateSet(next, next.doubtful), doubtful: undefined };
-  }
-  return left.length < next.syncStateSet.length ? withSyncStateSet(next, left) : next;
+  const isMasterGone = set.masterBrokerId !== undefined && !remains(set.masterBrokerId);
+  const base = isMasterGone ? { ...vacant(set), masterEpoch: set.masterEpoch + 1 } : set;
+  const next: BrokerSet = {
+    ...base,
+    members,
+    phase: withIds(withIds(base.phase, 'previousSet', remains), 'passedOver', remains),
+    eligible: base.eligible && { ...base.eligible, ids: base.eligible.ids.filter(remains) },
+    everInSync: base.everInSync.filter(remains),
+  };
+  return next.syncStateSet.every(remains) ? next : withSyncStateSet(next, next.syncStateSet.filter(remains));
 }
 
 /** Each id once, in ascending order. */

@@ -1,3 +1,4 @@
+import { PROVISIONAL } from '../../test/sets';
 import type { BrokerSet } from './broker-set';
 import { isHung } from './hang-detection';
 
@@ -9,7 +10,7 @@ function setOf(change: Partial<BrokerSet> = {}): BrokerSet {
   const members = new Map([member(1), member(2), member(3)]);
   const names = { clusterName: 'c', brokerName: 'b', highestBrokerId: 3 };
   const mastership = { masterBrokerId: 1, masterEpoch: 4, syncStateSet: [1, 2], syncStateSetEpoch: 7 };
-  return { ...names, members, ...mastership, ...change };
+  return { ...names, members, ...mastership, phase: { kind: 'serving' }, everInSync: [], ...change };
 }
 
 // Known loss `hung-master`.
@@ -21,7 +22,7 @@ it.each<[string, Partial<BrokerSet>, (number | undefined)[], boolean]>([
   ['the only one that is well is not in sync', {}, [1000, 2000, 0], false],
   ['no other member is in sync', { syncStateSet: [1] }, [5000, 0], false],
   ['there is no master', { masterBrokerId: undefined }, [5000, 0], false],
-  ['it was just elected, and has not confirmed', { electorate: [1, 2] }, [5000, 0], false],
+  ['it was just elected, and has not confirmed', { phase: PROVISIONAL }, [5000, 0], false],
   ['a member is of RocketMQ', { members: new Map([member(1), member(2, false)]) }, [5000, 0], false],
 ])('%s', (_what, change, silences, expected) => {
   const silenceOf = (id: number): number | undefined => silences[id - 1];

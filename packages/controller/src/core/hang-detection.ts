@@ -1,5 +1,5 @@
-import type { BrokerSet } from './broker-set';
-import { quorumOf } from './log-reports';
+import { hasFinalMaster, type BrokerSet } from './broker-set';
+import { quorumOf } from './candidates';
 
 /** A member with a heartbeat within this time is healthy enough to become master. */
 const FRESH_MS = 700;
@@ -15,8 +15,8 @@ export interface HeartbeatAges {
  * network is the likely cause. Applies only to sets of BatonMQ brokers, which switch roles quickly and without loss.
  */
 export function isHung(set: BrokerSet, { silenceOf, limitMs }: HeartbeatAges): boolean {
-  const { masterBrokerId, members, syncStateSet, electorate } = set;
-  if (masterBrokerId === undefined || electorate !== undefined) return false;
+  const { masterBrokerId, members, syncStateSet } = set;
+  if (masterBrokerId === undefined || !hasFinalMaster(set)) return false;
   if ((silenceOf(masterBrokerId) ?? 0) < limitMs) return false;
   if (!syncStateSet.every((id) => members.get(id)?.confirmsMastership === true)) return false;
   const healthy = syncStateSet.filter((id) => id !== masterBrokerId && (silenceOf(id) ?? Infinity) < FRESH_MS);

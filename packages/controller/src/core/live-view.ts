@@ -11,6 +11,10 @@ export interface LiveBroker {
   readonly maxOffset: number;
   /** The highest master epoch that it knew of; it acknowledges nothing for earlier masters. BatonMQ brokers only. */
   readonly assignedEpoch?: number | undefined;
+  /** It lost power and has not caught up with a master since, so it may lack what it acknowledged. BatonMQ brokers only. */
+  readonly hasLostTail?: boolean | undefined;
+  /** Time since it registered, as long as this process has neither led nor caught up with a master. BatonMQ brokers only. */
+  readonly sinceRestartMs?: number | undefined;
   /** It lacks messages that another replica knows to be acknowledged (`stale-replicas.ts`). */
   readonly isStale?: boolean | undefined;
   /** Its log has damage that it has not repaired yet. BatonMQ brokers only. */
@@ -32,12 +36,17 @@ export interface LiveView {
   /** Informational, and kept for longer than `lost`. */
   readonly departures?: readonly Departure[] | undefined;
   /** A new leader's grace period is running: brokers in neither list may be alive (controller.md 15.11). */
-  readonly listening: boolean;
+  readonly isInGracePeriod: boolean;
 }
 
 /** The live record of a member; undefined unless it has a live heartbeat under the set's own cluster name. */
 export function liveBroker(view: LiveView, set: BrokerSet, brokerId: number): LiveBroker | undefined {
   return view.alive.find((broker) => broker.brokerId === brokerId && broker.clusterName === set.clusterName);
+}
+
+/** The live records of all members. */
+export function liveBrokers(view: LiveView, set: BrokerSet): LiveBroker[] {
+  return [...set.members.keys()].flatMap((id) => liveBroker(view, set, id) ?? []);
 }
 
 /** As {@link liveBroker}, but undefined for a learner or a stale replica. */
@@ -50,5 +59,5 @@ export function electable(view: LiveView, set: BrokerSet, brokerId: number): Liv
 export function mayBeAlive(view: LiveView, set: BrokerSet, brokerId: number): boolean {
   if (liveBroker(view, set, brokerId) !== undefined) return true;
   const lost = view.lost.some((broker) => broker.brokerId === brokerId && broker.clusterName === set.clusterName);
-  return view.listening && !lost;
+  return view.isInGracePeriod && !lost;
 }

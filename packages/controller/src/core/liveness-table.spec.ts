@@ -130,7 +130,7 @@ describe('grace period of a new leader', () => {
   test('unseen brokers are not treated as dead', () => {
     const table = new LivenessTable();
     table.startGracePeriod(10_000);
-    expect([table.view(NAME, 9999).listening, table.view(NAME, 10_000).listening]).toEqual([true, false]);
+    expect([table.view(NAME, 9999).isInGracePeriod, table.view(NAME, 10_000).isInGracePeriod]).toEqual([true, false]);
   });
   test('a lost broker stays lost for the whole period, whatever its timeout', () => {
     const table = new LivenessTable();

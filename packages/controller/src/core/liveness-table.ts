@@ -15,9 +15,9 @@ export interface Heartbeat extends BrokerKey {
   readonly confirmOffset: number;
   /** End of the last message that it knows to be acknowledged. BatonMQ brokers only. */
   readonly acknowledgedOffset?: number | undefined;
-  /** Time since its start, as long as it has neither led nor followed a master. BatonMQ brokers only. */
-  readonly unverifiedForMs?: number | undefined;
   /** See `LiveBroker`. */
+  readonly sinceRestartMs?: number | undefined;
+  readonly hasLostTail?: boolean | undefined;
   readonly assignedEpoch?: number | undefined;
   readonly isDamaged?: boolean | undefined;
   /** Time until it expires. */
@@ -155,12 +155,14 @@ export class LivenessTable {
     const alive: LiveBroker[] = [];
     const lost: { clusterName: string; brokerId: number }[] = [];
     for (const entry of this.byName.get(brokerName) ?? []) {
-      const { clusterName, brokerId, epoch, maxOffset, electionPriority, assignedEpoch, isDamaged } = entry.heartbeat;
+      const { clusterName, brokerId, epoch, maxOffset, electionPriority } = entry.heartbeat;
+      const { assignedEpoch, isDamaged, hasLostTail, sinceRestartMs } = entry.heartbeat;
+      const extensions = { assignedEpoch, isDamaged, hasLostTail, sinceRestartMs };
       if (isAlive(entry, nowMs))
-        alive.push({ clusterName, brokerId, epoch, maxOffset, electionPriority, assignedEpoch, isDamaged });
+        alive.push({ clusterName, brokerId, epoch, maxOffset, electionPriority, ...extensions });
       else lost.push({ clusterName, brokerId });
     }
-    return { alive, lost, listening: nowMs < this.graceUntilMs };
+    return { alive, lost, isInGracePeriod: nowMs < this.graceUntilMs };
   }
 
   /** The last heartbeats in one set, including those of recently lost brokers. */

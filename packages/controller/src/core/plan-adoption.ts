@@ -1,3 +1,5 @@
+import { compareLogs } from './compare-logs';
+
 /** The reported state of a broker whose id another controller group assigned. */
 export interface UnregisteredBroker {
   readonly brokerId: number;
@@ -41,13 +43,13 @@ export function planAdoption(
   const { silent = [], registered = [], isArriving = false } = reported;
   if (chosen !== undefined && brokers.some(({ brokerId }) => brokerId === chosen)) return { syncStateSet: [chosen] };
   const best = brokers.reduce<UnregisteredBroker | undefined>(
-    (a, b) => (a === undefined || isAhead(b, a) ? b : a),
+    (a, b) => (a === undefined || compareLogs(b, a) > 0 ? b : a),
     undefined,
   );
   if (best === undefined) return { wait: 'none of its brokers can be reached' };
   const serving = brokers.filter(({ isMaster }) => isMaster);
   const master = serving.reduce<UnregisteredBroker | undefined>(
-    (a, b) => (a === undefined || isAhead(b, a) ? b : a),
+    (a, b) => (a === undefined || compareLogs(b, a) > 0 ? b : a),
     undefined,
   );
   if (master !== undefined && master.epoch >= best.epoch) return { master: master.brokerId };
@@ -70,8 +72,4 @@ function unknownMasterAddress(brokers: readonly UnregisteredBroker[], epoch: num
   if (addresses.includes(undefined)) return undefined;
   return brokers.find((one) => one.epoch === epoch && one.follows !== undefined && !addresses.includes(one.follows))
     ?.follows;
-}
-
-function isAhead(a: UnregisteredBroker, b: UnregisteredBroker): boolean {
-  return a.epoch === b.epoch ? a.maxOffset > b.maxOffset : a.epoch > b.epoch;
 }

@@ -1,4 +1,4 @@
-import { brokerSet, liveView } from '../../test/sets';
+import { brokerSet, liveView, PROVISIONAL } from '../../test/sets';
 import { preferredOver } from './preference';
 
 const all = { syncStateSet: [1, 2, 3] };
@@ -20,7 +20,7 @@ test.each([
     ]),
     undefined,
   ],
-  ['the last election is not over', brokerSet({ ...all, electorate: [1, 2] }), withPriorities(5, 1, 3), undefined],
+  ['the last election is not over', brokerSet({ ...all, phase: PROVISIONAL }), withPriorities(5, 1, 3), undefined],
   ['no master', brokerSet({ ...all, masterBrokerId: undefined }), withPriorities(5, 1, 3), undefined],
-  ['a new controller still listens', brokerSet(all), { ...withPriorities(5, 1, 3), listening: true }, undefined],
+  ['a new controller still listens', brokerSet(all), { ...withPriorities(5, 1, 3), isInGracePeriod: true }, undefined],
 ])('%s', (_name, set, live, expected) => expect(preferredOver(set, live)).toBe(expected));

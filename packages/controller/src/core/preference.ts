@@ -1,4 +1,4 @@
-import type { BrokerSet } from './broker-set';
+import { hasFinalMaster, type BrokerSet } from './broker-set';
 import { electable, liveBroker, type LiveView } from './live-view';
 
 /**
@@ -6,8 +6,8 @@ import { electable, liveBroker, type LiveView } from './live-view';
  * except a learner is dead or out of sync, an election is unconfirmed, or that member is damaged. RocketMQ uses priorities only to break ties.
  */
 export function preferredOver(set: BrokerSet, live: LiveView): number | undefined {
-  const { masterBrokerId, members, syncStateSet, electorate } = set;
-  if (masterBrokerId === undefined || electorate !== undefined || live.listening) return undefined;
+  const { masterBrokerId, members, syncStateSet } = set;
+  if (masterBrokerId === undefined || !hasFinalMaster(set) || live.isInGracePeriod) return undefined;
   if ([...members.values()].some(({ brokerId, learner }) => learner !== true && !syncStateSet.includes(brokerId)))
     return undefined;
   const alive = syncStateSet.map((id) => liveBroker(live, set, id));

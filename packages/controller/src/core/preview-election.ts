@@ -1,10 +1,5 @@
 import { candidatesOf, type BrokerSet } from './broker-set';
-
-/** A broker's last reported log position. */
-export interface LogPosition {
-  readonly epoch: number;
-  readonly maxOffset: number;
-}
+import type { LogPosition } from './compare-logs';
 
 export interface PreviewedCandidate {
   readonly brokerId: number;

@@ -3,8 +3,11 @@ import { ResponseCode } from '@batonmq/remoting';
 import { masterAddressOf, type BrokerSet, type BrokerSets } from './broker-set';
 import { syncStateSetBody, type Outcome } from './decision';
 
-/** Response to the brokers' poll: the recorded master, dead or alive (controller.md 3.5). */
-export function replicaInfo(set: BrokerSet | undefined): Outcome {
+/**
+ * Response to the brokers' poll: the recorded master, dead or alive (controller.md 3.5).
+ * @param extensions given if the broker has asked for BatonMQ's fields
+ */
+export function replicaInfo(set: BrokerSet | undefined, extensions?: { readonly isOnlyVoter: boolean }): Outcome {
   if (set === undefined) {
     return { code: ResponseCode.CONTROLLER_BROKER_METADATA_NOT_EXIST, remark: 'Broker metadata is not existed' };
   }
@@ -15,6 +18,7 @@ export function replicaInfo(set: BrokerSet | undefined): Outcome {
       masterBrokerId,
       masterAddress: masterAddressOf(set),
       masterEpoch,
+      ...(extensions && { ...extensions, lossyEpoch: set.lossyEpoch }),
     }),
     body: syncStateSetBody(set),
   };

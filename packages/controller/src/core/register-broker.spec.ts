@@ -5,26 +5,13 @@ import type { LiveView } from './live-view';
 import { replicaInfo } from './queries';
 import { registerBroker } from './register-broker';
 
-const register = (
-  set: BrokerSet | undefined,
-  brokerId: number,
-  live: LiveView,
-  address = addressOf(brokerId),
-  more: { confirmsMastership?: boolean; unsyncedTailLost?: boolean } = {},
-) => {
+const register = (set: BrokerSet | undefined, brokerId: number, live: LiveView, address = addressOf(brokerId)) => {
   const place = { clusterName: CLUSTER, brokerName: NAME, brokerId, brokerAddress: address };
-  const { outcome, events } = registerBroker(set, { kind: 'registerBroker', ...place, ...more, live });
+  const { outcome, events } = registerBroker(set, { kind: 'registerBroker', ...place, live });
   return { ...outcome, events, after: events.reduce(applyEvent, set) };
 };
 const echoed = { clusterName: CLUSTER, brokerName: NAME };
 const named = { masterBrokerId: 1, masterAddress: addressOf(1), masterEpoch: 2, syncStateSetEpoch: 4 };
-
-test('members that report a power loss before their dead master is cleared are eligible again with it', () => {
-  const lose = (set: BrokerSet | undefined, id: number) =>
-    register(set, id, liveView([2]), addressOf(id), { unsyncedTailLost: true }).after;
-  expect(lose(brokerSet(), 2)).toMatchObject({ masterBrokerId: 1, syncStateSet: [1] });
-  expect(lose(lose(brokerSet(), 2), 1)).toMatchObject({ masterBrokerId: undefined, syncStateSet: [1, 2] });
-});
 
 describe('3.4: checks in order', () => {
   test('set unknown', () => {
@@ -46,7 +33,7 @@ describe('3.4: checks in order', () => {
     expect(body).toEqual({ syncStateSet: [1, 2], syncStateSetEpoch: 4 });
   });
   test('master not yet seen by a new leader: named', () => {
-    expect(register(brokerSet(), 2, liveView([2], { listening: true })).header).toMatchObject(named);
+    expect(register(brokerSet(), 2, liveView([2], { isInGracePeriod: true })).header).toMatchObject(named);
   });
 });
 

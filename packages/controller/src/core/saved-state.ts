@@ -25,7 +25,7 @@ export function readState(bytes: Buffer): StoredSet[] {
  */
 export function restoreCommand(set: StoredSet, master: number | undefined, overwrite: boolean, live: LiveView) {
   const { clusterName, brokerName, members, masterEpoch, syncStateSetEpoch, highestBrokerId } = set;
-  const syncStateSet = set.electorate ?? set.syncStateSet;
+  const syncStateSet = set.phase.kind === 'provisional' ? set.phase.previousSet : set.syncStateSet;
   return {
     kind: 'adoptBrokers',
     ...{ clusterName, brokerName, members, masterEpoch, syncStateSetEpoch, highestBrokerId, syncStateSet },

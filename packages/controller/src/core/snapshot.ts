@@ -2,7 +2,7 @@ import { ControllerError } from '../controller-error';
 import type { BrokerSet, BrokerSets, StoredSet } from './broker-set';
 import { ElectionHistory, type StoredHistory } from './election-history';
 
-const VERSION = 1;
+const VERSION = 2;
 
 export interface SnapshotContent {
   readonly sets: BrokerSets;
@@ -28,13 +28,13 @@ export function encodeSnapshot({ sets, elections, cleaned }: SnapshotContent): B
     masterEpoch: set.masterEpoch,
     syncStateSet: set.syncStateSet,
     syncStateSetEpoch: set.syncStateSetEpoch,
-    electorate: set.electorate,
-    awaitsReports: set.awaitsReports,
+    phase: set.phase,
     lastMaster: set.lastMaster,
-    formerElectorate: set.formerElectorate,
-    doubtful: set.doubtful,
+    eligible: set.eligible,
+    everInSync: set.everInSync,
+    lossyEpoch: set.lossyEpoch,
     adopted: set.adopted,
-    untaken: set.untaken,
+    isUnchangedSinceAdoption: set.isUnchangedSinceAdoption,
   }));
   return Buffer.from(
     JSON.stringify({

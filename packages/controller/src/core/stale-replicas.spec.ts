@@ -1,5 +1,6 @@
 import type { BrokerSet } from './broker-set';
-import { STOPPED_REPLICA_WAIT_MS, staleReplicas, type LogReport } from './stale-replicas';
+import { RESTART_WAIT_MS } from './candidates';
+import { staleReplicas, type LogReport } from './stale-replicas';
 
 const set: BrokerSet = {
   clusterName: 'c',
@@ -9,37 +10,40 @@ const set: BrokerSet = {
   masterEpoch: 4,
   syncStateSet: [1],
   syncStateSetEpoch: 4,
-  members: new Map([1, 2].map((brokerId) => [brokerId, { brokerId, address: '', registerCheckCode: '' }])),
+  phase: { kind: 'vacant' },
+  everInSync: [1, 2],
+  members: new Map(
+    [1, 2].map((brokerId) => [brokerId, { brokerId, address: '', registerCheckCode: '', confirmsMastership: true }]),
+  ),
 };
 
 it.each<[string, Partial<LogReport>, Partial<LogReport>, number[], boolean]>([
   ['a live replica has more', {}, {}, [1, 2], true],
   ['its disk is empty', { epoch: -1, maxOffset: 0 }, {}, [1, 2], true],
-  ['it has replicated since its start', { unverifiedForMs: undefined }, {}, [1, 2], false],
+  ['it has replicated since its start', { sinceRestartMs: undefined }, {}, [1, 2], false],
+  ['a power loss explains the gap', { hasLostTail: true }, {}, [1, 2], false],
   ['the surplus is not acknowledged', {}, { acknowledgedOffset: 100 }, [1, 2], false],
   ['the surplus is of an earlier epoch', {}, { epoch: 2 }, [1, 2], false],
   ['the other does not report acknowledgements', {}, { acknowledgedOffset: undefined }, [1, 2], false],
-  ['the other may be about to start', { unverifiedForMs: 0 }, {}, [1], true],
+  ['the other may be about to start', { sinceRestartMs: 0 }, {}, [1], true],
   ['the other stays down', {}, {}, [1], false],
 ])('decides whether a restarted replica is stale when %s', (_, own, other, aliveIds, isStale) => {
   expect(findStale(set, own, other, aliveIds)).toEqual(isStale ? [{ brokerId: 1, aheadId: 2 }] : []);
 });
 
-it.each<[string, number, number, number[], number, boolean]>([
-  ['it was a slave', 2, 3, [1], 3, false],
-  ['it was elected, and stopped before it recorded its epoch', 1, 4, [1], 3, false],
-  ['it was the master of that epoch', 1, 3, [1], 3, true],
-  ['it lacks a whole epoch', 2, 3, [1], 2, true],
-  ['the other can be elected instead', 2, 3, [1, 2], 3, true],
-])('decides the same for a master that acknowledges alone when %s', (_, brokerId, epoch, ids, ownEpoch, isStale) => {
-  const group = { ...set, syncStateSet: ids, lastMaster: { brokerId, epoch, ackReplicas: 1 } };
+it.each<[string, number, number, number, boolean]>([
+  ['it was a slave', 2, 3, 3, false],
+  ['it was elected with a loss, and stopped before it recorded its epoch', 1, 4, 3, false],
+  ['it was the master of that epoch', 1, 3, 3, true],
+  ['it lacks a whole epoch', 2, 3, 2, true],
+])('decides the same for a master that acknowledges alone when %s', (_, brokerId, epoch, ownEpoch, isStale) => {
+  const group = { ...set, lastMaster: { brokerId, epoch, ackReplicas: 1 }, lossyEpoch: epoch };
   expect(findStale(group, { epoch: ownEpoch }, {}, [1, 2])).toHaveLength(Number(isStale));
-  expect(findStale(group, { epoch: ownEpoch }, { maxOffset: 300 << 20 }, [1, 2])).toHaveLength(1);
 });
 
 function findStale(group: BrokerSet, own: Partial<LogReport>, other: Partial<LogReport>, aliveIds: number[]) {
   const reports = [
-    { epoch: 3, maxOffset: 100, unverifiedForMs: STOPPED_REPLICA_WAIT_MS, ...own },
+    { epoch: 3, maxOffset: 100, sinceRestartMs: RESTART_WAIT_MS, ...own },
     { epoch: 3, maxOffset: 200, acknowledgedOffset: 200, ...other },
   ];
   const alive = aliveIds.map((brokerId) => ({
@@ -48,5 +52,5 @@ function findStale(group: BrokerSet, own: Partial<LogReport>, other: Partial<Log
     brokerId,
     electionPriority: 0,
   }));
-  return staleReplicas(group, { alive, lost: [], listening: false }, (id) => reports[id - 1]);
+  return staleReplicas(group, { alive, lost: [], isInGracePeriod: false }, (id) => reports[id - 1]);
 }

@@ -1,13 +1,12 @@
 import { candidatesOf, type BrokerSet } from './broker-set';
+import { ackReplicasOf, RESTART_WAIT_MS } from './candidates';
 import { liveBroker, type LiveView } from './live-view';
 import type { Heartbeat } from './liveness-table';
 
-/** How long after its start a stale replica waits for a stopped one that has more: they are often started together. */
-export const STOPPED_REPLICA_WAIT_MS = 10_000;
-/** A larger gap is left to the operator. The default of `haMaxGapNotInSync`. */
-const MAX_LAG_BYTES = 256 << 20;
-
-export type LogReport = Pick<Heartbeat, 'epoch' | 'maxOffset' | 'acknowledgedOffset' | 'unverifiedForMs'>;
+export type LogReport = Pick<
+  Heartbeat,
+  'epoch' | 'maxOffset' | 'acknowledgedOffset' | 'sinceRestartMs' | 'hasLostTail'
+>;
 
 /** A replica that lacks messages which the replica `aheadId` knows to be acknowledged. */
 export interface StaleReplica {
@@ -16,8 +15,11 @@ export interface StaleReplica {
 }
 
 /**
- * The live replicas that restarted with less than was acknowledged, typically from a backup. Replicas that have
- * replicated since their start are never stale: their heartbeats lag behind their logs, and a failover must not wait.
+ * The candidates that restarted with less than they must have had, without a power loss that explains it. Such a store
+ * was restored from a backup or replaced, and the replica cannot know that itself. Replicas that have caught up since their
+ * start are never stale: their heartbeats lag behind their logs, and a failover must not wait.
+ *
+ * For `RESTART_WAIT_MS`, the last heartbeat of a stopped replica counts as evidence too, because it may be about to start.
  * @param reportOf the last heartbeat of a member, alive or not
  */
 export function staleReplicas(
@@ -25,39 +27,27 @@ export function staleReplicas(
   live: LiveView,
   reportOf: (brokerId: number) => LogReport | undefined,
 ): StaleReplica[] {
-  const ids = [...set.members.keys()];
   const isAlive = (id: number): boolean => liveBroker(live, set, id) !== undefined;
-  return ids.flatMap((brokerId) => {
+  return candidatesOf(set).flatMap((brokerId) => {
     const own = reportOf(brokerId);
-    if (own?.unverifiedForMs === undefined || brokerId === set.masterBrokerId || !isAlive(brokerId)) return [];
-    const waitsForStopped = own.unverifiedForMs < STOPPED_REPLICA_WAIT_MS;
-    // Waiting for a replica that cannot be elected needs an operator, which ordinary lag must not.
-    const counts = (id: number): boolean =>
-      candidatesOf(set).includes(id) || !mayHaveLagged(set, brokerId, own, reportOf(id));
-    const aheadId = ids.find(
-      (id) => (waitsForStopped || isAlive(id)) && hasMoreAcknowledged(reportOf(id), own) && counts(id),
+    if (own?.sinceRestartMs === undefined || own.hasLostTail === true || !isAlive(brokerId)) return [];
+    const waitsForStopped = own.sinceRestartMs < RESTART_WAIT_MS;
+    const aheadId = [...set.members.keys()].find(
+      (id) => (waitsForStopped || isAlive(id)) && showsLoss(set, brokerId, own, reportOf(id)),
     );
     return aheadId === undefined ? [] : [{ brokerId, aheadId }];
   });
 }
 
-/** If the master acknowledges alone, as by default, a slave in the SyncStateSet may lack the end of its last epoch. */
-function mayHaveLagged(
-  { lastMaster }: BrokerSet,
-  brokerId: number,
-  own: LogReport,
-  other: LogReport | undefined,
-): boolean {
-  if (other?.epoch !== own.epoch || other.maxOffset - own.maxOffset > MAX_LAG_BYTES) return false;
-  return lastMaster?.ackReplicas === 1 && !(lastMaster.brokerId === brokerId && lastMaster.epoch === own.epoch);
+function showsLoss(set: BrokerSet, brokerId: number, own: LogReport, other: LogReport | undefined): boolean {
+  if (other === undefined || (other.acknowledgedOffset ?? -1) <= own.maxOffset) return false;
+  // The surplus of an earlier epoch may have been discarded by a later election.
+  if (other.epoch < Math.max(own.epoch, set.lossyEpoch ?? -1)) return false;
+  // Unless every member acknowledges, a slave may lack the end of the epoch that it joined in.
+  return ackReplicasOf(set) === undefined || brokerId === set.lastMaster?.brokerId || own.epoch < other.epoch;
 }
 
-/** A longer log of an earlier epoch does not count: a later election has discarded its tail. */
-function hasMoreAcknowledged(other: LogReport | undefined, own: LogReport): boolean {
-  return other !== undefined && other.epoch >= own.epoch && (other.acknowledgedOffset ?? -1) > own.maxOffset;
-}
-
-/** The view for an election. A stale replica cannot be elected, but its report counts towards a quorum. */
+/** The view for an election, in which a stale replica can be neither elected nor trusted. */
 export function markStale(live: LiveView, stale: readonly StaleReplica[]): LiveView {
   const isStale = (id: number): boolean => stale.some(({ brokerId }) => brokerId === id);
   return {

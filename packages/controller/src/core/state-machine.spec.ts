@@ -20,7 +20,7 @@ const live = fc.record({
     { minLength: 1, maxLength: 6 },
   ),
   lost: fc.array(fc.record({ clusterName: fc.constant(CLUSTER), brokerId: id }), { maxLength: 2 }),
-  listening: fc.boolean(),
+  isInGracePeriod: fc.boolean(),
 });
 const command: fc.Arbitrary<Command> = fc.oneof(
   fc.record({
@@ -229,9 +229,9 @@ test('an invalid command is rejected and changes nothing', () => {
   for (const text of [
     '',
     '{',
+    '{"kind":"electMaster"}',
+    '{"v":2,"kind":"later"}',
     '{"v":2,"kind":"electMaster"}',
-    '{"v":1,"kind":"later"}',
-    '{"v":1,"kind":"electMaster"}',
     'null',
   ]) {
     expect(decodeOutcome(machine.apply(Buffer.from(text))).code).not.toBe(0);
@@ -241,7 +241,7 @@ test('an invalid command is rejected and changes nothing', () => {
 
 test('rejects truncated snapshots and other versions', () => {
   const machine = new ControllerStateMachine();
-  expect(() => machine.restore(Buffer.from('{"v":2,"sets":[]}'))).toThrow('snapshot of version 2, expected 1');
+  expect(() => machine.restore(Buffer.from('{"v":3,"sets":[]}'))).toThrow('snapshot of version 3, expected 2');
   expect(() => machine.restore(Buffer.from('{"v":1,"se'))).toThrow('is not JSON');
 });
 

@@ -73,10 +73,13 @@ export class ControllerStateMachine {
     }
   }
 
-  /** Applies an encoded command; see {@link decodeOutcome}. Never throws: an invalid command yields SYSTEM_ERROR. */
+  /**
+   * Applies an encoded command; see {@link decodeOutcome}. An invalid command yields SYSTEM_ERROR.
+   * @throws ControllerError COMMAND_UNSUPPORTED
+   */
   apply(data: Buffer): Buffer {
     const command = decodeCommand(data);
-    const decision = command === undefined ? failed('not a command of this version') : this.attempt(command);
+    const decision = command === undefined ? failed('not a command') : this.attempt(command);
     return encodeOutcome(decision.outcome);
   }
 

@@ -1,4 +1,4 @@
-import { candidatesOf, type BrokerSet } from './broker-set';
+import { lastSyncStateSet, type BrokerSet } from './broker-set';
 import type { DepartureReason } from './departure';
 import { addressIn, MAX_LISTED, reasonOf } from './election-record';
 import type { Event } from './event';
@@ -27,13 +27,13 @@ export interface SyncStateChange {
 /** The changes that `event` made to a set. */
 export function syncStateChanges(before: BrokerSet, after: BrokerSet, event: Event, live: LiveView): SyncStateChange[] {
   const causeOfLeaving = (id: number): SyncStateChange['cause'] => {
-    if (event.kind === 'tailLost') return 'power-loss';
     if (event.kind === 'brokerDataCleaned') return 'removed';
+    if (liveBroker(live, before, id)?.hasLostTail === true) return 'power-loss';
     return reasonOf(before, live, id) ?? (liveBroker(live, before, id) === undefined ? 'lost' : 'behind');
   };
   const isProposed = event.kind === 'syncStateSetAltered';
-  if (!isProposed && event.kind !== 'tailLost' && event.kind !== 'brokerDataCleaned') return [];
-  const [from, to] = [isProposed ? before.syncStateSet : candidatesOf(before), candidatesOf(after)];
+  if (!isProposed && event.kind !== 'brokerDataCleaned') return [];
+  const [from, to] = [isProposed ? before.syncStateSet : lastSyncStateSet(before), lastSyncStateSet(after)];
   const left = from.filter((id) => !to.includes(id));
   const joined = isProposed ? to.filter((id) => !from.includes(id)) : [];
   return [...left, ...joined].slice(0, MAX_LISTED).map((brokerId) => ({

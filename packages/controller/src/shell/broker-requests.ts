@@ -7,8 +7,7 @@ import { withoutIneligible } from '../core/alter-sync-state-set';
 import { masterAddressOf, type BrokerSet } from '../core/broker-set';
 import type { Outcome } from '../core/decision';
 import { DEFAULT_HEARTBEAT_TIMEOUT_MS, LOWEST_PRIORITY, type BrokerKey } from '../core/liveness-table';
-import { ANY_BROKER, electionResponse, isConfirmation } from '../core/elect-master';
-import { lacksReports, needsQuorum } from '../core/log-reports';
+import { electionResponse } from '../core/election-events';
 import { liveBroker, mayBeAlive } from '../core/live-view';
 import { nextBrokerId, replicaInfo } from '../core/queries';
 import type { ControllerStateMachine } from '../core/state-machine';
@@ -20,6 +19,7 @@ import type { CommandExecutor } from './command-executor';
 import { requestMasterTransfer, type TransferResult } from './master-transfer';
 import type { RequestTable } from './request-table';
 import { markStale } from '../core/stale-replicas';
+import { reportWaitMs } from '../core/takeover';
 
 export interface BrokerRequestDeps {
   readonly machine: ControllerStateMachine;
@@ -31,6 +31,8 @@ export interface BrokerRequestDeps {
   /** Whether this advertised address has only been reached through the broker's internal address. */
   readonly isBehindNat: (address: string) => boolean;
   readonly unclean: () => boolean;
+  /** Whether this controller is the only voter of its Raft group, so that its failure is expected to stop only elections. */
+  readonly isOnlyVoter: () => boolean;
   /** The scope of this controller's term as leader; undefined on a follower. */
   readonly leadership: () => Scope | undefined;
   readonly counters: ControllerCounters;
@@ -39,10 +41,6 @@ export interface BrokerRequestDeps {
 
 /** A rejected broker registers again within 3 s. */
 const REGISTRATION_WAIT_MS = 4000;
-/** How long a confirmation waits for log reports that it needs; the broker then repeats it. */
-const QUORUM_WAIT_MS = 1000;
-/** The same with inSyncReplicas=1, where the reports only reduce the loss. */
-const BRIEF_WAIT_MS = 100;
 
 /** Handles requests from brokers (controller.md 3.1 to 3.5, 3.8, 3.9). */
 export class BrokerRequests {
@@ -60,8 +58,9 @@ export class BrokerRequests {
     table.add(Requests.ControllerAlterSyncStateSet, ({ header, body }) => this.alterSyncStateSet(header, body));
     table.add(Requests.ControllerElectMaster, ({ header, peer }) => this.electMaster(header, peer));
     table.add(Requests.ControllerRegisterBroker, ({ header, peer }) => this.registerBroker(header, peer));
-    table.add(Requests.ControllerGetReplicaInfo, ({ header: { brokerName } }) => {
-      return executor.read(() => replicaInfo(machine.sets.get(brokerName)));
+    table.add(Requests.ControllerGetReplicaInfo, ({ header: { brokerName, withExtensions } }) => {
+      const extensions = withExtensions === true ? { isOnlyVoter: this.deps.isOnlyVoter() } : undefined;
+      return executor.read(() => replicaInfo(machine.sets.get(brokerName), extensions));
     });
     table.add(Requests.ControllerGetNextBrokerId, ({ header: { clusterName, brokerName } }) => {
       return executor.read(() => nextBrokerId(machine.sets.get(brokerName), clusterName, brokerName));
@@ -101,7 +100,7 @@ export class BrokerRequests {
     fields: RequestHeader<typeof Requests.ControllerAlterSyncStateSet>,
     body: { syncStateSet: readonly number[]; syncStateSetEpoch: number },
   ): Promise<Outcome> {
-    const { brokerName, masterBrokerId, masterEpoch } = fields;
+    const { brokerName, masterBrokerId, masterEpoch, heldConfirmOffset } = fields;
     const { syncStateSet: wanted, syncStateSetEpoch } = body;
     const syncStateSet = await this.withoutUnreachable(brokerName, wanted);
     const proposal = {
@@ -111,6 +110,7 @@ export class BrokerRequests {
       masterEpoch,
       syncStateSet,
       syncStateSetEpoch,
+      heldConfirmOffset,
       live: this.liveness.view(brokerName),
     } as const;
     return this.executor.decide(withoutIneligible(this.machine.sets.get(brokerName), proposal));
@@ -120,7 +120,7 @@ export class BrokerRequests {
     fields: RequestHeader<typeof Requests.ControllerElectMaster>,
     peer: Peer,
   ): Promise<Outcome> {
-    const { clusterName, brokerName, brokerId, designateElect, unclean, declinedEpoch } = fields;
+    const { clusterName, brokerName, brokerId, designateElect, unclean, confirmedEpoch, declinedEpoch } = fields;
     if (this.executor.isLeader && !designateElect) this.markRequesterAlive(clusterName, brokerName, brokerId, peer);
     await this.waitForReports(fields);
     const adopted = designateElect ? await this.adoptWithMaster(brokerName, brokerId) : undefined;
@@ -136,19 +136,19 @@ export class BrokerRequests {
       return { code: ResponseCode.CONTROLLER_ELECT_MASTER_FAILED, remark: transfer.because };
     const set = this.machine.sets.get(brokerName);
     const isForced = designateElect && unclean === true;
-    const stale = set === undefined || isForced ? [] : this.liveness.staleReplicas(set);
+    const stale = set === undefined ? [] : this.liveness.staleReplicas(set);
     const live = markStale(this.liveness.view(brokerName), stale);
-    // A command that names the master confirms its election, which only that broker may do.
-    const isRepeated = designateElect && set?.masterBrokerId === brokerId && mayBeAlive(live, set, brokerId);
     const outcome = await this.executor.decide({
       kind: 'electMaster',
       brokerName,
-      brokerId: isRepeated ? ANY_BROKER : brokerId,
+      brokerId,
       designateElect,
       // Allowed by configuration, or by the operator for this election.
       unclean: this.deps.unclean() || isForced,
+      isForced: isForced || undefined,
       // Replace only the master that prepared the transfer, or that was checked above.
       ifMasterEpoch: isForced ? set?.masterEpoch : plannedEpoch,
+      confirmedEpoch,
       declinedEpoch,
       isTransferred: transfer?.kind === 'ready' || undefined,
       live,
@@ -176,12 +176,12 @@ export class BrokerRequests {
   }
 
   private async waitForReports(request: RequestHeader<typeof Requests.ControllerElectMaster>): Promise<void> {
-    const { brokerName } = request;
-    const elected = this.machine.sets.get(brokerName);
+    const { brokerName, brokerId, confirmedEpoch } = request;
+    const set = this.machine.sets.get(brokerName);
     const scope = this.deps.leadership();
-    if (scope === undefined || elected?.awaitsReports !== true || !isConfirmation(elected, request)) return;
-    const isDone = (): boolean => !lacksReports(elected, this.liveness.electionView(elected));
-    await this.liveness.until(brokerName, isDone, needsQuorum(elected) ? QUORUM_WAIT_MS : BRIEF_WAIT_MS, scope);
+    if (scope === undefined || set?.masterBrokerId !== brokerId || set.masterEpoch !== confirmedEpoch) return;
+    const waitMs = (): number => reportWaitMs(set, this.liveness.electionView(set));
+    await this.liveness.until(brokerName, () => waitMs() === 0, waitMs(), scope);
   }
 
   /** Asks a live master to prepare the transfer. */

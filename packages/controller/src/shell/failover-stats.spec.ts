@@ -4,7 +4,13 @@ import { FailoverStats } from './failover-stats';
 
 const set = { clusterName: 'c', brokerName: 'a', masterBrokerId: 1, masterEpoch: 2 } as BrokerSet;
 const elected = (masterBrokerId: number | undefined, unconfirmed = true): Event => ({
-  ...{ kind: 'masterElected', brokerName: 'a', masterBrokerId, masterEpoch: 2, unconfirmed },
+  ...{
+    kind: 'masterElected',
+    brokerName: 'a',
+    masterBrokerId,
+    masterEpoch: 2,
+    confirmation: masterBrokerId === undefined ? undefined : unconfirmed ? 'checked' : 'none',
+  },
 });
 const confirmed: Event = { kind: 'masterConfirmed', brokerName: 'a' };
 const history = { newest: () => ({ cause: 'master-lost' }) as never };

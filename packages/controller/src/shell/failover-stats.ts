@@ -36,7 +36,7 @@ export class FailoverStats {
       if (cause !== undefined) this.elections.set(cause, (this.elections.get(cause) ?? 0) + 1);
     }
     // Java's masters do not confirm that they serve.
-    const hasTaken = event.kind === 'masterElected' && event.masterBrokerId !== undefined && event.unconfirmed !== true;
+    const hasTaken = event.kind === 'masterElected' && event.confirmation === 'none';
     if (event.kind === 'masterConfirmed' || hasTaken) this.ended(set);
   }
 

@@ -2,6 +2,7 @@ import { codeOf, textOf, type Cancel, type Host, type Scope } from '@batonmq/hos
 import { ResponseCode } from '@batonmq/remoting';
 import { encodeCommand, type ElectMasterCommand } from '../core/command';
 import type { BrokerSet } from '../core/broker-set';
+import { automaticElection, electionCommand } from '../core/elect-master';
 import type { BrokerKey } from '../core/liveness-table';
 import { mayBeAlive } from '../core/live-view';
 import { decodeOutcome, type ControllerStateMachine } from '../core/state-machine';
@@ -23,8 +24,8 @@ interface ConfirmationTimer {
 }
 
 const ATTEMPT_TIMEOUT_MS = 3000;
-/** A returning broker normally requests an election itself; the controller starts one after this delay. */
-const APPEARED_TIMEOUT_MS = 1000;
+/** How often a group with live brokers but no master is examined. A returning broker normally requests an election itself. */
+const REEXAMINE_MS = 1000;
 const MAX_ELECTIONS_AT_ONCE = 256;
 /** Time for an elected broker to confirm; doubled after each replacement. */
 const CONFIRM_TIMEOUT_MS = 5000;
@@ -38,7 +39,8 @@ export class Failover {
   /** Sets queued for examination. */
   private readonly waiting = new Set<string>();
   private readonly running = new Set<string>();
-  private readonly appearing = new Set<string>();
+  /** Sets that will be examined after `REEXAMINE_MS`. */
+  private readonly scheduled = new Set<string>();
   /** Sets whose elected master has not confirmed. */
   private readonly unconfirmed = new Map<string, ConfirmationTimer>();
 
@@ -82,21 +84,28 @@ export class Failover {
   }
 
   appeared({ brokerName }: BrokerKey): void {
-    if (this.appearing.has(brokerName) || this.wanted(brokerName) === undefined) return;
-    const examine = (): void => {
-      this.appearing.delete(brokerName);
+    this.examineLater(brokerName);
+  }
+
+  /** A heartbeat or the end of a short wait can make an election possible, without any event that would start it. */
+  private examineLater(brokerName: string): void {
+    const set = this.machine.sets.get(brokerName);
+    if (this.scheduled.has(brokerName) || set === undefined || !this.lacksMaster(set)) return;
+    if (this.liveness.view(brokerName).alive.length === 0) return;
+    this.scheduled.add(brokerName);
+    this.scope.timers.after(REEXAMINE_MS, () => {
+      this.scheduled.delete(brokerName);
       this.examine(brokerName);
-    };
-    this.appearing.add(brokerName);
-    this.scope.timers.after(APPEARED_TIMEOUT_MS, examine);
+    });
   }
 
   /** Call after each committed change. Each election restarts the confirmation timer; a confirmation cancels it. */
-  changed({ brokerName, masterEpoch, electorate }: BrokerSet): void {
+  changed({ brokerName, masterEpoch, phase }: BrokerSet): void {
+    if (phase.kind === 'vacant') this.examineLater(brokerName);
     const pending = this.unconfirmed.get(brokerName);
-    if (electorate !== undefined && pending?.masterEpoch === masterEpoch) return;
+    if (phase.kind === 'provisional' && pending?.masterEpoch === masterEpoch) return;
     pending?.cancel();
-    if (electorate === undefined) {
+    if (phase.kind !== 'provisional') {
       this.unconfirmed.delete(brokerName);
       return;
     }
@@ -107,9 +116,9 @@ export class Failover {
     const timeoutMs = Math.min(MAX_CONFIRM_TIMEOUT_MS, wantedMs);
     const cancel = this.scope.timers.after(timeoutMs, () => {
       const set = this.machine.sets.get(brokerName);
-      if (set?.masterEpoch !== masterEpoch || set.electorate === undefined) return;
+      if (set?.masterEpoch !== masterEpoch || set.phase.kind !== 'provisional') return;
       this.await(brokerName, masterEpoch, timeoutMs);
-      const command = this.election(set, { passOver: true });
+      const command = { ...this.election(set), passOver: true };
       if (this.running.has(brokerName) || this.machine.decide(command).events.length === 0) return;
       const fields = { brokerName, masterBrokerId: set.masterBrokerId, masterEpoch, waitedMs: timeoutMs };
       this.host.log.warn(fields, 'elected broker did not confirm the master role; electing another');
@@ -126,7 +135,8 @@ export class Failover {
       return;
     }
     const command = this.wanted(brokerName);
-    if (command !== undefined) this.run(brokerName, command);
+    if (command === undefined) this.examineLater(brokerName);
+    else this.run(brokerName, command);
   }
 
   private run(brokerName: string, command: ElectMasterCommand): void {
@@ -143,32 +153,21 @@ export class Failover {
     for (const brokerName of this.machine.sets.keys()) this.examine(brokerName);
   }
 
+  private lacksMaster(set: BrokerSet): boolean {
+    const { brokerName, masterBrokerId, masterEpoch } = set;
+    if (masterBrokerId === undefined) return masterEpoch > 0;
+    return !mayBeAlive(this.liveness.view(brokerName), set, masterBrokerId);
+  }
+
   /** The election that would change something now. */
   private wanted(brokerName: string): ElectMasterCommand | undefined {
     const set = this.machine.sets.get(brokerName);
-    if (set === undefined || set.masterEpoch === 0) return undefined;
-    const command = this.election(set);
-    const { live } = command;
-    if (set.masterBrokerId !== undefined && mayBeAlive(live, set, set.masterBrokerId)) return undefined;
-    const { events, outcome } = this.machine.decide(command);
-    if (events.length === 0) return undefined;
-    if (outcome.code === ResponseCode.SUCCESS) return command;
-    // Record "no master" only if a live broker can observe it, and only after the grace period.
-    return live.alive.length > 0 && !live.listening ? command : undefined;
+    if (set === undefined || !this.lacksMaster(set)) return undefined;
+    return automaticElection(set, this.liveness.electionView(set), this.settings().enableElectUncleanMaster);
   }
 
-  private election(set: BrokerSet, more: { passOver?: boolean } = {}): ElectMasterCommand {
-    const { brokerName, masterEpoch } = set;
-    return {
-      kind: 'electMaster',
-      brokerName,
-      brokerId: -1,
-      designateElect: false,
-      unclean: this.settings().enableElectUncleanMaster,
-      ifMasterEpoch: masterEpoch,
-      live: this.liveness.electionView(set),
-      ...more,
-    };
+  private election(set: BrokerSet): ElectMasterCommand {
+    return electionCommand(set, this.liveness.electionView(set), this.settings().enableElectUncleanMaster);
   }
 
   private async elect(brokerName: string, first: ElectMasterCommand): Promise<void> {

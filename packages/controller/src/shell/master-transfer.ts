@@ -1,7 +1,7 @@
 import { textOf } from '@batonmq/host';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient } from '@batonmq/remoting';
-import { candidatesOf, masterAddressOf, type BrokerSet } from '../core/broker-set';
+import { masterAddressOf, type BrokerSet } from '../core/broker-set';
 
 export type TransferResult =
   /** The master has paused sends and the successor has caught up. */
@@ -21,7 +21,7 @@ export async function requestMasterTransfer(
   successorId: number,
 ): Promise<TransferResult> {
   const address = masterAddressOf(set);
-  const isClean = candidatesOf(set).includes(successorId) && set.electorate === undefined;
+  const isClean = set.syncStateSet.includes(successorId);
   if (address === undefined || !isClean || set.masterBrokerId === successorId) return { kind: 'unasked' };
   const request = Requests.TransferMastership.request({ masterEpoch: set.masterEpoch, successorId });
   try {

@@ -38,7 +38,7 @@ export class SetEpochBumper {
     const { machine } = this.deps;
     const before = this.seen;
     this.seen = new Map();
-    for (const set of [...machine.sets.values()].filter((one) => this.isUntaken(one))) {
+    for (const set of [...machine.sets.values()].filter((one) => this.mayBeIgnored(one))) {
       this.scope.throwIfEnded();
       const { brokerName, syncStateSetEpoch } = set;
       if (before.get(brokerName) === syncStateSetEpoch) {
@@ -50,15 +50,16 @@ export class SetEpochBumper {
     }
   }
 
-  private isUntaken({
+  private mayBeIgnored({
     clusterName,
     brokerName,
     masterBrokerId,
     members,
-    untaken,
+    isUnchangedSinceAdoption,
     syncStateSetEpoch,
   }: BrokerSet): boolean {
-    if (untaken !== true || masterBrokerId === undefined || syncStateSetEpoch >= HIGHEST_EPOCH) return false;
+    if (isUnchangedSinceAdoption !== true || masterBrokerId === undefined || syncStateSetEpoch >= HIGHEST_EPOCH)
+      return false;
     const living = [...members.keys()].filter((brokerId) =>
       this.deps.liveness.isAlive({ clusterName, brokerName, brokerId }),
     );

@@ -4,7 +4,12 @@ import { boolean, integer, list, maybe, number, object, or, string } from './sch
 import { count } from './stats';
 
 /** Broker IDs. Responses that name no master have neither member. @source SyncStateSet */
-export const syncStateSet = object({ syncStateSet: maybe(v.array(integer)), syncStateSetEpoch: maybe(integer) });
+export const syncStateSet = object({
+  syncStateSet: maybe(v.array(integer)),
+  syncStateSetEpoch: maybe(integer),
+  /** BatonMQ extension: replicas outside the set that may still be elected. */
+  eligibleReplicas: maybe(v.array(integer)),
+});
 
 const replica = object({
   brokerId: integer,

@@ -35,8 +35,10 @@ export const BrokerHeartbeat = defineRequest({
     truncatedConfirmedBytes: optional(int64()),
     /** BatonMQ extension: end of the last message that the broker knows to be acknowledged. */
     acknowledgedOffset: optional(int64()),
-    /** BatonMQ extension: time since the broker's start, as long as it has neither led nor followed a master. */
-    unverifiedForMs: optional(int64()),
+    /** BatonMQ extension: time since the broker registered, as long as it has neither led nor caught up with a master. */
+    sinceRestartMs: optional(int64()),
+    /** BatonMQ extension: the machine lost power, and the broker has neither led nor caught up with a master since. */
+    hasLostTail: optional(flag(false)),
     /** BatonMQ extension: the highest master epoch that the broker knows of. It no longer acknowledges earlier masters. */
     assignedEpoch: optional(int32()),
     /** BatonMQ extension: the broker's log has damage that is not repaired yet. */
@@ -67,6 +69,8 @@ export const ControllerAlterSyncStateSet = defineRequest({
     masterBrokerId: int64(),
     masterEpoch: int32(),
     invokeTime: optional(int64()),
+    /** BatonMQ extension: the master's confirm offset, which it will not raise while the response lists `eligibleReplicas`. */
+    heldConfirmOffset: optional(int64()),
   },
   body: jsonBody(object({ syncStateSet: v.array(integer), syncStateSetEpoch: or(integer, 0) })),
   response: { header: { newSyncStateSetEpoch: int32() }, body: jsonBody(syncStateSet) },
@@ -86,6 +90,8 @@ export const ControllerElectMaster = defineRequest({
     invokeTime: optional(int64()),
     /** BatonMQ extension, with designateElect: allow a broker that lacks acknowledged messages. */
     unclean: optional(flag(false)),
+    /** BatonMQ extension: `brokerId` was elected in this master epoch, has synced its log, and is about to serve. */
+    confirmedEpoch: optional(int32()),
     /** BatonMQ extension: `brokerId` was elected in this master epoch, has not served in it, and never will. */
     declinedEpoch: optional(int32()),
   },
@@ -115,8 +121,6 @@ export const ControllerRegisterBroker = defineRequest({
     invokeTime: optional(int64()),
     /** BatonMQ extension: once elected, this broker confirms its master role with the controller before serving. */
     confirmsMastership: optional(flag(false)),
-    /** BatonMQ extension: the machine lost power, so the most recently acknowledged messages may be lost. */
-    unsyncedTailLost: optional(flag(false)),
     /** BatonMQ extension: the broker's inSyncReplicas; absent with allAckInSyncStateSet. */
     ackReplicas: optional(int32()),
     /** BatonMQ extension: the broker's asyncLearner. */
@@ -140,12 +144,20 @@ export const ControllerRegisterBroker = defineRequest({
 
 export const ControllerGetReplicaInfo = defineRequest({
   code: RequestCode.CONTROLLER_GET_REPLICA_INFO,
-  header: { brokerName: text() },
+  header: {
+    brokerName: text(),
+    /** BatonMQ extension: asks for the extensions in the response header. */
+    withExtensions: optional(flag(false)),
+  },
   response: {
     header: {
       masterBrokerId: optional(int64()),
       masterAddress: optional(text()),
       masterEpoch: optional(int32()),
+      /** BatonMQ extension: the last epoch whose master may lack confirmed messages, as the table of guarantees allows. */
+      lossyEpoch: optional(int32()),
+      /** BatonMQ extension: the responding controller is the only voter of its Raft group. */
+      isOnlyVoter: optional(flag(false)),
     },
     body: jsonBody(syncStateSet),
   },

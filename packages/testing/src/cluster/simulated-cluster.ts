@@ -206,7 +206,7 @@ export class SimulatedCluster {
         newest === undefined || set.masterEpoch + set.syncStateSetEpoch > newest.masterEpoch + newest.syncStateSetEpoch;
       if (newer) newest = set;
     }
-    return newest?.electorate ?? newest?.syncStateSet ?? [];
+    return newest?.phase.kind === 'provisional' ? newest.phase.previousSet : (newest?.syncStateSet ?? []);
   }
 
   /** The broker id assigned to this node; undefined before it has registered. */

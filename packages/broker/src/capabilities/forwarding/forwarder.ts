@@ -47,6 +47,8 @@ interface Master {
 export interface MasterWatch {
   /** Returns `self` if this node is the master, and undefined if no master is known. */
   current(): Master | 'self' | undefined;
+  /** Why `current` returns undefined, if more is known than that there is no master. */
+  reason?(): string | undefined;
   /** Calls `listener` whenever the master may have changed, until cancelled. */
   whenChanged(listener: () => void): Cancel;
 }
@@ -186,7 +188,7 @@ export class Forwarder {
     const sendId = fields[SEND_ID]?.toString() ?? this.sendIds.nextFor(code);
     // A proxy that set the id may have retried at the master itself in the meantime.
     let again = fields[SEND_ID] !== undefined;
-    for (let reason = 'there is no master'; ;) {
+    for (let reason = this.watch.reason?.() ?? 'there is no master'; ;) {
       if (client.closed && (pollMs > 0 || type?.leasesMessages)) return unavailable('the client has disconnected');
       const elapsedMs = clock.monotonicMs() - begunMs;
       const remaining = remainingPollTime(type, fields, elapsedMs);

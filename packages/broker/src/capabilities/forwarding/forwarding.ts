@@ -64,7 +64,7 @@ type Core = Pick<
 export const forwarding = standardCapability(keys, (core: Core, settings) => {
   const { host, remoting, role, requests, clients, group } = core;
   const serves = (): boolean => group.canAccept() !== 'not-master';
-  const watch = new RoleWatch(role, serves);
+  const watch = new RoleWatch(role, serves, () => group.cutOffReason?.());
   const forwarder = new Forwarder(host, remoting, watch, {
     brokerName: core.config.brokerName,
     catalog: core.catalog,

@@ -10,6 +10,7 @@ export class RoleWatch implements MasterWatch {
     private readonly role: BrokerRole,
     /** False while a master rejects writes during a leadership transfer. */
     private readonly serves: () => boolean,
+    readonly reason?: () => string | undefined,
   ) {}
 
   current(): ReturnType<MasterWatch['current']> {

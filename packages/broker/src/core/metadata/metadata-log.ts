@@ -16,7 +16,7 @@ const MAX_UNCONFIRMED_RECORDS = 100_000;
 export interface MetadataLogDeps {
   readonly host: Pick<Host, 'cipher' | 'clock' | 'random' | 'timers'>;
   readonly store: MessageStore;
-  readonly group: Pick<ReplicaGroup, 'canAccept' | 'replicateToAll'>;
+  readonly group: Pick<ReplicaGroup, 'canAccept' | 'cutOffReason' | 'replicateToAll'>;
   readonly role: BrokerRole;
   readonly metadata: Metadata;
 }
@@ -58,6 +58,9 @@ export class MetadataLog {
    */
   async commit(changes: readonly MetadataChange[]): Promise<void> {
     const { store, group, role } = this.deps;
+    // The record would wait for every member, and keep all later messages from their consumers meanwhile.
+    const cutOffReason = group.cutOffReason?.();
+    if (cutOffReason !== undefined) throw rejected(`the change cannot be confirmed: ${cutOffReason}`);
     if (!role.isMaster || group.canAccept() === 'not-master') throw rejected(NOT_MASTER);
     const start = store.log.maxOffset();
     const failure = this.write(changes);

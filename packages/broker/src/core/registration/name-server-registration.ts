@@ -64,6 +64,7 @@ export class NameServerRegistration {
   private hasStartedLookups = false;
   private cancelPeriod: Cancel = () => {};
   private active = false;
+  private isWithdrawn = false;
 
   constructor(
     private readonly host: Pick<Host, 'timers' | 'log' | 'network'>,
@@ -93,6 +94,25 @@ export class NameServerRegistration {
     this.cancelPeriod = this.host.timers.every(period, () => this.registerNow());
     if (!this.hasStartedLookups) this.startLookups(period);
     this.registerNow();
+  }
+
+  /**
+   * A master that is cut off registers under its slave id. Producers then leave it, and consumers can still read from it.
+   * The name servers that it reaches may never hear of its successor, so they would otherwise route sends to it forever.
+   */
+  setWithdrawn(isWithdrawn: boolean): void {
+    this.isWithdrawn = isWithdrawn;
+    if (!this.role.isMaster) return;
+    this.host.log.info(
+      { brokerId: this.brokerId },
+      isWithdrawn ? 'no longer registering as master' : 'registering as master again',
+    );
+    for (const server of this.servers) server.registrar.forget();
+    this.registerNow();
+  }
+
+  private get brokerId(): number {
+    return this.isWithdrawn ? this.role.replicaId : this.role.brokerId;
   }
 
   registerNow(): void {
@@ -135,7 +155,7 @@ export class NameServerRegistration {
       brokerName,
       brokerAddr,
       clusterName,
-      brokerId: this.role.brokerId,
+      brokerId: this.brokerId,
     });
     await Promise.allSettled(this.servers.map((server) => this.client.invoke(server.address, unregister, 1000)));
   }
@@ -237,9 +257,9 @@ export class NameServerRegistration {
   }
 
   private channelTo(address: string): NameServerChannel {
-    const { options, role, client } = this;
+    const { options, client } = this;
     const { brokerName, brokerAddr, brokerClusterName: clusterName, haServerAddr } = options;
-    const who = (): ExtFields => ({ brokerName, brokerAddr, clusterName, brokerId: String(role.brokerId) });
+    const who = (): ExtFields => ({ brokerName, brokerAddr, clusterName, brokerId: String(this.brokerId) });
     const invoke = (code: number, more: ExtFields, body: Buffer): Promise<RemotingCommand> =>
       client.invoke(
         address,

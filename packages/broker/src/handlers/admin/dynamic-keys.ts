@@ -22,6 +22,7 @@ export const DYNAMIC_KEYS = [
   'filterDataCleanTimeSpan',
   'forwardTimeout',
   'globalColdReadThreshold',
+  'haContinueWhenCutOff',
   'haFlowControlEnable',
   'haMaxTimeSlaveNotCatchup',
   'initPopOffsetByCheckMsgInMem',

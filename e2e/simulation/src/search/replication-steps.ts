@@ -1,0 +1,215 @@
+// What Mastership, SlaveLink and MasterLink do, in the order of their production code.
+import { alignWith, type Proposal, type ProposalOutcome } from '@batonmq/broker-ha/internals';
+import { ResponseCode } from '@batonmq/remoting';
+import type { Model } from './model';
+import { hasTwin, lastEpochOf, replicaOf, withFacts, withReplica } from './state';
+import type { Mastership, Replica, State, Step } from './state';
+
+/** An outcome is dated so far back that its backoff has ended. */
+const LONG_AGO_MS = -1e6;
+
+export function* replicationSteps(model: Model, state: State): Generator<Step> {
+  for (const replica of state.replicas) {
+    const { role, mastership } = replica;
+    if (mastership !== undefined) yield* masterSteps(model, state, replica, mastership);
+    const master = role.role === 'slave' ? replicaOf(state, role.masterId as number) : undefined;
+    if (master?.mastership === undefined || hasTwin(state, replica)) continue;
+    const step = (replica.catchUpEnd === undefined ? connect : copy)(model, state, replica, master);
+    if (step !== undefined) yield step;
+  }
+}
+
+/**
+ * Stores a master's changed state and raises its confirm offset, which its slaves learn at once. The lease is taken to be exact: it has expired if and only
+ * if the controller has begun a later epoch.
+ */
+export function settled({ bounds: { rule }, lease }: Model, state: State, id: number, mastership: Mastership): State {
+  const master = replicaOf(state, id);
+  const set = mastership.set.value;
+  const isReplaced = state.group.masterEpoch > set.masterEpoch;
+  const needsAll = !rule.allAckInSyncStateSet && lease.needsAllMembers(isReplaced ? Infinity : 0);
+  const confirm = Math.max(master.confirm, Math.min(set.confirmOffset, needsAll ? set.replicatedToAll() : Infinity));
+  if (confirm === master.confirm) return withReplica(state, id, { mastership });
+  const waitsForDisk = set.mayHaveShrunk || master.takeover !== undefined;
+  let next = withReplica(state, id, { mastership, confirm, synced: waitsForDisk ? master.log.length : master.synced });
+  for (const slave of state.replicas) {
+    if (slave.role.masterId === id && slave.catchUpEnd !== undefined)
+      next = withReplica(next, slave.id, { confirm: Math.max(slave.confirm, Math.min(confirm, slave.log.length)) });
+  }
+  const confirmed = master.log.slice(0, confirm);
+  // A master that takes over after it has been replaced again confirms records that it never acknowledges.
+  const isNews =
+    !state.facts.confirmed.startsWith(confirmed) &&
+    !(isReplaced && confirm <= (master.epochs.at(-1)?.startOffset ?? 0));
+  const hasConfirmedAlone = state.facts.hasConfirmedAlone || (set.ids.length === 1 && confirm > master.synced);
+  return isNews ? withFacts(next, { confirmed, hasConfirmedAlone }) : next;
+}
+
+function* masterSteps(model: Model, state: State, master: Replica, mastership: Mastership): Generator<Step> {
+  const { id } = master;
+  const { set, links, pending } = mastership;
+  for (const slaveId of links) {
+    const { catchUpEnd, role } = replicaOf(state, slaveId);
+    if (catchUpEnd !== undefined && role.masterId === id) continue;
+    yield {
+      kind: 'progress',
+      name: `${id} notices that ${slaveId} has disconnected`,
+      next: disconnected(model, state, master, slaveId),
+    };
+  }
+  if (pending !== undefined) {
+    yield {
+      kind: 'progress',
+      name: `${id} receives the response`,
+      next: completed(model, state, master, pending.outcome),
+    };
+  } else {
+    const step = propose(model, state, master, mastership);
+    if (step !== undefined) yield step;
+  }
+  const released = set.after('release', (one) => one.releaseHold());
+  if (set.value.isHeld && released !== set) {
+    const next = withFacts(settled(model, state, id, { ...mastership, set: released }), { lastToLeave: [] });
+    yield { kind: 'optional', name: `${id} needs to confirm a record of its own`, next };
+  }
+  if (state.sends >= model.bounds.sends || !set.value.enough()) return;
+  const log = master.log + String.fromCharCode(97 + state.sends);
+  const appended = set.after(`append ${log.length}`, (one) => one.appended(log.length));
+  const sent = withReplica({ ...state, sends: state.sends + 1 }, id, { log });
+  yield {
+    kind: 'optional',
+    name: `${id} appends ${log.at(-1)}`,
+    next: settled(model, sent, id, { ...mastership, set: appended }),
+  };
+}
+
+export function disconnected(model: Model, state: State, { id, mastership }: Replica, slaveId: number): State {
+  const { set, links } = mastership as Mastership;
+  const closed = set.after(`close ${slaveId}`, (one) => one.closed(slaveId, 0));
+  return settled(model, state, id, { ...mastership, set: closed, links: links.filter((one) => one !== slaveId) });
+}
+
+export function completed(model: Model, state: State, { id, mastership }: Replica, outcome: ProposalOutcome): State {
+  const { set, links } = mastership as Mastership;
+  const next = set.after(JSON.stringify(outcome), (one) =>
+    one.proposalCompleted(one.inFlight as Proposal, outcome, LONG_AGO_MS),
+  );
+  return settled(model, state, id, { set: next, links });
+}
+
+/** @param isLost the request does not reach the controller */
+export function propose(
+  model: Model,
+  state: State,
+  master: Replica,
+  mastership: Mastership,
+  isLost = false,
+): Step | undefined {
+  const { id } = master;
+  const set = mastership.set.after('check', (one) => one.takeProposal(0));
+  const proposal = set.value.inFlight;
+  const checked = set === mastership.set ? state : settled(model, state, id, { ...mastership, set });
+  if (proposal === undefined)
+    return checked === state ? undefined : { kind: 'progress', name: `${id} reviews its set`, next: checked };
+  const shrinks = set.value.ids.some((one) => !proposal.ids.includes(one));
+  const synced = shrinks ? withReplica(checked, id, { synced: master.log.length }) : checked;
+  const { group, code } = isLost
+    ? { group: state.group, code: undefined }
+    : model.controller.alter(synced, id, proposal);
+  const isUnknown = code === undefined || code === ResponseCode.CONTROLLER_ALTER_SYNC_STATE_SET_FAILED;
+  const accepted = {
+    ids: group.syncStateSet,
+    setEpoch: group.syncStateSetEpoch,
+    hasEligibleReplicas: group.eligible !== undefined,
+  };
+  const outcome: ProposalOutcome =
+    group !== state.group ? { kind: 'accepted', ...accepted } : { kind: isUnknown ? 'unknown' : 'rejected' };
+  const next = withReplica({ ...synced, group }, id, {
+    mastership: { ...mastership, set, pending: { proposal, outcome } },
+  });
+  const name = `${id} proposes [${proposal.ids}]: ${isLost ? 'the request is lost' : outcome.kind}`;
+  // A master that keeps failing is not what recovery depends on; its next poll is.
+  if (group === state.group)
+    return { kind: 'optional', name, next: completed(model, next, replicaOf(next, id), outcome) };
+  const { members, lastToLeave } = state.facts;
+  const isEnough = (ids: readonly number[]): boolean => ids.length >= model.bounds.rule.minInSyncReplicas;
+  const left =
+    isEnough(members) && !isEnough(proposal.ids) ? members.filter((one) => !proposal.ids.includes(one)) : lastToLeave;
+  return {
+    kind: 'progress',
+    name,
+    next: withFacts(next, { members: group.syncStateSet, lastToLeave: isEnough(proposal.ids) ? [] : left }),
+  };
+}
+
+function connect(model: Model, state: State, slave: Replica, master: Replica): Step | undefined {
+  const { allAckInSyncStateSet, inSyncReplicas } = model.bounds.rule;
+  const maxOffset = master.log.length;
+  let common: ReturnType<typeof alignWith>;
+  try {
+    common = alignWith(
+      { maxOffset, lastEpoch: lastEpochOf(master), epochs: master.epochs },
+      {
+        ...{ epochs: slave.epochs, minOffset: 0, maxOffset: slave.log.length, confirmOffset: slave.confirm },
+        ...{ assignedEpoch: slave.role.epoch, acceptUnrecorded: true, mayTruncateConfirmed: false },
+        confirmIsGuaranteed: allAckInSyncStateSet || inSyncReplicas > 1,
+        lossyEpoch: slave.process === 'registered' ? state.group.lossyEpoch : undefined,
+      },
+    );
+  } catch {
+    return undefined;
+  }
+  const { point } = common;
+  const log = slave.log.slice(0, point);
+  const aligned = withReplica(state, slave.id, {
+    ...{ log, confirm: Math.min(Math.max(slave.confirm, master.confirm), point), catchUpEnd: maxOffset },
+    synced: log === slave.log ? slave.synced : point,
+    epochs: epochsAt(master, point),
+  });
+  const { set, links } = master.mastership as Mastership;
+  const connected = set.after(`connect ${slave.id} ${maxOffset}`, (one) =>
+    one.connected(slave.id, 0, false, maxOffset),
+  );
+  const mastership = { ...master.mastership, set: connected, links: [...new Set([...links, slave.id])].sort() };
+  const removed = [...slave.log.slice(point)].find((record) => state.facts.confirmed.includes(record));
+  return {
+    kind: 'progress',
+    name: `${slave.id} connects to ${master.id}${log === slave.log ? '' : `, and truncates its log to ${log}`}`,
+    next: reported(model, aligned, slave.id, master.id, mastership),
+    violation: removed
+      ? `the confirmed record ${removed} is truncated`
+      : master.log.startsWith(log)
+        ? undefined
+        : 'the logs diverge',
+  };
+}
+
+function copy(model: Model, state: State, slave: Replica, master: Replica): Step | undefined {
+  const log = master.log.slice(0, slave.log.length + 1);
+  const epochs = epochsAt(master, log.length);
+  if (log === slave.log && epochs.at(-1)?.epoch === lastEpochOf(slave)) return undefined;
+  const copied = withReplica(state, slave.id, {
+    log,
+    epochs,
+    confirm: Math.max(slave.confirm, Math.min(master.confirm, log.length)),
+  });
+  const next = reported(model, copied, slave.id, master.id, master.mastership as Mastership);
+  return { kind: 'progress', name: `${slave.id} copies ${log === slave.log ? 'the new epoch' : log.at(-1)}`, next };
+}
+
+/** A slave records an epoch as soon as its log has reached the start of that epoch. */
+const epochsAt = ({ epochs }: Replica, end: number): Replica['epochs'] =>
+  epochs.filter(({ startOffset }) => startOffset <= end);
+
+function reported(model: Model, state: State, slaveId: number, masterId: number, mastership: Mastership): State {
+  const { log, catchUpEnd = 0 } = replicaOf(state, slaveId);
+  const set = mastership.set.after(`report ${slaveId} ${log.length}`, (one) => {
+    one.sent(slaveId, 0, one.written, one.written, 0);
+    one.report(slaveId, 0, log.length, 0);
+  });
+  const caughtUp = { catchUpEnd: 0, hasLostTail: false, restart: undefined };
+  return settled(model, log.length < catchUpEnd ? state : withReplica(state, slaveId, caughtUp), masterId, {
+    ...mastership,
+    set,
+  });
+}

@@ -1,0 +1,89 @@
+import { promisesCopies, type AckRule } from './ack-rule';
+
+/** The keys that decide what a master may do without the controllers. Times are in ms. */
+export interface LeaseOptions extends AckRule {
+  readonly controllerHeartBeatTimeoutMills: number;
+  /** Set if the watchdog runs, with which the controllers replace a silent master after about a second. */
+  readonly watchdogProbeFile?: string | undefined;
+  /** See `HaOptions`. */
+  readonly haContinueWhenCutOff?: boolean | undefined;
+}
+
+/** What a master knows about its connections. */
+export interface Reachability {
+  /** Time since it sent the last request that the controller leader responded to. */
+  readonly msSinceContact: number;
+  /** What the controller said about itself in that response. */
+  readonly isOnlyVoter: boolean;
+  /** Whether a member of the SyncStateSet is disconnected or has stopped acknowledging. */
+  readonly hasSilentMember: boolean;
+}
+
+/** How often the owner must call `Lease.check`. */
+export const LEASE_CHECK_INTERVAL_MS = 200;
+/** Shorter than the silence after which the controllers replace a master that has a watchdog. */
+const SHORT_LEASE_MS = 800;
+/** The master polls the controllers four times during these checks. */
+const CHECKS_BEFORE_CONTINUING = 5;
+/** How long a master rejects all sends before it withdraws from the name servers. */
+const WITHDRAW_AFTER_MS = 5000;
+
+/**
+ * Decides whether a master may acknowledge messages that some members of its SyncStateSet lack (docs/replication.md,
+ * "Fencing"). Performs no I/O.
+ *
+ * The controllers may have elected any member without this master's knowledge. The master therefore acknowledges without a
+ * member only while its last contact with the controllers is too recent for that. Afterwards it waits for all members: a
+ * successor would be among them, and would have stopped acknowledging.
+ *
+ * The one exception gives up this protection for RocketMQ's availability, under settings that promise no second copy.
+ */
+export class Lease {
+  /** Counted in checks rather than in time, so that a master that was only paused first tries to reach the others. */
+  private checksWithoutLease = 0;
+  private checksCutOff = 0;
+  private continues = false;
+
+  constructor(private readonly options: LeaseOptions) {}
+
+  /** Whether the master continues although it reaches neither the controllers nor every member, and may have been replaced. */
+  get isContinuing(): boolean {
+    return this.continues;
+  }
+
+  /** Whether the master has rejected sends for so long that clients should stop coming. */
+  get shouldWithdraw(): boolean {
+    return this.checksCutOff * LEASE_CHECK_INTERVAL_MS > WITHDRAW_AFTER_MS;
+  }
+
+  /** Whether `haContinueWhenCutOff` applies under the present settings. */
+  get isContinuingPossible(): boolean {
+    return !promisesCopies(this.options) && this.options.minInSyncReplicas <= 1;
+  }
+
+  /** @param isRejecting the present result of `isCutOff` */
+  check({ msSinceContact, isOnlyVoter, hasSilentMember }: Reachability, isRejecting: boolean): void {
+    this.checksWithoutLease = this.isValid(msSinceContact) ? 0 : this.checksWithoutLease + 1;
+    const isAllowed = this.isContinuingPossible && (this.options.haContinueWhenCutOff ?? isOnlyVoter);
+    this.continues = isAllowed && hasSilentMember && this.checksWithoutLease > CHECKS_BEFORE_CONTINUING;
+    this.checksCutOff = isRejecting && !this.continues ? this.checksCutOff + 1 : 0;
+  }
+
+  /** Whether acknowledgements, and what consumers see, must wait for every member whatever the acknowledgement rule allows. */
+  needsAllMembers(msSinceContact: number): boolean {
+    return !this.continues && !this.isValid(msSinceContact);
+  }
+
+  /**
+   * Whether a send could only time out. Rejecting it lets the client try another broker.
+   * @param hasSilentMember called only if the controllers have been silent for the heartbeat timeout
+   */
+  isCutOff(msSinceContact: number, hasSilentMember: () => boolean): boolean {
+    return !this.continues && msSinceContact > this.options.controllerHeartBeatTimeoutMills && hasSilentMember();
+  }
+
+  private isValid(msSinceContact: number): boolean {
+    const { controllerHeartBeatTimeoutMills: timeoutMs, watchdogProbeFile } = this.options;
+    return msSinceContact <= (watchdogProbeFile === undefined ? timeoutMs : Math.min(SHORT_LEASE_MS, timeoutMs));
+  }
+}

@@ -1,0 +1,153 @@
+// Which replica may become master (docs/replication.md, "Who is elected").
+//
+// Every rule here uses only what replicas report about their own logs. Whether a replica seems alive decides when an
+// election starts and which reports exist, but never who is assumed to have a message: a controller that has just
+// restarted, or is cut off, has no reliable knowledge of that.
+import { candidatesOf, lastSyncStateSet, type BrokerSet } from './broker-set';
+import { compareLogs, preferredOf } from './compare-logs';
+import { electable, liveBrokers, type LiveBroker, type LiveView } from './live-view';
+
+/**
+ * Why a replica may be elected.
+ * - complete: it provably has every confirmed message.
+ * - all-reported: power losses have left no such proof, but the whole SyncStateSet has reported and no log is more complete.
+ * - best-effort: the last master acknowledged alone and has not reported, and no running member has a more complete log.
+ */
+export type Basis = 'complete' | 'all-reported' | 'best-effort';
+
+/**
+ * The outcome of a search for a master. The reasons to wait:
+ * - no-live-candidate: no candidate runs.
+ * - too-few-reports: the absent candidates may have acknowledged messages that the running ones lack. No timeout ends this.
+ * - restart: the group has restarted, and an absent replica with a more complete log may be about to start.
+ */
+export type Choice =
+  | { readonly kind: 'elect'; readonly brokerId: number; readonly basis: Basis }
+  | { readonly kind: 'wait'; readonly because: 'no-live-candidate' | 'too-few-reports' | 'restart' };
+
+/** How long restarted replicas wait for the others, from their registration. Machines of one site boot at about the same time. */
+export const RESTART_WAIT_MS = 10_000;
+
+/**
+ * The number of candidates that had each message when the last master confirmed it. undefined if all had it. Java brokers
+ * send no reports, so a group with one is treated like that too, which elects by heartbeats as RocketMQ does.
+ */
+export function ackReplicasOf(set: BrokerSet): number | undefined {
+  const allReport = candidatesOf(set).every((id) => set.members.get(id)?.confirmsMastership === true);
+  return allReport ? set.lastMaster?.ackReplicas : undefined;
+}
+
+/** How many candidates an election needs if the last master is gone: any n - k + 1 of n include one of the k that had a message. */
+export function quorumOf(set: BrokerSet): number {
+  const copies = ackReplicasOf(set) ?? 1;
+  return copies > 1 ? Math.max(1, candidatesOf(set).length - copies + 1) : 1;
+}
+
+/**
+ * The live replicas whose log ends are final, because they know of the present election and have stopped acknowledging
+ * the last master. An earlier heartbeat proves nothing: the replica may have acknowledged more since.
+ */
+export function finalReports(set: BrokerSet, live: LiveView): LiveBroker[] {
+  return liveBrokers(live, set).filter(
+    ({ brokerId, assignedEpoch = -1 }) =>
+      assignedEpoch >= set.masterEpoch || set.members.get(brokerId)?.confirmsMastership !== true,
+  );
+}
+
+/**
+ * Chooses the broker for a provisional election, by the latest heartbeats. The choice is checked against final reports
+ * when that broker confirms.
+ */
+export function chooseMaster(set: BrokerSet, live: LiveView): Choice {
+  const choice = chooseByReports(set, live, liveBrokers(live, set));
+  if (choice.kind === 'wait') return choice;
+  const chosen = electable(live, set, choice.brokerId) as LiveBroker;
+  if (chosen.isDamaged !== true) return choice;
+  // Heartbeats are up to a second old, so the damaged log may only seem longer. If it is longer, the confirmation shows that.
+  const others = lastSyncStateSet(set)
+    .filter((id) => set.members.get(id)?.confirmsMastership === true && !passedOverIn(set).includes(id))
+    .flatMap((id) => electable(live, set, id) ?? []);
+  return { ...choice, brokerId: (preferredOf([chosen, ...others]) as LiveBroker).brokerId };
+}
+
+/** Chooses among the replicas that `reports` allow. Brokers that failed to take over come last, in the order of their failures. */
+export function chooseByReports(set: BrokerSet, live: LiveView, reports: readonly LiveBroker[]): Choice {
+  const allowed = liveBrokers(live, set).filter(
+    (one) => electable(live, set, one.brokerId) !== undefined && basisOf(set, one, live, reports) !== undefined,
+  );
+  const failureOf = ({ brokerId }: LiveBroker): number => passedOverIn(set).indexOf(brokerId);
+  const earliest = Math.min(...allowed.map(failureOf));
+  const best = preferredOf(allowed.filter((one) => failureOf(one) === earliest));
+  if (best === undefined) {
+    const isAnyAlive = candidatesOf(set).some((id) => electable(live, set, id) !== undefined);
+    return { kind: 'wait', because: isAnyAlive ? 'too-few-reports' : 'no-live-candidate' };
+  }
+  const basis = basisOf(set, best, live, reports) as Basis;
+  if (basis !== 'complete' && awaitsRestart(set, live)) return { kind: 'wait', because: 'restart' };
+  return { kind: 'elect', brokerId: best.brokerId, basis };
+}
+
+/** Why `broker` may be elected, given these reports; undefined if it may not. */
+export function basisOf(
+  set: BrokerSet,
+  broker: LiveBroker,
+  live: LiveView,
+  reports: readonly LiveBroker[],
+): Basis | undefined {
+  const candidates = candidatesOf(set);
+  const isCandidate = candidates.includes(broker.brokerId);
+  const isCovered = (other: LiveBroker): boolean => compareLogs(broker, other) >= 0;
+  if (isCandidate && includeCompleteLog(set, reports.filter(isCovered))) return 'complete';
+
+  const rivals = liveBrokers(live, set).filter(({ brokerId }) => candidates.includes(brokerId));
+  const members = lastSyncStateSet(set);
+  const haveAllReported = members.length > 0 && members.every((id) => reports.some(({ brokerId }) => brokerId === id));
+  if (haveAllReported && !includeCompleteLog(set, reports) && rivals.every(isCovered)) {
+    // A restored member's real store may still exist, so only an operator may replace it from outside the SyncStateSet.
+    const isAhead = rivals.every((rival) => rival.isStale !== true && compareLogs(broker, rival) > 0);
+    if (isCandidate || (isAhead && followedLastMaster(set, broker))) return 'all-reported';
+  }
+
+  if (ackReplicasOf(set) !== 1 || !isCandidate) return undefined;
+  // Nothing is promised here, so a broker with the longest log that fails to take over must not block the others.
+  const mayServe = ({ brokerId }: LiveBroker): boolean =>
+    electable(live, set, brokerId) !== undefined && !passedOverIn(set).includes(brokerId);
+  return rivals.filter(mayServe).every(isCovered) ? 'best-effort' : undefined;
+}
+
+/**
+ * Whether one of these logs must have every confirmed message. The last master's has. Otherwise each message was on k
+ * candidates, so one of those is among the reports if fewer than k are missing.
+ */
+function includeCompleteLog(set: BrokerSet, reports: readonly LiveBroker[]): boolean {
+  const intact = reports.filter((one) => isIntactCandidate(set, one));
+  if (intact.some(({ brokerId }) => brokerId === set.lastMaster?.brokerId)) return true;
+  const { length } = candidatesOf(set);
+  return intact.length > 0 && length - intact.length < (ackReplicasOf(set) ?? length);
+}
+
+/** Whether a candidate still has everything that it acknowledged. If not, it counts as missing. */
+function isIntactCandidate(set: BrokerSet, broker: LiveBroker): boolean {
+  const { brokerId, epoch, maxOffset, hasLostTail, isStale, sinceRestartMs } = broker;
+  const wasEmptied = sinceRestartMs !== undefined && epoch < 0;
+  if (hasLostTail === true || isStale === true || wasEmptied) return false;
+  if (lastSyncStateSet(set).includes(brokerId)) return true;
+  return set.eligible?.ids.includes(brokerId) === true && maxOffset >= set.eligible.confirmOffset;
+}
+
+/** A replica outside the SyncStateSet that kept copying from the last master can have what the members lost with their power. */
+function followedLastMaster({ everInSync, lastMaster }: BrokerSet, { brokerId, epoch }: LiveBroker): boolean {
+  return everInSync.includes(brokerId) && epoch === lastMaster?.epoch;
+}
+
+/** A candidate that has kept running ends the wait at once: that is an ordinary failover, which must not be delayed. */
+export function awaitsRestart(set: BrokerSet, live: LiveView): boolean {
+  const alive = liveBrokers(live, set);
+  const running = alive.filter(({ brokerId }) => candidatesOf(set).includes(brokerId));
+  const isAbsent = (id: number): boolean => !alive.some(({ brokerId }) => brokerId === id);
+  if (running.length === 0 || ![...candidatesOf(set), ...set.everInSync].some(isAbsent)) return false;
+  return running.every(({ sinceRestartMs = Infinity }) => sinceRestartMs < RESTART_WAIT_MS);
+}
+
+const passedOverIn = ({ phase }: BrokerSet): readonly number[] =>
+  phase.kind === 'provisional' ? phase.passedOver : [];

@@ -35,6 +35,11 @@ export function raftStorageConformance(it: It, open: () => Promise<StorageFixtur
     hardState: VOTE,
     entries: entries(1, 1, 2),
   });
+  const founded = { ...VOTE, history: { id: '00c0ffee00000', committedIndex: 3 } };
+  check('keeps the history', [{ hardState: founded }, { entries: entries(1, 1, 2) }], {
+    hardState: founded,
+    entries: entries(1, 1, 2),
+  });
   check('keeps the last of several votes', [{ hardState: { term: 6, votedFor: 'a' } }, { hardState: VOTE }], {
     hardState: VOTE,
   });
@@ -180,6 +185,7 @@ function same(found: Recovered, expected: Recovered): void {
 function show({ hardState, base, entries: list, snapshot: image }: Recovered): string {
   return [
     `term ${hardState.term} vote ${hardState.votedFor ?? '-'}`,
+    `history ${hardState.history?.id ?? '-'} ${hardState.history?.committedIndex ?? '-'}`,
     `base ${base.index}/${base.term}`,
     ...list.map(({ index, term, kind, data }) => `${index}/${term} ${kind} ${data.toString('hex')}`),
     image === undefined

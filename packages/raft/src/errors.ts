@@ -6,7 +6,7 @@ import type { ChangeRejection } from './core/effect';
  * - TIMEOUT: the outcome is unknown; the operation may still take effect.
  * - DROPPED: the operation will never take effect (queue full, leadership transfer, entry overwritten).
  * - STOPPED: the node was stopped or has failed; the outcome is unknown.
- * - CORRUPT: the storage is damaged; the node must not start with it.
+ * - CORRUPT: the storage is damaged or outdated; the node must not start with it.
  * - STORAGE: a disk operation failed.
  * - LOCKED: another process has the storage open.
  * - PROTOCOL: a peer sent an invalid message.

@@ -13,5 +13,15 @@ export type { MembershipChange } from './core/configuration';
 export type { StateMachine } from './state-machine';
 export type { RaftStorage } from './storage/storage';
 export type { Peer, RaftTransport, TransportIdentity, TransportReceiver } from './transport/transport';
-export type { Configuration, Entry, HardState, Member, NodeId, Recovered, Snapshot, WriteBatch } from './core/types';
+export type {
+  Configuration,
+  Entry,
+  HardState,
+  History,
+  Member,
+  NodeId,
+  Recovered,
+  Snapshot,
+  WriteBatch,
+} from './core/types';
 export type { Message } from './core/message';

@@ -3,7 +3,8 @@ import { ApplyQueue } from './apply-queue';
 import { isVoter, membersOf } from './core/configuration';
 import type { Effect } from './core/effect';
 import type { EventPayload } from './core/event';
-import { configurationAt, possibleConfigurations } from './core/membership';
+import { withHistory } from './core/founding';
+import { configurationAt, isCatchingUp, possibleConfigurations } from './core/membership';
 import { createState, isReady, type RaftState } from './core/state';
 import { nextDeadlineMs, step } from './core/step';
 import type { Configuration, Entry, Snapshot } from './core/types';
@@ -101,13 +102,15 @@ export class NodeDriver {
 
   /**
    * The members of the newest configuration and, until it is committed, of the previous one. Always includes this node,
-   * which needs a listen address.
+   * which needs a listen address. A node that is catching up keeps its configured peers too, because the old
+   * configurations that it replays may not name the leader.
    */
   private peers(): Peer[] {
-    const { id, peers } = this.options;
+    const { id, peers, contacts = [] } = this.options;
     const inForce = possibleConfigurations(this.state).flatMap(membersOf);
-    const all = [...inForce, ...peers.filter((peer) => peer.id === id)];
-    return [...new Map(all.reverse().map((peer) => [peer.id, peer])).values()].reverse();
+    const all = [...inForce, ...peers.filter((peer) => peer.id === id || isCatchingUp(this.state))];
+    const unique = [...new Map(all.reverse().map((peer) => [peer.id, peer])).values()].reverse();
+    return unique.map((peer) => contacts.find((contact) => contact.id === peer.id) ?? peer);
   }
 
   private updatePeers(): void {
@@ -128,7 +131,8 @@ export class NodeDriver {
   status(): RaftStatus {
     const { stateOrNone: state } = this;
     if (state === undefined) return noStatus(this.phase === 'stopped');
-    return { ...statusOf(state, isReady(state), this.phase === 'stopped'), appliedIndex: this.applyQueue.appliedIndex };
+    const status = statusOf(state, isReady(state), this.phase === 'stopped');
+    return { ...status, appliedIndex: this.applyQueue.appliedIndex, failure: this.failure?.cause };
   }
 
   /** @throws RaftError STOPPED */
@@ -227,6 +231,8 @@ export class NodeDriver {
         return this.updatePeers();
       case 'term-rejected':
         return this.logger.termRejected(effect.from, effect.term, this.state.term);
+      case 'history-rejected':
+        return this.logger.historyRejected(effect.from, effect.id, this.state.history?.id);
       case 'status':
         return this.applyQueue.then(() => this.announce());
       default:
@@ -306,7 +312,8 @@ export class NodeDriver {
     if (role !== 'leader') return;
     const voters = [...progress].filter(([id]) => isVoter(configuration, id));
     const [best] = voters.sort(([, a], [, b]) => b.matchIndex - a.matchIndex);
-    if (best !== undefined) this.options.transport.send(best[0], { kind: 'timeout-now', term });
+    if (best !== undefined)
+      this.options.transport.send(best[0], withHistory(this.state, { kind: 'timeout-now', term }));
   }
 
   private halt(reason: RaftError): void {

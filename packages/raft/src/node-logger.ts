@@ -2,7 +2,7 @@ import { textOf, type Fields, type Host } from '@batonmq/host';
 import type { Configuration, Recovered } from './core/types';
 import type { RaftStatus } from './node-options';
 
-/** Minimum interval between logs of rejected terms. */
+/** Minimum interval between logs of dropped messages. */
 const LOG_INTERVAL_MS = 10_000;
 
 /** The log messages of a Raft node. */
@@ -33,11 +33,19 @@ export class NodeLogger {
 
   /** A message with an implausible term was dropped. */
   termRejected(from: string, term: number, own: number): void {
+    const text = 'dropped a raft message with an implausible term; the disk of the peer may be damaged';
+    this.dropped({ from, term, own }, text);
+  }
+
+  historyRejected(from: string, historyId: string, own: string | undefined): void {
+    this.dropped({ from, historyId, own }, 'dropped a raft message from another group of the same name');
+  }
+
+  private dropped(fields: Fields, text: string): void {
     const nowMs = this.host.clock.monotonicMs();
     if (nowMs < this.quietUntilMs) return;
     this.quietUntilMs = nowMs + LOG_INTERVAL_MS;
-    const text = 'dropped a raft message with an implausible term; the disk of the peer may be damaged';
-    this.host.log.error({ ...this.self, from, term, own }, text);
+    this.host.log.error({ ...this.self, ...fields }, text);
   }
 
   diskTimedOut(diskTimeoutMs: number): void {

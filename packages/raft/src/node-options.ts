@@ -1,5 +1,6 @@
 import type { Host } from '@batonmq/host';
 import { initialConfiguration, isVoter } from './core/configuration';
+import { isFounded } from './core/founding';
 import type { CoreOptions, RaftState } from './core/state';
 import type { Configuration } from './core/types';
 import type { RaftStorage } from './storage/storage';
@@ -14,11 +15,11 @@ export interface RaftNodeOptions {
   /** Name of the group; members reject peers of another one. */
   readonly group: string;
   /**
-   * The initial voters, including this node; identical on all members. After a membership change the log defines the
-   * members, and only this node's own address is read from here.
+   * The initial voters, including this node; identical on all members. The first leader stores them with their
+   * addresses. From then on the log defines the members, and a change of this list does not change them.
    */
   readonly peers: readonly Peer[];
-  /** Additional addresses, used to verify members that were added while this node was down. */
+  /** Current addresses. They override the stored ones, and verify members that were added while this node was down. */
   readonly contacts?: readonly Peer[];
   /** Wait to be added to the running group in `peers`, instead of being an initial voter. Default false. */
   readonly join?: boolean;
@@ -92,6 +93,10 @@ export interface RaftStatus {
   readonly ready: boolean;
   /** True on the group's first leader. */
   readonly isFounding: boolean;
+  /** The group's random identity; undefined until this node knows that the group is founded. */
+  readonly historyId: string | undefined;
+  /** The disk, state machine or invariant failure after which the node stopped itself. */
+  readonly failure?: unknown;
   /** Replication progress of the other members; empty unless leader. */
   readonly followers: readonly FollowerStatus[];
   /** The newest configuration in the local log; empty before `start`. */
@@ -119,6 +124,7 @@ export function statusOf(state: RaftState, ready: boolean, stopped: boolean): Ra
     snapshotIndex: state.snapshot?.index ?? 0,
     ready: ready && !stopped,
     isFounding: !stopped && state.role === 'leader' && state.termStartIndex === 1,
+    historyId: isFounded(state.history) ? state.history?.id : undefined,
     followers: followers.map(([id, { matchIndex }]) => {
       return { id, matchIndex, lag: lastIndex - matchIndex, learner: !isVoter(state.configuration, id) };
     }),
@@ -138,6 +144,7 @@ export function noStatus(stopped: boolean): RaftStatus {
     snapshotIndex: 0,
     ready: false,
     isFounding: false,
+    historyId: undefined,
     followers: [],
     configuration: initialConfiguration([]),
   };

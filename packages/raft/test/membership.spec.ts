@@ -114,6 +114,22 @@ describe.each(['memory and frames', 'level and RSocket'])('on %s', (kind) => {
     expect(former.status().role).not.toBe('leader');
   });
 
+  it('a new node catches up through old configurations that do not name the leader', async () => {
+    group = await make();
+    await group.start('n1', ['n1']);
+    const founder = await group.leader();
+    // More than one append holds, so that the founding entry arrives without the later configurations.
+    for (let i = 0; i < 3; i++) await founder.propose(Buffer.alloc(600_000, 'x'));
+    await group.start('n2', ['n1']);
+    await founder.addVoter(group.peer('n2'));
+    await founder.removeMember('n1');
+    const leader = await group.leader(['n2']);
+    await founder.stop();
+    await group.start('n3', ['n2']);
+    await leader.addLearner(group.peer('n3'));
+    await eventually('n3 has all', () => group.journals.get('n3')?.lines.length === 3);
+  });
+
   it('replaces members by joint consensus; a node that was down rejoins the new ones', async () => {
     group = await make();
     const founders = ['n1', 'n2', 'n3'];

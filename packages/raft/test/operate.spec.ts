@@ -79,6 +79,8 @@ it('the survivor of a lost majority leads alone, after a warning', async () => {
   const leader = await cluster.waitForLeader();
   for (const line of ['a', 'b']) await leader.node.propose(Buffer.from(line));
   await eventually('all have it', () => cluster.members.every(({ journal }) => journal.lines.join('') === 'ab'));
+  const { historyId } = leader.node.status();
+  expect(historyId).toMatch(/^[0-9a-f]{13}$/);
   await cluster.stop();
 
   const self = { id: 'n1', address: '127.0.0.1:1' };
@@ -101,6 +103,7 @@ it('the survivor of a lost majority leads alone, after a warning', async () => {
   expect(survivor.id).toBe('n1');
   expect(survivor.journal.lines.join('')).toBe('ab');
   expect(survivor.node.status().configuration.voters).toEqual(['n1']);
+  expect([historyId, undefined]).not.toContain(survivor.node.status().historyId);
   expect(String(await survivor.node.propose(Buffer.from('c')))).toBe('3');
   await alone.stop();
 });

@@ -4,7 +4,7 @@ import type { EventPayload } from '../src/core/event';
 import type { Message } from '../src/core/message';
 import { createState, type RaftState } from '../src/core/state';
 import { step } from '../src/core/step';
-import type { Configuration, Entry } from '../src/core/types';
+import type { Configuration, Entry, History } from '../src/core/types';
 import { decodeConfiguration, encodeConfiguration } from '../src/proto/configuration';
 import { WriteBatcher } from '../src/write-batcher';
 
@@ -27,9 +27,10 @@ interface Envelope {
  * idle node campaigns after exactly 100 ms.
  *
  *     group n1 n2 n3                  a fresh group; options: maxAppendBytes=, maxInFlight=, keepEntries=,
- *                                     random= the value of every random draw
+ *                                     random= the value of every random draw; histories=1 shows them in requests
  *     node n1 term=3 vote=n2 log=1,1,3     put before the first event: hard state and the terms of its entries; up=50:
- *                                     started 50 ms ago; sole=yes: its last entry makes it the only voter
+ *                                     started 50 ms ago; sole=yes: its last entry makes it the only voter;
+ *                                     history=b/2: id and committed index (default with a log: a/1); random= its draws
  *     tick n1 100                     advances its clock by 100 ms and ticks
  *     clock n1 100                    advances its clock without a tick
  *     elect n1                        tick n1 100 and deliver, without output
@@ -150,7 +151,10 @@ export class Script {
         kind: 'data',
         data: Buffer.from(`x${i + 1}`),
       }));
-      const hardState = { term: Number(seed['term'] ?? terms[terms.length - 1] ?? 0), votedFor: seed['vote'] };
+      const [historyId, committed] = (seed['history'] ?? (terms.length > 0 ? 'a/1' : '')).split('/');
+      const history = historyId ? { id: historyId, committedIndex: Number(committed) } : undefined;
+      const term = Number(seed['term'] ?? terms[terms.length - 1] ?? 0);
+      const hardState = { term, votedFor: seed['vote'], history };
       const core = {
         id,
         initialVoters: this.ids.map((founder) => ({ id: founder, address: `${founder}:1` })),
@@ -186,8 +190,8 @@ export class Script {
 
   private handle(id: string, what: EventPayload): void {
     const { state, nowMs } = this.member(id);
-    for (const effect of step(state, { what, now: nowMs, random: this.options['random'] ?? 0 }))
-      this.perform(id, effect);
+    const random = Number(this.seeds.get(id)?.['random'] ?? this.options['random'] ?? 0);
+    for (const effect of step(state, { what, now: nowMs, random })) this.perform(id, effect);
     this.write(id);
   }
 
@@ -229,6 +233,9 @@ export class Script {
       case 'term-rejected':
         this.out.push(`${id} does not hear ${effect.from} of term ${effect.term}`);
         return;
+      case 'history-rejected':
+        this.out.push(`${id} does not hear ${effect.from} of history ${effect.id}`);
+        return;
       case 'transfer-ended':
         this.out.push(`${id} transfer ended: ${effect.because}`);
         return;
@@ -247,7 +254,7 @@ export class Script {
 
   private post(from: string, to: string, message: Message): void {
     this.envelopes.push({ from, to, message });
-    this.out.push(`  ${from}>${to} ${messageText(message)}`);
+    this.out.push(`  ${from}>${to} ${messageText(message, this.options['histories'] === 1)}`);
   }
 
   private deliver(links: readonly string[]): void {
@@ -292,8 +299,10 @@ function changeOf(words: readonly string[]): MembershipChange {
   return change;
 }
 
-function messageText({ kind, ...fields }: Message): string {
-  const parts = Object.entries(fields).map(([name, value]) => {
+function messageText({ kind, ...fields }: Message, withHistory: boolean): string {
+  const shown = Object.entries(fields).filter(([name]) => withHistory || name !== 'history');
+  const parts = shown.map(([name, value]) => {
+    if (name === 'history') return `history=${(value as History).id}/${(value as History).committedIndex}`;
     if (name === 'configuration') return `(${membersText(value as Configuration)})`;
     if (name === 'entries') return `[${(value as unknown as Entry[]).map(entryText).join(' ')}]`;
     return `${name}=${Buffer.isBuffer(value) ? `'${String(value)}'` : String(value)}`;

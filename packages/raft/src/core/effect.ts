@@ -26,6 +26,8 @@ export type Effect =
   | { readonly kind: 'configured'; readonly configuration: Configuration }
   /** A message with an implausible term was dropped: it is forged, or the sender's disk is corrupt. */
   | { readonly kind: 'term-rejected'; readonly from: NodeId; readonly term: number }
+  /** A request was dropped, because its sender belongs to the history `id`. */
+  | { readonly kind: 'history-rejected'; readonly from: NodeId; readonly id: string }
   /** Role, term, leader or readiness changed. */
   | { readonly kind: 'status' };
 

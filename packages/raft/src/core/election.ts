@@ -1,7 +1,8 @@
 import { invariant } from '../errors';
 import { advanceCommit } from './commit';
 import { isVoter, memberIds } from './configuration';
-import { syncProgress, mayLead } from './membership';
+import { firstEntry } from './founding';
+import { mayLead, noteAppended, syncProgress } from './membership';
 import { broadcastAppend } from './replication';
 import type { VoteRequest, VoteResponse } from './message';
 import { countVotes } from './quorum';
@@ -131,12 +132,11 @@ function becomeLeader(state: RaftState): void {
   state.leaderTransfer = undefined;
   state.leaseForfeited = false;
   // Entries of earlier terms are only committed through one of this term (Raft 5.4.2), so begin with one.
-  const noop = { index: state.log.lastIndex + 1, term: state.term, kind: 'noop', data: NO_BYTES } as const;
-  state.termStartIndex = noop.index;
-  state.log.append([noop]);
-  persist(state, { truncateAfter: noop.index - 1, entries: [noop] });
+  const first = firstEntry(state);
+  state.termStartIndex = first.index;
+  state.log.append([first]);
+  noteAppended(state, [first]);
+  persist(state, { truncateAfter: first.index - 1, entries: [first] });
   broadcastAppend(state);
   advanceCommit(state);
 }
-
-const NO_BYTES = Buffer.alloc(0);

@@ -1,4 +1,4 @@
-import { invariant } from '../errors';
+import { RaftError, invariant } from '../errors';
 import { commitTo } from './commit';
 import { noteAppended, noteTruncated } from './membership';
 import type { AppendRequest, AppendResponse, Heartbeat, HeartbeatResponse } from './message';
@@ -62,10 +62,10 @@ function respond(state: RaftState, to: NodeId, what: Omit<AppendResponse, 'kind'
  */
 export function handleHeartbeat(state: RaftState, from: NodeId, heartbeat: Heartbeat): void {
   followLeader(state, from);
-  invariant(
-    heartbeat.commitIndex <= state.log.lastIndex,
-    `the leader knows ${heartbeat.commitIndex} entries to be durable here, but the log ends at ${state.log.lastIndex}: was the disk replaced?`,
-  );
+  if (heartbeat.commitIndex > state.log.lastIndex) {
+    const found = `the leader knows ${heartbeat.commitIndex} entries to be durable here, but the log ends at ${state.log.lastIndex}`;
+    throw new RaftError('CORRUPT', `${found}: was the disk replaced, or restored from a copy?`);
+  }
   commitTo(state, heartbeat.commitIndex);
   const message: HeartbeatResponse = { kind: 'heartbeat-response', term: state.term, round: heartbeat.round };
   emit(state, { kind: 'send', to: from, message, after: state.durableTerm === state.term ? 'now' : 'persist' });

@@ -11,10 +11,20 @@ import type { Configuration, Entry, NodeId, Snapshot } from './types';
  * Whether this node may campaign. A voter may until its removal is committed: it could be the only node with that
  * entry, and the others could then never win its vote (thesis 4.2.2).
  */
-export function mayLead({ id, configuration, configurations, commitIndex }: RaftState): boolean {
+export function mayLead(state: RaftState): boolean {
+  const { id, configuration, configurations, commitIndex } = state;
+  if (isCatchingUp(state)) return false;
   if (isVoter(configuration, id)) return true;
   const before = configurations.at(-2);
   return configuration.index > commitIndex && before !== undefined && isVoter(before, id);
+}
+
+/**
+ * Whether this node still lacks entries that were committed when it joined. Its configuration is then an old one. If a
+ * founder returns with an empty disk, that configuration can even make it the only voter.
+ */
+export function isCatchingUp({ log, history }: RaftState): boolean {
+  return log.lastIndex < (history?.committedIndex ?? 0);
 }
 
 /** Configuration entries take effect when appended (Raft thesis 4.1). */

@@ -1,7 +1,13 @@
-import type { Configuration, Entry } from './types';
+import type { Configuration, Entry, History } from './types';
+
+/** Any message but a response. */
+interface Request {
+  /** The sender's history, if it has one. */
+  readonly history?: History;
+}
 
 /** Requests a vote. With `pre` (PreVote, Raft thesis 9.6), `term` is the term that the sender would start. */
-export interface VoteRequest {
+export interface VoteRequest extends Request {
   readonly kind: 'vote';
   readonly term: number;
   readonly pre: boolean;
@@ -19,7 +25,7 @@ export interface VoteResponse {
   readonly granted: boolean;
 }
 
-export interface AppendRequest {
+export interface AppendRequest extends Request {
   readonly kind: 'append';
   readonly term: number;
   readonly prevIndex: number;
@@ -42,7 +48,7 @@ export interface AppendResponse {
 }
 
 /** Leader heartbeat. `round` identifies it for ReadIndex (Raft thesis 6.4). */
-export interface Heartbeat {
+export interface Heartbeat extends Request {
   readonly kind: 'heartbeat';
   readonly term: number;
   /** Never above what the receiver is known to hold. */
@@ -57,7 +63,7 @@ export interface HeartbeatResponse {
 }
 
 /** One piece of the snapshot at (index, snapshotTerm): bytes from `offset` of `totalBytes`. */
-export interface SnapshotChunk {
+export interface SnapshotChunk extends Request {
   readonly kind: 'snapshot';
   readonly term: number;
   readonly index: number;
@@ -79,7 +85,7 @@ export interface SnapshotResponse {
 }
 
 /** Tells the receiver to start an election immediately (leadership transfer, Raft thesis 3.10). */
-export interface TimeoutNow {
+export interface TimeoutNow extends Request {
   readonly kind: 'timeout-now';
   readonly term: number;
 }
@@ -95,3 +101,11 @@ export type Message =
   | SnapshotChunk
   | SnapshotResponse
   | TimeoutNow;
+
+export function isFromLeader(message: Message): message is AppendRequest | Heartbeat | SnapshotChunk {
+  return message.kind === 'append' || message.kind === 'heartbeat' || message.kind === 'snapshot';
+}
+
+export function isRequest(message: Message): message is Exclude<Message, { kind: `${string}-response` }> {
+  return isFromLeader(message) || message.kind === 'vote' || message.kind === 'timeout-now';
+}

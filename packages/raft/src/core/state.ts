@@ -4,13 +4,13 @@ import { initialConfiguration } from './configuration';
 import type { Effect } from './effect';
 import { RaftLog } from './log';
 import { Progress } from './progress';
-import type { Configuration, HardState, Member, NodeId, Recovered, Snapshot, WriteBatch } from './types';
+import type { Configuration, HardState, History, Member, NodeId, Recovered, Snapshot, WriteBatch } from './types';
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
 export interface CoreOptions {
   readonly id: NodeId;
-  /** The initial voters, identical on all nodes; used until the log has a configuration. Excludes a joining node. */
+  /** The initial voters, identical on all nodes; used until the group is founded. Excludes a joining node. */
   readonly initialVoters: readonly Member[];
   /** A follower campaigns after 1 to 2 timeouts without a leader; a leader steps down after one without a quorum. */
   readonly electionTimeoutMs: number;
@@ -54,6 +54,7 @@ export interface RaftState {
   role: Role;
   term: number;
   votedFor: NodeId | undefined;
+  history: History | undefined;
   /** The term on the disk. */
   durableTerm: number;
   leaderId: NodeId | undefined;
@@ -80,7 +81,7 @@ export interface RaftState {
 
   /** Replication progress of each peer; empty unless leader. */
   progress: Map<NodeId, Progress>;
-  /** Index of the no-op this leader began with: once committed, it is ready. */
+  /** Index of the entry that this leader began with: once committed, it is ready. */
   termStartIndex: number;
   heartbeatDueMs: number;
   quorumDueMs: number;
@@ -109,7 +110,7 @@ export function createState(options: CoreOptions, recovered: Recovered, now: num
   const configurations = recoveredConfigurations(options, recovered);
   const configuration = configurations[configurations.length - 1] as Configuration;
   // Excludes a node that became the sole voter later: it may still be bound by the previous leader's lease.
-  const isAlone = configuration.index === 0 && configuration.voters.join() === options.id;
+  const isAlone = configuration.index <= 1 && configuration.voters.join() === options.id;
   return {
     options,
     id: options.id,
@@ -118,6 +119,7 @@ export function createState(options: CoreOptions, recovered: Recovered, now: num
     role: 'follower',
     term: hardState.term,
     votedFor: hardState.votedFor,
+    history: hardState.history,
     durableTerm: hardState.term,
     leaderId: undefined,
     log,
@@ -191,8 +193,8 @@ export function persist(state: RaftState, batch: Partial<WriteBatch>): void {
   emit(state, { kind: 'persist', batch: { entries: [], ...batch } });
 }
 
-export function hardStateOf(state: RaftState): HardState {
-  return { term: state.term, votedFor: state.votedFor };
+export function hardStateOf({ term, votedFor, history }: RaftState): HardState {
+  return history === undefined ? { term, votedFor } : { term, votedFor, history };
 }
 
 /** Becomes follower, persisting a higher term with no vote. Pending reads fail and any leadership transfer ends. */

@@ -10,10 +10,11 @@ import {
 } from './election';
 import type { Event, EventPayload } from './event';
 import { handleAppend, handleHeartbeat, rejectStaleTerm } from './following';
+import { adoptHistory, completeFounding, rejectsHistory, withHistory } from './founding';
 import { handleTimeoutNow, handleTransfer } from './leader-transfer';
 import { handleHeartbeatResponse, tickLeader } from './leading';
 import { handleChange, settleMembership } from './membership';
-import type { Message } from './message';
+import { isFromLeader, type Message } from './message';
 import { handleRead } from './reading';
 import { handleAppendResponse, handleUnreachable, propose } from './replication';
 import { handleSnapshotChunk, handleSnapshotResponse, handleSnapshotTaken } from './snapshot';
@@ -23,7 +24,8 @@ import type { HardState, LogPoint, NodeId } from './types';
 /**
  * Processes one event synchronously and deterministically, without I/O. Mutates `state` and returns the effects to
  * perform, in order.
- * @throws RaftError INVARIANT when a rule of Raft is broken: the state must not be used any more
+ * @throws RaftError INVARIANT when a rule of Raft is broken: the state must not be used any more; likewise CORRUPT
+ * when the log lacks entries that this node has acknowledged
  */
 export function step(state: RaftState, event: Event): Effect[] {
   state.now = event.now;
@@ -31,13 +33,14 @@ export function step(state: RaftState, event: Event): Effect[] {
   const { role, term, leaderId } = state;
   const ready = isReady(state);
   handle(state, event.what);
+  completeFounding(state);
   if (state.role === 'leader') settleMembership(state);
   if (role !== state.role || term !== state.term || leaderId !== state.leaderId || ready !== isReady(state)) {
     emit(state, { kind: 'status' });
   }
   const { effects } = state;
   state.effects = [];
-  return effects;
+  return effects.map((one) => (one.kind === 'send' ? { ...one, message: withHistory(state, one.message) } : one));
 }
 
 /** When the next tick is due, in the time of the events. */
@@ -94,6 +97,7 @@ function handlePersisted(state: RaftState, hardState: HardState | undefined, las
 const MAX_TERM_JUMP = 2 ** 31;
 
 function handleMessage(state: RaftState, from: NodeId, message: Message): void {
+  if (rejectsHistory(state, from, message)) return;
   // Terms are permanent and must stay incrementable, so a huge one could disable the group.
   if (message.term > state.term + MAX_TERM_JUMP)
     return emit(state, { kind: 'term-rejected', from, term: message.term });
@@ -108,16 +112,13 @@ function handleMessage(state: RaftState, from: NodeId, message: Message): void {
     if (isFromLeader(message)) rejectStaleTerm(state, from);
     return;
   }
+  if (isFromLeader(message)) adoptHistory(state, from, message.history);
   dispatch(state, from, message);
 }
 
 /** A granted pre-vote carries the term it was asked for, which has not begun. */
 function isGrantedPreVote(message: Message): boolean {
   return message.kind === 'vote-response' && message.pre && message.granted;
-}
-
-function isFromLeader(message: Message): boolean {
-  return message.kind === 'append' || message.kind === 'heartbeat' || message.kind === 'snapshot';
 }
 
 function dispatch(state: RaftState, from: NodeId, message: Exclude<Message, { kind: 'vote' }>): void {

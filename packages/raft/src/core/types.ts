@@ -19,10 +19,23 @@ export interface Entry extends LogPoint {
   readonly data: Buffer;
 }
 
+/** Identifies the log of one group, from its founding on. Groups of the same name have different ids. */
+export interface History {
+  /** Chosen at random by the first leader. */
+  readonly id: string;
+  /**
+   * An index that is known to be committed. 0: the founding may still fail, and the id may be replaced. A node stores
+   * the first index above 0 that it learns, and does not campaign before its log reaches it.
+   */
+  readonly committedIndex: number;
+}
+
 /** State that must be durable before any message that depends on it is sent (Raft, figure 2). */
 export interface HardState {
   readonly term: number;
   readonly votedFor: NodeId | undefined;
+  /** Absent until this node has led or heard from a leader. */
+  readonly history?: History;
 }
 
 /** A member and its `host:port`. */
@@ -36,7 +49,7 @@ export interface Member {
  * truncated (Raft thesis 4.1). Ids are unique within each list; every member has an address.
  */
 export interface Configuration {
-  /** Index of its log entry; 0 for the initial configuration. */
+  /** Index of its log entry; 0 for the initial configuration, which applies until the group is founded. */
   readonly index: number;
   readonly voters: readonly NodeId[];
   /** Joint consensus (thesis 4.3): the former voters, of whom a majority is needed as well. Empty: not joint. */

@@ -1,3 +1,5 @@
+import { nodeHost, silentLog } from '@batonmq/host';
+import { newHistoryId } from '../core/founding';
 import type { Member } from '../core/types';
 import { RaftError } from '../errors';
 import { encodeConfiguration } from '../proto/configuration';
@@ -17,8 +19,9 @@ export interface ForcedCluster {
 }
 
 /**
- * Makes a stopped node the only member of its group, keeping its whole log. A last resort after a majority is
- * permanently lost. Choose the survivor with the highest `lastTerm`, then `lastIndex`; add others on empty disks.
+ * Makes a stopped node the only member of its group, keeping its whole log under a new history id. A last resort after
+ * a majority is permanently lost. Choose the survivor with the highest `lastTerm`, then `lastIndex`;
+ * add others on empty disks.
  * @param accept explicit acceptance of data loss
  * @throws RaftError CONFIG without that, for an invalid `self`, or when the storage is empty; CORRUPT, LOCKED, STORAGE
  */
@@ -40,8 +43,10 @@ export async function forceNewCluster(
     const index = last.index + 1;
     const { id, address } = self;
     const alone = { index, voters: [id], outgoing: [], learners: [], addresses: { [id]: address } };
+    // The former members may have committed other entries after `last`, so the history forks here.
+    const history = { id: newHistoryId(nodeHost(silentLog).random.next()), committedIndex: index };
     await storage.write({
-      hardState: { term, votedFor: id },
+      hardState: { term, votedFor: id, history },
       truncateAfter: last.index,
       entries: [{ index, term, kind: 'config', data: encodeConfiguration(alone) }],
     });

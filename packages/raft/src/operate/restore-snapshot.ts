@@ -5,7 +5,7 @@ import type { GroupImage } from './snapshot-file';
 
 /**
  * Initializes the empty storage of a stopped node from `image`. Run it with the same image for each initial voter. The
- * image's membership is discarded; the nodes' `peers` define the new group.
+ * image's membership is discarded; the nodes' `peers` define the new group, which gets a history id of its own.
  * @throws RaftError CONFIG when the storage is not empty or the image is of another group
  */
 export async function restoreSnapshot(storage: RaftStorage, image: GroupImage, group: string): Promise<void> {

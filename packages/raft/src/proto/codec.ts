@@ -1,6 +1,6 @@
 import * as protobuf from 'protobufjs/light';
 import { codeOf, textOf } from '@batonmq/host';
-import type { Message } from '../core/message';
+import { isRequest, type Message } from '../core/message';
 import type { Entry, EntryKind } from '../core/types';
 import { RaftError } from '../errors';
 import {
@@ -108,7 +108,8 @@ const BODY = {
 } as const satisfies Record<Message['kind'], string>;
 
 function toWire(message: Message): WireFields {
-  return { term: message.term, [BODY[message.kind]]: bodyToWire(message) };
+  const history = isRequest(message) ? message.history : undefined;
+  return { term: message.term, history, [BODY[message.kind]]: bodyToWire(message) };
 }
 
 function bodyToWire(message: Message): WireFields {
@@ -126,7 +127,11 @@ function fromWire(wire: WireMessage): Message | undefined {
   const term = num(wire.term);
   for (const kind of KINDS) {
     const body = wire[BODY[kind]] as WireFields | undefined | null;
-    if (body !== undefined && body !== null) return DECODERS[kind](body, term);
+    if (body === undefined || body === null) continue;
+    const message = DECODERS[kind](body, term);
+    const history = wire['history'] as { id: string; committedIndex: Wide } | undefined | null;
+    if (history === undefined || history === null || !isRequest(message)) return message;
+    return { ...message, history: { id: history.id, committedIndex: num(history.committedIndex) } };
   }
   return undefined;
 }

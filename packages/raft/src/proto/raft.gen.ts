@@ -152,6 +152,23 @@ export const raftDescriptor = {
                   "type": "TimeoutNow",
                   "id": 10,
                   "protoName": "timeout_now"
+                },
+                "history": {
+                  "type": "History",
+                  "id": 11
+                }
+              }
+            },
+            "History": {
+              "fields": {
+                "id": {
+                  "type": "string",
+                  "id": 1
+                },
+                "committedIndex": {
+                  "type": "uint64",
+                  "id": 2,
+                  "protoName": "committed_index"
                 }
               }
             },

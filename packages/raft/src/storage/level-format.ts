@@ -1,5 +1,5 @@
 import type { Checksums } from '@batonmq/host';
-import type { Configuration, HardState, LogPoint } from '../core/types';
+import type { Configuration, HardState, History, LogPoint } from '../core/types';
 import { corrupt } from './corrupt';
 import { readU64, writeU64 } from './u64';
 
@@ -85,7 +85,12 @@ export class LevelFormat {
   decodeHardState(value: Buffer): HardState {
     const record = this.decodeRecord(value, 'the hard state');
     const votedFor = record['votedFor'];
-    return { term: Number(record['term']), votedFor: typeof votedFor === 'string' ? votedFor : undefined };
+    const history = record['history'] as History | undefined;
+    return {
+      term: Number(record['term']),
+      votedFor: typeof votedFor === 'string' ? votedFor : undefined,
+      ...(history === undefined ? {} : { history }),
+    };
   }
 
   encodeBase(base: LogPoint): Buffer {

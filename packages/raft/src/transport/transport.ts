@@ -16,7 +16,7 @@ export interface TransportIdentity {
   readonly id: NodeId;
   /** All members, this one included. */
   readonly peers: readonly Peer[];
-  /** Additional addresses from the operator, used to look up unknown members. */
+  /** Addresses from the operator, used to look up unknown members. */
   readonly contacts?: readonly Peer[];
   /** As given to `setPeers`; 0 before. */
   readonly peersIndex?: number;

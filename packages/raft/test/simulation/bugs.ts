@@ -246,7 +246,7 @@ export const bugs: readonly Bug[] = [
   {
     name: 'a new sole voter forgets the lease it granted',
     file: 'core/state.ts',
-    find: 'const isAlone = configuration.index === 0 && configuration.voters.join() === options.id;',
+    find: 'const isAlone = configuration.index <= 1 && configuration.voters.join() === options.id;',
     replace: 'const isAlone = configuration.voters.join() === options.id;',
     caughtBy: /linearizable|^lease/,
     faults: { ...STAGED, nodes: 2 },

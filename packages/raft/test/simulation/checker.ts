@@ -140,6 +140,11 @@ export class Checker {
   /** A change requires that the previous configuration and an entry of this term are committed (the 2015 bug). */
   private changes(node: string, state: RaftState, { index, term }: LogPoint, data: Buffer): void {
     const before = this.configurationIn(state.log);
+    const after = decodeConfiguration(data, index);
+    if (index === 1) {
+      ensure(show(after) === show(before), 'founding', `${node} founds the group with ${show(after)}`);
+      return void this.configurations.push({ ...after, term });
+    }
     const settled = before.index === 0 || this.committed[before.index - 1]?.term === before.term;
     ensure(
       settled,
@@ -152,7 +157,6 @@ export class Checker {
       'one change at a time',
       `${node} changes the members in term ${term}, of which nothing is committed`,
     );
-    const after = decodeConfiguration(data, index);
     ensure(meets(before, after), 'majorities meet', `${node} goes from ${show(before)} to ${show(after)}`);
     this.configurations.push({ ...after, term });
   }

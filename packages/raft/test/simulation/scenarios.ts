@@ -78,10 +78,10 @@ export function lateResponses(): Action[] {
 
 /** The same, with a delay of more than 64 heartbeat rounds. */
 export function veryLateResponses(rng: Rng): Action[] {
-  const reads = Array.from({ length: 370 }, (_, i): Action => ({ atMs: 450 + i, kind: 'read', byLease: false }));
+  const reads = Array.from({ length: 450 }, (_, i): Action => ({ atMs: 450 + i, kind: 'read', byLease: false }));
   return [
     ...N1_LEADS,
-    { atMs: 450, kind: 'hold', links: ['n3>n1'], forMs: rng.between(465, 500) },
+    { atMs: 450, kind: 'hold', links: ['n3>n1'], forMs: rng.between(440, 460) },
     { atMs: 650, kind: 'cut', links: ['n1>n3'], forMs: 600 },
     { atMs: 800, kind: 'cut', links: ['n1>n2', 'n2>n1'], forMs: 600 },
     ...reads,

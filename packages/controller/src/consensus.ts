@@ -13,6 +13,8 @@ export interface ConsensusStatus {
   readonly ready: boolean;
   /** Index of the last log entry; 0 or undefined if the log is empty. */
   readonly lastIndex?: number;
+  /** The random identity of a Raft group; undefined until it is founded. */
+  readonly historyId?: string | undefined;
   /** Why this node cannot use its store; undefined if it can. */
   readonly problem?: string | undefined;
 }

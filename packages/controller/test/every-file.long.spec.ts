@@ -18,6 +18,7 @@ const KINDS: Readonly<Record<string, RegExp>> = {
   DURABLE: /^raft-n\d\/DURABLE$/,
   LOCK: /^raft-n\d\/LOCK$/,
   "LevelDB's diagnostics": /^raft-n\d\/LOG(\.old)?$/,
+  'the list at the last start': /^raft-n\d\.peers$/,
   'the marker of a rejoining controller': /^raft-n\d\.returning$/,
 };
 /** Never read again. */
@@ -228,6 +229,38 @@ it.each(CASES.filter(([kind]) => !kind.includes('marker')))(
 );
 
 it(
+  'a follower that is restored from a copy of its disk sets the copy aside and rejoins',
+  async () => {
+    await startGroup(3);
+    const member = members[0]!;
+    const [store, copy] = [join(member.directory, 'raft-n0'), join(member.directory, 'copy')];
+    await lead(member, false);
+    await member.stop();
+    fs.cpSync(store, copy, { recursive: true });
+    await member.start();
+    await commit(3);
+    await whole();
+    // Only a leader that has received the acknowledgements can miss the entries.
+    await until(
+      'its acknowledgements',
+      () =>
+        leader()
+          ?.consensus.status()
+          .followers.every(({ lag }) => lag === 0) === true,
+    );
+    await member.stop();
+    fs.rmSync(store, { recursive: true });
+    fs.renameSync(copy, store);
+    await member.start();
+    await whole();
+    await lead(member);
+    await commit(1);
+    expect([...new Set(member.applied)]).toEqual(committed);
+  },
+  TIMEOUT_MS,
+);
+
+it(
   'without a leader, a damaged store stays in place and does not help an empty one to start a new group',
   async () => {
     await startGroup(3);
@@ -239,8 +272,9 @@ it(
     await damaged.start();
     await empty.start();
     const queries = jest.spyOn(empty.consensus['readmission'] as never as { queryAll(): unknown }, 'queryAll');
-    await until('it has asked repeatedly', () => queries.mock.calls.length > 3 || empty.paths().length > 0);
-    expect(empty.paths()).toEqual([]);
+    const stored = (): string[] => empty.paths().filter((path) => !path.endsWith('.peers'));
+    await until('it has asked repeatedly', () => queries.mock.calls.length > 3 || stored().length > 0);
+    expect(stored()).toEqual([]);
     await intact.start();
     await until('it waits for readmission', () => empty.consensus.status().problem !== undefined);
     expect([damaged.metric('damaged'), damaged.paths(), leader()]).toEqual([1, before, undefined]);

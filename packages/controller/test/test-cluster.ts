@@ -20,17 +20,24 @@ export class TestCluster {
   keys: Partial<ControllerSettings> = {};
   private readonly disks = new Map([...IDS, 'n3'].map((id) => [id, new MemoryDisk()]));
   private readonly addresses = IDS.map((id) => `${this.world.machine(id).address}:${PORT}`);
-  private readonly peers = IDS.map((id) => `${id}-${this.addressOf(id)}`).join(';');
+  /** The ids in controllerDLegerPeers, besides a controller's own. Applies to controllers started later. */
+  listed = IDS;
+  /** The machines of controllers that have moved. */
+  readonly moved = new Map<string, string>();
 
   diskOf(id: string): MemoryDisk {
     return this.disks.get(id) as MemoryDisk;
   }
 
   addressOf(id: string): string {
-    return `${this.world.machine(id).address}:${PORT}`;
+    return `${this.machineOf(id).address}:${PORT}`;
   }
 
-  async startControllers(ids = IDS): Promise<void> {
+  private machineOf(id: string) {
+    return this.world.machine(this.moved.get(id) ?? id);
+  }
+
+  async startControllers(ids = this.listed): Promise<void> {
     await this.settle(Promise.all(ids.map((id) => this.startController(id))));
   }
 
@@ -62,7 +69,7 @@ export class TestCluster {
   }
 
   killController(id: string): void {
-    this.world.machine(id).kill();
+    this.machineOf(id).kill();
     this.controllers.delete(id);
   }
 
@@ -91,10 +98,10 @@ export class TestCluster {
   }
 
   private async startController(id: string): Promise<void> {
-    const host = this.world.machine(id).boot();
+    const host = this.machineOf(id).boot();
     const config = {
       controllerDLegerGroup: 'group1',
-      controllerDLegerPeers: IDS.includes(id) ? this.peers : `${this.peers};${id}-${this.addressOf(id)}`,
+      controllerDLegerPeers: [...new Set([...this.listed, id])].map((one) => `${one}-${this.addressOf(one)}`).join(';'),
       controllerDLegerSelfId: id,
       configStorePath: '/data/controller.properties',
       ...this.keys,
@@ -118,5 +125,15 @@ export class TestCluster {
   loseStore(id: string): void {
     this.killController(id);
     this.disks.set(id, new MemoryDisk());
+  }
+
+  /** Copies a controller's store. @returns a function that kills the controller and puts the copy back */
+  copyStore(id: string): () => void {
+    const copy = new MemoryDisk();
+    copy.apply(this.diskOf(id).read());
+    return () => {
+      this.killController(id);
+      this.disks.set(id, copy);
+    };
   }
 }

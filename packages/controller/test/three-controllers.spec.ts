@@ -70,7 +70,10 @@ describe('three controllers in one process', () => {
     for (const [id, controller] of controllers) {
       const address = `127.0.0.1:${controller.port}`;
       const metadata = await client.invoke(address, { code: RequestCode.CONTROLLER_GET_METADATA_INFO }, 3000);
-      expect(metadata.extFields).toEqual({
+      // A follower learns that the id is final only after the leader.
+      const { historyId, ...fields } = metadata.extFields;
+      if (fields['isLeader'] === 'true') expect(historyId).toMatch(/^[0-9a-f]{13}$/);
+      expect(fields).toEqual({
         group: 'group1',
         controllerLeaderId: selfId,
         controllerLeaderAddress: `127.0.0.1:${controllers.get(selfId)?.port}`,

@@ -14,8 +14,8 @@ import { Requests } from '@batonmq/protocol';
 import {
   LevelStorage,
   RSocketTransport,
+  RaftError,
   RaftNode,
-  type RaftError,
   type RaftStatus,
   type RaftStorage,
   type RaftTransport,
@@ -32,6 +32,7 @@ import type {
 } from '../consensus';
 import { ControllerError } from '../controller-error';
 import { LogOperations, damageMetrics, logMetrics, type StoreDamage } from './log-metrics';
+import { PeerList } from './peer-list';
 import { Readmission } from './readmission';
 
 /** Replaces the default Raft storage or transport. */
@@ -72,7 +73,7 @@ export function raftConsensus(
 /**
  * `Consensus` on @batonmq/raft. Shares the controller's port; RSocket connections are recognized by their first bytes.
  * A node that stops after a disk error is restarted with backoff, since a supervisor would still see a live process.
- * A damaged store is set aside and copied from the leader.
+ * A damaged or outdated store is set aside and copied from the leader.
  */
 export class RaftConsensus implements Consensus {
   readonly interceptor: ProtocolDetector | undefined;
@@ -90,6 +91,9 @@ export class RaftConsensus implements Consensus {
   private readonly client: RemotingClient;
   private readonly readmission: Readmission;
   private readonly damage: StoreDamage = { finding: undefined, replacements: 0 };
+  private readonly peerList: PeerList;
+  /** Why this controller has left Raft until its next start. */
+  private withdrawal: string | undefined;
   private stopped = false;
 
   /** @throws ConfigError CONFIG_INVALID when the peers or the own id are missing or wrong, or etcd keys are set */
@@ -126,6 +130,12 @@ export class RaftConsensus implements Consensus {
       raftAddressOf: (peer) => this.raftAddressOf(peer),
       isBlank: isBlank ?? (() => storage === undefined && storeFilesIn(host.files, path).length === 0),
       markerPath: `${path}.returning`,
+    });
+    this.peerList = new PeerList(host, {
+      group: this.group,
+      status: () => this.node.status(),
+      queryAll: () => this.readmission.queryAll(),
+      storePath: path,
     });
     const readmit: ConsensusRequest<typeof Requests.ControllerReadmit> = {
       type: Requests.ControllerReadmit,
@@ -166,9 +176,33 @@ export class RaftConsensus implements Consensus {
 
   /**
    * Does not wait for a leader. With an empty or damaged store, joins the group in the background.
-   * @throws ControllerError STORE_DAMAGED if this is the only controller; RaftError
+   * @throws ControllerError STORE_DAMAGED if this is the only controller, OTHER_HISTORY, PEERS_CHANGED; RaftError
    */
   async start(): Promise<void> {
+    await this.begin();
+    try {
+      await this.peerList.checkAtStart();
+    } catch (error) {
+      await this.withdraw(error);
+      throw error;
+    }
+    if (this.stopped) return;
+    this.peerList.watch((error) => {
+      const { log } = this.host;
+      log.error({ error: textOf(error) }, 'this controller has stopped taking part in Raft');
+      this.withdraw(error).catch((cause: unknown) => log.warn({ error: textOf(cause) }, 'failed to stop Raft'));
+    });
+  }
+
+  /** Stops for good, and tells the controller, which may be leading. */
+  private withdraw(reason: unknown): Promise<void> {
+    this.withdrawal = textOf(reason);
+    const stopping = this.stop();
+    this.roleChanged(this.node.status());
+    return stopping;
+  }
+
+  private async begin(): Promise<void> {
     this.startedMs = this.host.clock.monotonicMs();
     if (this.readmission.isDue) this.inBackground(this.enterGroup());
     else await this.startNode();
@@ -185,7 +219,10 @@ export class RaftConsensus implements Consensus {
       await this.node.start();
     } catch (error) {
       if (codeOf(error) !== 'CORRUPT' || this.options.storage !== undefined) throw error;
-      return this.onDamage(error);
+      if (this.group.peers.length > 1) return this.onDamage(error);
+      const hint = `move ${this.storePath()} away and start again: the controller adopts the running brokers, or takes a backup with mqadmin restoreControllerState`;
+      const found = `${findingOf(error)}; there is no other controller`;
+      throw new ControllerError('STORE_DAMAGED', found, { hint, cause: error });
     }
     this.damage.finding = undefined;
     this.readmission.watchVote();
@@ -193,12 +230,7 @@ export class RaftConsensus implements Consensus {
 
   private onDamage(cause: unknown): void {
     const path = this.storePath();
-    // Without the hint, which is for a Raft node that cannot replace its store.
-    const finding = (this.damage.finding = (cause as RaftError).message.replace(/\b\W+this node must not.*/s, ''));
-    if (this.group.peers.length === 1) {
-      const hint = `move ${path} away and start again: the controller adopts the running brokers, or takes a backup with mqadmin restoreControllerState`;
-      throw new ControllerError('STORE_DAMAGED', `${finding}; there is no other controller`, { hint, cause });
-    }
+    const finding = (this.damage.finding = findingOf(cause));
     this.host.log.error({ path, reason: finding }, 'the Raft store is damaged; it will be copied from the leader');
     this.inBackground(this.replaceStore(path));
   }
@@ -206,6 +238,7 @@ export class RaftConsensus implements Consensus {
   /** Without a leader the damaged store may be the best copy that is left, so it stays in place until there is one. */
   private async replaceStore(path: string): Promise<void> {
     const { files, clock, log } = this.host;
+    await this.node.stop();
     await this.readmission.awaitLeader();
     if (this.stopped) return;
     this.readmission.markJoining();
@@ -225,9 +258,9 @@ export class RaftConsensus implements Consensus {
   /** Closes the connections to other controllers and stops the Raft node. */
   async stop(): Promise<void> {
     this.stopped = true;
+    this.peerList.stop();
     this.readmission.stop();
-    await this.client.stop();
-    await this.node.stop();
+    await Promise.all([this.client.stop(), this.node.stop()]);
   }
 
   propose(data: Buffer, timeoutMs?: number): Promise<Buffer> {
@@ -247,7 +280,8 @@ export class RaftConsensus implements Consensus {
   status(): RaftStatus & Pick<ConsensusStatus, 'problem'> {
     const status = this.node.status();
     const isWaiting = this.readmission.isJoining && status.lastIndex === 0;
-    const problem = this.damage.finding ?? (isWaiting ? 'its store is empty; it waits for readmission' : undefined);
+    const waiting = isWaiting ? 'its store is empty; it waits for readmission' : undefined;
+    const problem = this.withdrawal ?? this.damage.finding ?? waiting;
     return problem === undefined ? status : { ...status, problem };
   }
 
@@ -258,7 +292,10 @@ export class RaftConsensus implements Consensus {
 
   private roleChanged(status: RaftStatus): void {
     for (const listener of this.listeners) listener(status);
-    if (status.role === 'stopped') this.restartSoon();
+    if (status.role !== 'stopped' || this.stopped) return;
+    // A store that was restored from a copy opens, but the leader finds that it lacks entries. A restart cannot help.
+    if (codeOf(status.failure) === 'CORRUPT' && this.options.storage === undefined) this.onDamage(status.failure);
+    else this.restartSoon();
   }
 
   /** Backs off exponentially while the node keeps failing right after its start. */
@@ -278,7 +315,7 @@ export class RaftConsensus implements Consensus {
       // The new node replays its snapshot and log.
       this.machine.restore(this.blank);
       this.node = this.compose();
-      await this.start();
+      await this.begin();
       if (this.stopped) await this.node.stop();
     } catch (error) {
       this.host.log.error({ error: textOf(error) }, 'failed to restart the Raft node');
@@ -296,6 +333,13 @@ export class RaftConsensus implements Consensus {
   }
 
   async addMember({ id, address }: Pick<ControllerMember, 'id' | 'address'>): Promise<void> {
+    const listed = this.listed(id)?.address ?? address;
+    if (listed !== address) {
+      const hint = 'to move a controller, edit the list on all controllers and restart them one at a time';
+      throw new RaftError('DROPPED', `the leader's list of controllers has ${id} at ${listed}, not ${address}`, {
+        hint,
+      });
+    }
     const member = { id, address: this.raftAddressOf({ id, ...endpointOf(address) }) };
     await this.retryWhileBusy(() => this.readmission.add(member));
   }
@@ -323,12 +367,15 @@ export class RaftConsensus implements Consensus {
     return this.options.raftAddressOf?.(peer) ?? peer.address;
   }
 
-  /** The Raft address; with a separate Raft port, the configured address or the peer's host with this node's port. */
+  private listed(id: string): Peer | undefined {
+    return this.group.peers.find((peer) => peer.id === id);
+  }
+
+  /** The listed address, or else the stored one; with a separate Raft port, its host with this node's port. */
   private requestAddressOf(id: string, raftAddress: string): string {
-    if (this.options.raftAddressOf === undefined) return raftAddress;
-    const { peers, self } = this.group;
-    const named = peers.find((peer) => peer.id === id && this.raftAddressOf(peer) === raftAddress);
-    return named?.address ?? `${endpointOf(raftAddress).host}:${self.port}`;
+    const isShared = this.options.raftAddressOf === undefined;
+    const stored = isShared ? raftAddress : `${endpointOf(raftAddress).host}:${this.group.self.port}`;
+    return this.listed(id)?.address ?? stored;
   }
 
   private storePath(): string {
@@ -336,6 +383,11 @@ export class RaftConsensus implements Consensus {
     this.host.files.makeDirs(directory);
     return directory;
   }
+}
+
+/** Without the hint, which is for a Raft node that cannot replace its store. */
+function findingOf(damage: unknown): string {
+  return (damage as RaftError).message.replace(/\b\W+this node must not.*/s, '');
 }
 
 function endpointOf(address: string): Omit<Peer, 'id'> {

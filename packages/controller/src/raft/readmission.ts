@@ -41,6 +41,8 @@ const RETRY_MS = 500;
 const BEGIN_RETRY_MS = 50;
 /** Avoids a warning when peers start at about the same time. */
 const TRIES_BEFORE_WARNING = 100;
+/** How long an empty majority waits for the other listed controllers before it founds a group without them. */
+const FOUNDING_WAIT_MS = 5000;
 const CATCH_UP_MS = 60_000;
 /** Limit on distinct warnings. */
 const MAX_WARNINGS = 100;
@@ -61,7 +63,7 @@ export class Readmission {
   private readonly returning = new Set<string>();
 
   constructor(
-    private readonly host: Pick<Host, 'timers' | 'files' | 'log'>,
+    private readonly host: Pick<Host, 'clock' | 'timers' | 'files' | 'log'>,
     private readonly deps: ReadmissionDeps,
   ) {}
 
@@ -104,9 +106,14 @@ export class Readmission {
     }
   }
 
-  /** Requires a majority, because unreachable peers may have logs. */
+  /**
+   * Requires a majority, because unreachable peers may have logs. Even a majority waits a little for the rest: when one
+   * controller becomes three and all start together, the two new ones must not overtake the one that has the log.
+   */
   private async isBootstrapping(): Promise<boolean> {
     const majority = Math.floor(this.deps.group.peers.length / 2) + 1;
+    const { clock } = this.host;
+    let foundAtMs: number | undefined;
     for (let tries = 0; !this.stopped; tries++) {
       const responses = (await this.queryAll()).filter((response) => response !== undefined);
       // During a move from etcd: that group cannot admit this controller, and a second group must not start beside it.
@@ -115,8 +122,10 @@ export class Readmission {
       const empty = responses.filter(({ consensusProblem }) => consensusProblem === undefined);
       if (external !== undefined) this.warnOnce(`waiting until ${external.selfId} stops using ${external.consensus}`);
       else if (responses.some(({ lastIndex = 0 }) => lastIndex > 0)) return false;
-      else if (empty.length + 1 >= majority) return true;
-      else if (tries === TRIES_BEFORE_WARNING)
+      else if (empty.length + 1 >= majority) {
+        foundAtMs ??= clock.monotonicMs() + FOUNDING_WAIT_MS;
+        if (responses.length === this.others().length || clock.monotonicMs() >= foundAtMs) return true;
+      } else if (tries === TRIES_BEFORE_WARNING)
         this.warnOnce('this controller has no store yet and is waiting for peers to bootstrap the group');
       await this.pause(BEGIN_RETRY_MS);
     }
@@ -159,7 +168,8 @@ export class Readmission {
   }
 
   /**
-   * Handles CONTROLLER_READMIT (header: group, id, blank). Adds a blank member again as a learner, then promotes it.
+   * Handles CONTROLLER_READMIT (header: group, id, blank). Adds a blank controller as a learner, then promotes it. It
+   * must be a member already, or be listed among this leader's peers.
    */
   async readmit({ id, blank, group: theirGroup }: RequestHeader<typeof Requests.ControllerReadmit>): Promise<Outcome> {
     const { group, membership, raftAddressOf } = this.deps;
@@ -172,8 +182,8 @@ export class Readmission {
     if (peer === undefined || id === group.selfId)
       return this.rejected(`${id} is not a group member and not among the controllerDLegerPeers of ${group.selfId}`);
     const { voters, learners } = membership.status().configuration;
-    if (!blank && !voters.includes(id) && !learners.includes(id))
-      return this.rejected(`${id} was removed from the group`);
+    const isMember = voters.includes(id) || learners.includes(id);
+    if (!blank && !isMember) return this.rejected(`${id} was removed from the group`);
     if (this.returning.has(id)) return { code: ResponseCode.SUCCESS };
     if (blank && this.neverTookPart(id)) return Requests.ControllerReadmit.reply({ asFounder: true });
     const member = { id, address: raftAddressOf(peer) };
@@ -186,8 +196,10 @@ export class Readmission {
           this.returning.delete(id);
           return this.rejected(`${id}, queried at ${peer.address}, does not report an empty store`);
         }
-        this.host.log.warn({ id }, 'a controller lost its store: removing it and adding it again as a learner');
-        await membership.removeMember(id);
+        if (isMember) {
+          this.host.log.warn({ id }, 'a controller lost its store: removing it and adding it again as a learner');
+          await membership.removeMember(id);
+        }
         await membership.addLearner(member);
       }
     } catch (error) {
@@ -235,7 +247,8 @@ export class Readmission {
     }
   }
 
-  private queryAll() {
+  /** The metadata of every other controller that is listed or a member; undefined for one that does not respond. */
+  queryAll() {
     return Promise.all(this.others().map((address) => this.metadataOf(address)));
   }
 

@@ -35,7 +35,7 @@ export class AdminRequests {
 
   /** Served from local state on every node; brokers use it to find the leader. */
   private metadata(): Outcome {
-    const { leaderId, role, term, lastIndex, problem } = this.consensus.status();
+    const { leaderId, role, term, lastIndex, historyId, problem } = this.consensus.status();
     const { group, selfId } = this.group;
     const peers: readonly (Pick<Peer, 'id' | 'address'> & { learner?: boolean })[] =
       this.consensus.members?.() ?? this.group.peers;
@@ -49,6 +49,7 @@ export class AdminRequests {
       selfId,
       lastIndex,
       term,
+      historyId,
       learners: learners.length === 0 ? undefined : learners.join(';'),
       consensus: this.consensus.externalStore,
       consensusProblem: problem,

@@ -182,11 +182,13 @@ export const ControllerGetMetadataInfo = defineRequest({
       lastIndex: optional(int64()),
       /** BatonMQ extension: this controller's Raft term. */
       term: optional(int64()),
+      /** BatonMQ extension: the random identity of this controller's Raft group; absent until it is founded. */
+      historyId: optional(text()),
       /** BatonMQ extension: ids of the non-voting `peers`, joined with `;`. */
       learners: optional(text()),
       /** BatonMQ extension: `etcd` if the state is kept there; absent with Raft. */
       consensus: optional(text()),
-      /** BatonMQ extension: why the responding controller cannot use etcd. */
+      /** BatonMQ extension: why the responding controller cannot use etcd or its Raft store. */
       consensusProblem: optional(text()),
     },
   },

@@ -207,6 +207,16 @@ const faults: [string, (cluster: Snapshot) => Snapshot, RegExp][] = [
     /several controllers lead: 10\.0\.0\.7:9877, 10\.0\.0\.8:9877/,
   ],
   [
+    'a controller with the store of another Raft group',
+    (cluster) =>
+      withControllers(
+        cluster,
+        { ...LEADER, historyId: 'a' },
+        { isLeader: false, historyId: 'b', consensusProblem: 'x' },
+      ),
+    /stores of 10\.0\.0\.8:9877 belong to another Raft group than those of 10\.0\.0\.7:9877/,
+  ],
+  [
     'a controller that cannot use etcd',
     (cluster) => withControllers(cluster, { ...LEADER, consensus: 'etcd' }, NO_ETCD),
     /controller 10\.0\.0\.8:9877 cannot use etcd: permission denied/,

@@ -2,7 +2,7 @@ import type { Session } from '@batonmq/client/internals';
 import type { AdminApis } from '../admin-apis';
 import { reachable, clocks, configurations, corruption, disk } from './checks/brokers';
 import { abandoned, deadLetters, stuck } from './checks/consumers';
-import { etcd, oneLeader, quorum, votes } from './checks/controllers';
+import { etcd, oneHistory, oneLeader, quorum, votes } from './checks/controllers';
 import { completeness, registeredGroups } from './checks/inventory';
 import { nameServersAgree } from './checks/name-servers';
 import { controllerPlacement, replicaPlacement } from './checks/placement';
@@ -27,6 +27,7 @@ const CHECKS: readonly Check[] = [
   nameServersAgree,
   etcd,
   quorum,
+  oneHistory,
   oneLeader,
   votes,
   staleReplicas,

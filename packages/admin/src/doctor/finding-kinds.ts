@@ -43,14 +43,16 @@ export const FINDING_KINDS = {
     section: 'no-failover',
     what: 'the controller {controller} does not respond: {problem}',
     why: 'the controller group tolerates fewer failures',
-    remedy: 'start it again, with the same controllerStorePath unless it uses etcd',
+    remedy:
+      'start it again, with the same controllerStorePath unless it uses etcd; if it is retired from Raft, run mqadmin removeControllerPeer',
   },
   'controller-down-no-reserve': {
     severity: 'major',
     section: 'no-failover',
     what: 'the controller {controller} does not respond: {problem}',
     why: '{living} of {total} are up and the quorum is {needed}: elections cannot survive another failure',
-    remedy: 'start it again, with the same controllerStorePath unless it uses etcd',
+    remedy:
+      'start it again, with the same controllerStorePath unless it uses etcd; if it is retired from Raft, run mqadmin removeControllerPeer',
   },
   'controller-damaged': {
     severity: 'major',
@@ -58,7 +60,15 @@ export const FINDING_KINDS = {
     what: 'the controller {controller} does not vote: {problem}',
     why: 'the controller group tolerates fewer failures',
     remedy:
-      'start the other controllers, from which it copies the store; if most stores are lost, see "Lost controller quorum" in docs/operations.md',
+      'start the other controllers, from which it copies the store; if it is new, run mqadmin addControllerPeer; if most stores are lost, see "Lost controller quorum" in docs/operations.md',
+  },
+  'other-history': {
+    severity: 'critical',
+    section: 'no-failover',
+    what: 'the stores of {controllers} belong to another Raft group than those of {others}',
+    why: 'the groups never merge, and may elect different masters',
+    remedy:
+      'stop {controllers}, move their controllerStorePath away and start them again; to keep their state instead, see "Two controller groups" in docs/operations.md',
   },
   'no-quorum': {
     severity: 'critical',
@@ -269,7 +279,8 @@ export const FINDING_KINDS = {
     section: 'no-failover',
     what: '{address} is in epoch {epoch} of {name}, the controllers in {masterEpoch}',
     why: 'the controllers have lost state and may elect a replica that lacks messages',
-    remedy: 'check that controllerStorePath of the controllers is the old one, before anything else is restarted',
+    remedy:
+      'do not restart brokers; correct controllerStorePath if it is wrong; if the store is an old copy, stop all controllers, move their stores away and start them empty: see "Restore a controller" in docs/operations.md',
   },
   'epoch-behind': {
     severity: 'major',

@@ -30,17 +30,22 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'controller-down': [
     'Controller {controller} 无响应：{problem}',
     'Controller 组能容忍的故障变少',
-    '重新启动它；除非使用 etcd，否则须使用原来的 controllerStorePath',
+    '重新启动它；除非使用 etcd，否则须使用原来的 controllerStorePath；如果它已从 Raft 退役，运行 mqadmin removeControllerPeer',
   ],
   'controller-down-no-reserve': [
     'Controller {controller} 无响应：{problem}',
     '{total} 个中有 {living} 个在线，至少需要 {needed} 个：再有故障就无法选举',
-    '重新启动它；除非使用 etcd，否则须使用原来的 controllerStorePath',
+    '重新启动它；除非使用 etcd，否则须使用原来的 controllerStorePath；如果它已从 Raft 退役，运行 mqadmin removeControllerPeer',
   ],
   'controller-damaged': [
     'Controller {controller} 不参与投票：{problem}',
     'Controller 组能容忍的故障变少',
-    '启动其他 Controller，它会从中复制存储；如果多数存储已丢失，见 docs/operations.md 中的 “Lost controller quorum”',
+    '启动其他 Controller，它会从中复制存储；如果它是新增的，运行 mqadmin addControllerPeer；如果多数存储已丢失，见 docs/operations.md 中的 “Lost controller quorum”',
+  ],
+  'other-history': [
+    '{controllers} 的存储与 {others} 的存储属于不同的 Raft 组',
+    '两个组永远不会合并，并且可能选出不同的主节点',
+    '停止 {controllers}，移走其 controllerStorePath 后重新启动；如果要保留它们的状态，见 docs/operations.md 中的 “Two controller groups”',
   ],
   'no-quorum': [
     '没有活跃的 Controller；{total} 个中有 {living} 个有响应',
@@ -185,7 +190,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'epoch-ahead': [
     '{address} 处于 {name} 的纪元 {epoch}，而 Controller 处于纪元 {masterEpoch}',
     'Controller 丢失了状态，可能选出缺少消息的副本',
-    '在重启任何节点之前，确认 Controller 的 controllerStorePath 仍是原来的目录',
+    '不要重启 Broker；如果 controllerStorePath 有误，请更正；如果存储是旧的副本，停止所有 Controller，移走它们的存储后以空存储启动：见 docs/operations.md 中的 “Restore a controller”',
   ],
   'epoch-behind': [
     '{address} 处于 {name} 的纪元 {epoch}，而 Controller 处于纪元 {masterEpoch}',

@@ -52,6 +52,22 @@ export const quorum: Check = ({ controllers, replicaGroups }) => {
   return findings;
 };
 
+/** Reports controllers whose Raft group was founded separately from that of most others. */
+export const oneHistory: Check = ({ controllers }) => {
+  const founded = controllers.filter(({ metadata }) => metadata?.historyId !== undefined);
+  // Of two groups of equal size, the one with a leader is kept.
+  founded.sort((a, b) => Number(b.metadata?.isLeader) - Number(a.metadata?.isLeader));
+  const groups = [...new Set(founded.map(({ metadata }) => metadata?.historyId))]
+    .map((id) => founded.filter(({ metadata }) => metadata?.historyId === id).map(({ address }) => address))
+    .sort((a, b) => b.length - a.length);
+  const [largest = [], ...rest] = groups;
+  const apart = rest.flat();
+  if (apart.length === 0) return [];
+  const symptoms = groups.flat().flatMap((address) => [`store of ${address}`, `leader of ${address}`]);
+  const values = { controllers: apart.join(', '), others: largest.join(', ') };
+  return [finding('other-history', 'histories', values, ['leaders', 'active controller', ...symptoms])];
+};
+
 /** Reports controllers that respond but are not in the leader's group, so that they add no fault tolerance. */
 export const oneLeader: Check = ({ controllers }) => {
   const keys = controllers.some(({ metadata }) => metadata?.consensus === 'etcd')

@@ -68,7 +68,6 @@ export class TransactionProducers {
     const byBroker = new Map<string, Set<string>>();
     const locate = async (topic: string): Promise<void> => {
       if (sessions.producersOf(topic).length === 0) return void this.topics.delete(topic);
-      // A miss bypasses the publisher's lanes, which would hold up the topics of all users.
       const route = await routes.of(topic);
       for (const { brokerName } of route.queues)
         byBroker.set(brokerName, (byBroker.get(brokerName) ?? new Set<string>()).add(topic));

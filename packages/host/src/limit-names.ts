@@ -27,6 +27,7 @@ export type LimitName =
   | 'maxConnections'
   | 'maxConnectionsPerAddress'
   | 'openFiles'
+  | 'tlsHandshakes'
   | 'maxTopicEntries'
   | 'maxGroupEntries'
   | 'maxOffsetEntries'

@@ -4,6 +4,7 @@ import type { AddressFallback } from './address-fallback';
 import { FLAG_ONEWAY, type OutgoingRequest, type RemotingCommand } from './command';
 import { RemotingError } from './errors';
 import { encodeFrame } from './frame';
+import type { HandshakeQueue } from './handshake-queue';
 import { LocalPeer, type LocalServer } from './local-peer';
 import { RemotingPeer, type Peer, type PeerOptions } from './peer';
 import { RequestRouter, type RequestHandler } from './router';
@@ -23,6 +24,11 @@ export interface RemotingClientOptions extends PeerOptions {
   readonly fallback?: AddressFallback | undefined;
   /** Applied to every request before it is sent; see `signWith` and `signAsNode`. */
   readonly sign?: Sign | undefined;
+  /**
+   * Shared by the clients of a process that has hundreds of them. Used only with the host's TLS.
+   * @internal
+   */
+  readonly handshakes?: HandshakeQueue | undefined;
 }
 
 /** How long `stop` lets buffered requests drain. */
@@ -205,7 +211,12 @@ export class RemotingClient {
   private connect(address: string, code: number, timeoutMs = this.options.connectTimeoutMs ?? 3000): Promise<OpenPeer> {
     const known = this.connections.get(address);
     if (known !== undefined) return known;
-    const attempt = this.open(address, code, Math.min(timeoutMs, this.options.connectTimeoutMs ?? 3000));
+    const { handshakes, user, connectTimeoutMs = 3000 } = this.options;
+    // A handshake that has waited gets a whole timeout. If its caller gives up, the retry finds the connection open.
+    const attempt =
+      handshakes !== undefined && this.host.network.connectsWithTls?.() === true
+        ? handshakes.run(address, user, connectTimeoutMs, () => this.open(address, code, connectTimeoutMs))
+        : this.open(address, code, Math.min(timeoutMs, connectTimeoutMs));
     this.connections.set(address, attempt);
     attempt.catch(() => this.forget(address, attempt));
     return attempt;

@@ -9,6 +9,7 @@ export { bodyOfFragments, jsonFragments, chunksPerTick, type JsonContent } from 
 export { BufferBudget } from './buffer-budget';
 export { Backpressure, type BackpressureRule } from './backpressure';
 export { clientMemoryOf, inputBudgetOf, payerOfInput } from './client-memory';
+export { HandshakeQueue } from './handshake-queue';
 export { LimitExceeded, limitOf } from './limit-exceeded';
 export type { LocalServer } from './local-peer';
 export { Pool, type Payer, type Reservation } from './pool';

@@ -1,7 +1,7 @@
 import { nodeHost, silentLog } from '@batonmq/host';
 import { standardRequests } from '@batonmq/protocol';
-import { RemotingServer, RequestCode, type OutgoingRequest, type Peer } from '@batonmq/remoting';
-import { clientMemoryOf, commandOf } from '@batonmq/remoting/internals';
+import { RemotingError, RemotingServer, RequestCode, type OutgoingRequest, type Peer } from '@batonmq/remoting';
+import { FLAG_ONEWAY, clientMemoryOf, commandOf } from '@batonmq/remoting/internals';
 import { Relay, type RelayDeps } from './relay';
 
 it('passes only declared fields between a broker and a client', async () => {
@@ -25,6 +25,7 @@ it('passes only declared fields between a broker and a client', async () => {
       (await via?.invoke(`127.0.0.1:${broker.port}`, request, 30_000)) ?? commandOf({ code: 1 }),
     nameOf: () => 'a',
     hasMaster: () => true,
+    cachedMaster: () => undefined,
   };
   const groups = { names: async () => ['a'], substitute: () => undefined, failed: () => false, served() {} };
   const deps = {
@@ -62,5 +63,29 @@ it('charges the responses that wait for a slow group', async () => {
   respondSlowly(commandOf({ code: 1 }));
   await new Promise(setImmediate);
   expect(clientMemoryOf(host).requests.used).toBe(0);
+  relay.stop();
+});
+
+it.each([
+  ['a one-way send behind other handshakes', FLAG_ONEWAY, true, 2, 3],
+  ['the same, if it never connects', FLAG_ONEWAY, true, Infinity, 5],
+  ['a one-way send to an unreachable master', FLAG_ONEWAY, false, 2, 1],
+  ['a send whose client waits', 0, true, 2, 1],
+])('limits the rounds of %s', async (_, flag, isAdvancing, failures, rounds) => {
+  const invoke = jest.fn(async (): Promise<unknown> => {
+    if (invoke.mock.calls.length <= failures) throw new RemotingError('CONNECT_FAILED', 'timed out');
+    return commandOf({ code: 0 });
+  });
+  const deps = {
+    ...{ host: nodeHost(silentLog), catalog: standardRequests, sendTimeoutMs: 3000 },
+    brokers: { invoke, cachedMaster: () => 'master:1' },
+    groups: { names: async () => ['a'], substitute: () => undefined, served() {} },
+    handshakes: {
+      isAdvancing: (address: string, user: string) => isAdvancing && `${address} ${user}` === 'master:1 shop',
+    },
+  };
+  const relay = new Relay(deps as never, { user: 'shop' } as Peer);
+  await Promise.allSettled([relay.forward({ ...commandOf({ code: RequestCode.SEND_MESSAGE_V2 }), flag })]);
+  expect(invoke).toHaveBeenCalledTimes(rounds);
   relay.stop();
 });

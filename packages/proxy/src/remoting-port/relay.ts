@@ -24,6 +24,7 @@ import {
   relayedResponse,
   type AddressFallback,
   type BufferBudget,
+  type HandshakeQueue,
   type Payer,
   type Reservation,
 } from '@batonmq/remoting/internals';
@@ -44,6 +45,8 @@ const CLIENT_TIMEOUT_MS = 3000;
 const TIMEOUT_SHARE = 5 / 6;
 /** No client waits for a one-way send, and none would repeat it, so a busy broker gets more time. */
 const ONEWAY_SEND_MS = 18_000;
+/** How often that time is granted while the request's connection waits behind the TLS handshakes of others. */
+const ONEWAY_SEND_ROUNDS = 5;
 const QUOTA_RETRY_MS = 50;
 const LONGEST_POLL_MS = 60_000;
 /** How long a request that any group can serve waits for one before it also asks the next. */
@@ -58,8 +61,9 @@ export interface RelayDeps {
   readonly catalog: RequestCatalog;
   readonly fallback?: AddressFallback;
   readonly requestBudget?: BufferBudget | undefined;
+  readonly handshakes?: HandshakeQueue;
   readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network' | 'limits'>;
-  readonly brokers: Pick<Brokers, 'invoke' | 'nameOf' | 'hasMaster'>;
+  readonly brokers: Pick<Brokers, 'invoke' | 'nameOf' | 'hasMaster' | 'cachedMaster'>;
   readonly routes: Pick<AdvertisedRoutes, 'groupsOf'>;
   readonly groups: Pick<ReplicaGroups, 'names' | 'substitute' | 'failed' | 'served'>;
   readonly access: Pick<ProxyAccess, 'verifiedSignerOf' | 'addClientAddress'> | undefined;
@@ -92,10 +96,11 @@ export class Relay {
     private readonly deps: RelayDeps,
     private readonly peer: Peer,
   ) {
-    const { fallback, requestBudget } = deps;
+    const { fallback, requestBudget, handshakes } = deps;
     this.client = new RemotingClient(deps.host, {
       fallback,
       requestBudget,
+      handshakes,
       inputBudget: inputBudgetOf(deps.host),
       user: peer.user,
       isRelay: true,
@@ -209,12 +214,34 @@ export class Relay {
       !isAbandoned() &&
       (groups.failed(name, type.code, this.peer.user) || (isOneway(request) && brokers.hasMaster(name)));
     const context = { deadlineMs, via: this.via(call), credentials, user: this.peer.user, isAbandoned, mayRetry };
-    const response = await brokers.invoke(name, outgoing, context);
+    const again = (): Promise<RemotingCommand> =>
+      brokers.invoke(name, outgoing, { ...context, deadlineMs: this.deps.host.clock.monotonicMs() + ONEWAY_SEND_MS });
+    const first = brokers.invoke(name, outgoing, context);
+    const response = await (isOneway(request) && type.kind === 'send'
+      ? this.untilConnected(name, first, again)
+      : first);
     if (!isNotMaster(type, response)) groups.served(name, type.code, this.peer.user);
     if (!isOneway(request) || !isOverQuota(response)) return response;
-    return this.untilAdmitted(() =>
-      brokers.invoke(name, outgoing, { ...context, deadlineMs: this.deps.host.clock.monotonicMs() + ONEWAY_SEND_MS }),
-    );
+    return this.untilAdmitted(again);
+  }
+
+  /** Repeats a one-way send that ran out of time only because a healthy master had many other connections to accept. */
+  private async untilConnected(
+    name: string,
+    first: Promise<RemotingCommand>,
+    again: () => Promise<RemotingCommand>,
+  ): Promise<RemotingCommand> {
+    const { brokers, handshakes } = this.deps;
+    for (let [round, attempt] = [1, first]; ; [round, attempt] = [round + 1, again()]) {
+      try {
+        return await attempt;
+      } catch (error) {
+        const isLate =
+          codeOf(error) === 'CONNECT_FAILED' &&
+          handshakes?.isAdvancing(brokers.cachedMaster(name) ?? '', this.peer.user);
+        if (!isLate || round === ONEWAY_SEND_ROUNDS) throw error;
+      }
+    }
   }
 
   /** Repeats the one-way requests that a quota has rejected, one at a time. Their client cannot be told, so it is not read meanwhile. */

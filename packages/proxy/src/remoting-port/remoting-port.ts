@@ -2,7 +2,7 @@ import type { NameServers } from '@batonmq/cluster-client';
 import type { Connection, Host, Lifecycle } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
 import { RemotingServer, RequestCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
-import { Backpressure, type AddressFallback } from '@batonmq/remoting/internals';
+import { Backpressure, HandshakeQueue, type AddressFallback } from '@batonmq/remoting/internals';
 import type { ProxyAccess } from '../access/proxy-access';
 import type { Sessions } from '../clients/sessions';
 import type { Brokers } from '../cluster/brokers';
@@ -50,6 +50,7 @@ export class RemotingPort implements Lifecycle {
   private readonly groups: ReplicaGroups;
   private readonly routes: AdvertisedRoutes;
   private readonly memory: RelayMemory;
+  private readonly handshakes: HandshakeQueue;
   private stopping: Promise<void> | undefined;
   private onDrained = (): void => {};
 
@@ -60,6 +61,7 @@ export class RemotingPort implements Lifecycle {
     serveGrpc: (connection: Connection) => void,
   ) {
     this.memory = new RelayMemory(host, deps.catalog);
+    this.handshakes = new HandshakeQueue(host);
     this.siblings = deps.siblings && new SiblingRequests(deps.sessions, deps.operators, deps.siblings);
     this.groups = new ReplicaGroups(host, deps.brokers, () => this.restoreRegistrations());
     const { remotingAccessAddr = host.machine.address, remotingAccessPort } = config;
@@ -157,6 +159,7 @@ export class RemotingPort implements Lifecycle {
         host: this.host,
         groups: this.groups,
         routes: this.routes,
+        handshakes: this.handshakes,
         sendTimeoutMs,
       },
       peer,

@@ -90,6 +90,7 @@ export const english = {
       text: 'Guarantees and limits',
       items: items({
         promises: 'Guarantees and their tests',
+        replication: 'Replication and elections',
         durability: 'Durability',
         quotas: 'Quotas and limits',
         limits: 'Limits',

@@ -127,7 +127,7 @@ export type Command =
  * The version of the rules under which a command is evaluated. Every controller evaluates every command, also when it
  * replays its log after an upgrade, so the outcome of a command must never change. A release that changes a rule raises
  * this number, keeps the old rule for older commands, and writes the new version only once all controllers know it.
- * `test/recorded-commands.spec.ts` fails if a rule changes within a version.
+ * `test/recorded-commands.long.spec.ts` fails if a rule changes within a version.
  */
 export const RULES_VERSION = 2;
 

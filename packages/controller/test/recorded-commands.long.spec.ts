@@ -6,7 +6,7 @@ import { ControllerStateMachine, decodeOutcome } from '../src/core/state-machine
 import { addressOf, checkCodeOf, CLUSTER, NAME as brokerName } from './sets';
 
 /** Never change an entry. A change of the rules needs a new version, while the commands of earlier ones keep their outcomes. */
-const DIGESTS: Record<number, string> = { 2: 'DIGEST' };
+const DIGESTS: Record<number, string> = { 2: 'c5efa9c8bdf8ac3d' };
 const IDS = [1, 2, 3];
 
 /** A plausible next command, so that the commands reach every rule. */

@@ -80,6 +80,9 @@ describe('a master that reaches neither a controller nor its slave', () => {
     expect((await group.trySend('Orders', {})).remark).toMatch(/haContinueWhenCutOff=true/);
     await world.run(5000);
     expect([await routedIds(), group.count('Orders')]).toEqual([[String(master.service!.core.role.replicaId)], 1]);
+    expect(await group.invoke(RequestCode.GET_MAX_OFFSET, { topic: 'Orders', queueId: '0' })).toMatchObject({
+      code: 0,
+    });
     expect(await group.invoke(RequestCode.UPDATE_BROKER_CONFIG, {}, 'haContinueWhenCutOff=true')).toMatchObject({
       code: 0,
     });
@@ -87,6 +90,15 @@ describe('a master that reaches neither a controller nor its slave', () => {
     await group.send('Orders');
     expect(await routedIds()).toEqual(['0']);
   });
+});
+
+it('a master that is cut off from the only controller, but reaches its successor, acknowledges nothing', async () => {
+  const { group, cluster, world, master } = await started(DEFAULTS);
+  world.partition([master.name], [cluster.controllers[0]!.name]);
+  await world.run(1500);
+  const header = { a: 'shop', b: 'Orders', c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0' };
+  for (let attempt = 0; attempt < 5; attempt++)
+    expect((await group.invoke(RequestCode.SEND_MESSAGE_V2, header, 'm', master.address)).code).not.toBe(0);
 });
 
 describe('the slave with the second copy', () => {

@@ -98,6 +98,14 @@ describe('with default settings, after both replicas were killed', () => {
   });
 });
 
+it("with the guide's settings, a pair that was stopped master first starts again with that broker alone", async () => {
+  const { group, cluster, master, first } = await started(GUIDE, 2);
+  for (const node of [master, first]) await settle(cluster, node.stop());
+  master.start();
+  await cluster.until('it is master', 2000, () => cluster.master === master);
+  expect(group.count('Orders')).toBe(5);
+});
+
 describe('the last slave to leave a set that fell below minInSyncReplicas', () => {
   async function alone() {
     const all = await started(GUIDE, 2);
@@ -118,6 +126,28 @@ describe('the last slave to leave a set that fell below minInSyncReplicas', () =
     master.start();
     await group.inSync(2);
   });
+
+  it.each([false, true])(
+    'succeeds a master that has served a new consumer group alone (restarted: %s)',
+    async (restarts) => {
+      const { group, cluster, world, master, first } = await alone();
+      if (restarts) master.start();
+      await world.run(3000);
+      const pull = {
+        consumerGroup: 'new',
+        topic: 'Orders',
+        queueId: '0',
+        queueOffset: '0',
+        maxMsgNums: '32',
+        sysFlag: '4',
+      };
+      const rest = { commitOffset: '0', suspendTimeoutMillis: '0', subscription: '*', subVersion: '0' };
+      expect(await group.invoke(RequestCode.PULL_MESSAGE, { ...pull, ...rest })).toMatchObject({ code: 0 });
+      master.kill();
+      first.start();
+      await cluster.until('the slave is master', 2000, () => cluster.master === first);
+    },
+  );
 
   it('does not, if the master has confirmed a new topic alone', async () => {
     const { group, cluster, world, master, first } = await alone();

@@ -2,6 +2,7 @@
 export { IdentityFile } from './controller/identity-file';
 export { EpochFile } from './epochs/epoch-file';
 // The pure cores, for the exhaustive search.
+export { mayHoldConfirmOffset } from './core/ack-rule';
 export { Lease } from './core/lease';
 export { decideRole, mustFence, type OwnRole } from './core/role-machine';
 export { SyncStateSet, type Proposal, type ProposalOutcome } from './core/sync-state-set';

@@ -15,7 +15,7 @@ import type { ReplicaGroup, ReplicationState } from './replica-group';
 import type { ReplicaLog } from './replica-log';
 import { HaClient, type HaInfo } from './replication/ha-client';
 import { HaServer } from './replication/ha-server';
-import { matchingReplicas } from './replication/matching-replicas';
+import { highestEpochAt, matchingReplicas } from './replication/matching-replicas';
 import { PlaintextPolicy } from './replication/plaintext-policy';
 import { HaAddressPusher } from './replication/ha-address-pusher';
 import { ReplicaProbe } from './replication/replica-probe';
@@ -104,7 +104,7 @@ export class ReplicationService implements ReplicaGroup {
       isComplete: (uncopiedBytes) => this.listener?.isComplete?.(uncopiedBytes) ?? true,
       guaranteedEnd: () =>
         this.declined.offsetIn(this.epochs.lastEpoch()) ?? log.confirmedEnd?.() ?? log.confirmOffset(),
-      lossyEpoch: () => this.session.extensions.lossyEpoch,
+      elections: () => this.session.extensions ?? { comparesLogs: true },
       onCaughtUp: () => {
         if (this.logReporter.caughtUp()) this.session.heartbeat();
       },
@@ -115,6 +115,7 @@ export class ReplicationService implements ReplicaGroup {
     this.session = this.makeSession();
     this.roles = new RoleChanger(host, {
       log,
+      rule: options,
       epochs: this.epochs,
       declined: this.declined,
       assignments: this.assignments,
@@ -125,7 +126,11 @@ export class ReplicationService implements ReplicaGroup {
           propose: (proposal) => this.session.propose(proposal),
           refreshAssignment: () => this.session.readSoon(),
           lastContactMs: () => this.session.lastContactMs,
-          isOnlyVoter: () => this.session.extensions.isOnlyVoter === true,
+          isOnlyVoter: () => this.session.extensions?.isOnlyVoter === true,
+          highestEpochOfReplicas: () => {
+            const addresses = replicaAddresses.others(this.session.brokerId).map(([, address]) => address);
+            return highestEpochAt(remoting, addresses, options.brokerName);
+          },
           withdrawnChanged: (isWithdrawn) => this.listener?.withdrawnChanged?.(isWithdrawn),
           setAdopted: (ids, setEpoch) => this.listener?.syncStateSetChanged?.(ids, setEpoch),
           notifySlaves: () => this.server.notifySlaves(),

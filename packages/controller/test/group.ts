@@ -9,6 +9,7 @@ import { applyEvent } from '../src/core/event';
 import type { LiveBroker, LiveView } from '../src/core/live-view';
 import { registerBroker } from '../src/core/register-broker';
 import { decodeSnapshot, encodeSnapshot } from '../src/core/snapshot';
+import { markStale, staleReplicas } from '../src/core/stale-replicas';
 import { addressOf, brokerSet, CLUSTER, NAME } from './sets';
 
 /** The reports of the live brokers, by id. A number is a final log end; in brackets, one that predates the present election. */
@@ -51,7 +52,11 @@ export class Group {
       assignedEpoch: Array.isArray(end) ? 2 : this.set.masterEpoch,
       ...(typeof end === 'number' ? { maxOffset: end } : Array.isArray(end) ? { maxOffset: end[0] } : end),
     }));
-    return { alive, lost: [], isInGracePeriod: false };
+    const view = { alive, lost: [], isInGracePeriod: false };
+    return markStale(
+      view,
+      staleReplicas(this.set, view, (id) => alive.find(({ brokerId }) => brokerId === id)),
+    );
   }
 
   elect(ends: Ends, more: Partial<ElectMasterCommand> = {}): Decision {
@@ -91,6 +96,7 @@ export class Group {
       syncStateSet: ids,
       syncStateSetEpoch,
       heldConfirmOffset,
+      syncedOffset: ids.length < this.set.syncStateSet.length ? 100 : undefined,
     };
     const live = this.view(Object.fromEntries(ids.map((id) => [id, 100])));
     return this.apply(alterSyncStateSet(this.set, { kind: 'alterSyncStateSet', ...proposal, live }));

@@ -55,7 +55,7 @@ interface RoutingRules {
   readonly retry: RetryRule;
   /** If it names no broker, a proxy tries the replica groups in turn. */
   readonly anyGroup?: true;
-  /** Without a controller no master is elected, so a slave serves it while its master is unreachable. */
+  /** Without a controller no master is elected, so a slave serves it while its master is unreachable. So does a master that is cut off. */
   readonly classicSlaveFallback?: true;
   /** How long RocketMQ's clients wait for the response, if less than their default of 3000 ms. A proxy responds earlier. */
   readonly clientTimeoutMs?: number;

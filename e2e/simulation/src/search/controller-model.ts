@@ -108,12 +108,25 @@ export class ControllerModel {
   }
 
   alter(state: State, masterBrokerId: number, proposal: Proposal): Result {
-    const { masterEpoch, ids: syncStateSet, baseSetEpoch: syncStateSetEpoch, heldConfirmOffset } = proposal;
+    const {
+      masterEpoch,
+      ids: syncStateSet,
+      baseSetEpoch: syncStateSetEpoch,
+      heldConfirmOffset,
+      syncedOffset,
+    } = proposal;
     return this.once(
       state,
-      `alter ${masterBrokerId} ${masterEpoch} ${syncStateSet} ${syncStateSetEpoch} ${heldConfirmOffset}`,
+      `alter ${masterBrokerId} ${masterEpoch} ${syncStateSet} ${syncStateSetEpoch} ${heldConfirmOffset} ${syncedOffset}`,
       () => {
-        const change = { masterBrokerId, masterEpoch, syncStateSet, syncStateSetEpoch, heldConfirmOffset };
+        const change = {
+          masterBrokerId,
+          masterEpoch,
+          syncStateSet,
+          syncStateSetEpoch,
+          heldConfirmOffset,
+          syncedOffset,
+        };
         const command = { kind: 'alterSyncStateSet', brokerName: GROUP, ...change, live: this.view(state) } as const;
         return alterSyncStateSet(state.group, withoutIneligible(state.group, command));
       },

@@ -1,5 +1,5 @@
 // What the controller's shell and a broker's RoleChanger do, in the order of their production code.
-import { decideRole, mustFence } from '@batonmq/broker-ha/internals';
+import { decideRole, mayHoldConfirmOffset, mustFence } from '@batonmq/broker-ha/internals';
 import type { Model } from './model';
 import { checkElection } from './properties';
 import { settled } from './replication-steps';
@@ -58,13 +58,18 @@ function* roleSteps(model: Model, state: State, replica: Replica): Generator<Ste
   if (takeover?.setEpoch !== undefined) {
     yield { kind: 'progress', name: `${id} serves in epoch ${takeover.epoch}`, ...serve(model, state, replica) };
   } else if (takeover !== undefined && replica.seenAs === 'alive') {
+    const holdsConfirmOffset = replica.mastership === undefined && mayHoldConfirmOffset(model.bounds.rule, 1);
     const synced = withReplica(state, id, { synced: replica.log.length });
-    const { group } = model.controller.request(synced, { brokerId: id, confirmedEpoch: takeover.epoch });
+    const { group } = model.controller.request(synced, {
+      brokerId: id,
+      confirmedEpoch: takeover.epoch,
+      holdsConfirmOffset,
+    });
     const name = `${id} syncs its log and confirms epoch ${takeover.epoch}`;
     if (group === state.group) return;
     if (group.phase.kind !== 'confirmed') return yield { kind: 'progress', name, next: { ...synced, group } };
     const next = withReplica({ ...synced, group }, id, {
-      takeover: { ...takeover, setEpoch: group.syncStateSetEpoch },
+      takeover: { ...takeover, setEpoch: group.syncStateSetEpoch, hasEligibleReplicas: group.eligible !== undefined },
     });
     yield { kind: 'progress', name, ...checkElection(model.bounds, state, next, replica) };
   }
@@ -104,12 +109,17 @@ function afterPoll(model: Model, state: State, replica: Replica): State | undefi
 
 function serve(model: Model, state: State, replica: Replica): Pick<Step, 'next'> {
   const { id, log, confirm, mastership } = replica;
-  const { epoch: masterEpoch, setEpoch } = replica.takeover as { epoch: number; setEpoch: number };
+  const {
+    epoch: masterEpoch,
+    setEpoch = 0,
+    hasEligibleReplicas,
+  } = replica.takeover as NonNullable<Replica['takeover']>;
   const start = {
     selfId: id,
     masterEpoch,
     set: [id],
     setEpoch,
+    hasEligibleReplicas,
     written: log.length,
     confirm,
     epochStart: log.length,

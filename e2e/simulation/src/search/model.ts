@@ -88,7 +88,7 @@ export class Model {
       for (const { epoch, startOffset } of epochs) key += `,${epoch}@${startOffset}`;
       if (mayFail) key += `s${synced}`;
       if (mayFail || process === 'down') key += `a${assignment.epoch}:${assignment.masterId ?? ''}`;
-      if (takeover) key += `t${takeover.epoch}:${takeover.setEpoch}`;
+      if (takeover) key += `t${takeover.epoch}:${takeover.setEpoch}${takeover.hasEligibleReplicas}`;
       if (mastership)
         key += `m${mastership.set.id}:${mastership.links.join('')}${mastership.pending ? JSON.stringify(mastership.pending) : ''}`;
       key += `${+replica.hasLostTail}${replica.restart ?? ''}${seenKeyOf(replica)}`;

@@ -79,10 +79,6 @@ function mustElect(bounds: Bounds, state: State, running: readonly Replica[]): b
   const copies = copiesOf(bounds);
   if (copies === 1) return members.some(isRunning);
   if (members.every(isRunning) || isIntact(lastMasterId)) return true;
-  if (copies === Infinity) return [...members, ...lastToLeave].some(isIntact);
-  return (
-    members.some(isIntact) &&
-    members.filter((id) => !isIntact(id)).length < copies &&
-    state.group.eligible === undefined
-  );
+  const candidates = [...new Set([...members, ...lastToLeave])];
+  return candidates.some(isIntact) && candidates.filter((id) => !isIntact(id)).length < copies;
 }

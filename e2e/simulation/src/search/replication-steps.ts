@@ -70,7 +70,7 @@ function* masterSteps(model: Model, state: State, master: Replica, mastership: M
   const released = set.after('release', (one) => one.releaseHold());
   if (set.value.isHeld && released !== set) {
     const next = withFacts(settled(model, state, id, { ...mastership, set: released }), { lastToLeave: [] });
-    yield { kind: 'optional', name: `${id} needs to confirm a record of its own`, next };
+    yield { kind: 'optional', name: `${id} needs to confirm an administrative change`, next };
   }
   if (state.sends >= model.bounds.sends || !set.value.enough()) return;
   const log = master.log + String.fromCharCode(97 + state.sends);
@@ -111,8 +111,8 @@ export function propose(
   const checked = set === mastership.set ? state : settled(model, state, id, { ...mastership, set });
   if (proposal === undefined)
     return checked === state ? undefined : { kind: 'progress', name: `${id} reviews its set`, next: checked };
-  const shrinks = set.value.ids.some((one) => !proposal.ids.includes(one));
-  const synced = shrinks ? withReplica(checked, id, { synced: master.log.length }) : checked;
+  const synced =
+    proposal.syncedOffset !== undefined ? withReplica(checked, id, { synced: master.log.length }) : checked;
   const { group, code } = isLost
     ? { group: state.group, code: undefined }
     : model.controller.alter(synced, id, proposal);

@@ -44,7 +44,7 @@ export class SharedSyncStateSet {
 /** Most of `start` is read only when a mastership begins. */
 function withoutTiming(name: string, value: unknown): unknown {
   if (TIMING_FIELDS.has(name)) return undefined;
-  if (name === 'start') return { ...(value as object), written: 0, confirm: 0, setEpoch: 0 };
+  if (name === 'start') return { ...(value as object), written: 0, confirm: 0, setEpoch: 0, hasEligibleReplicas: 0 };
   return value instanceof Map || value instanceof Set ? [...value].sort() : value;
 }
 

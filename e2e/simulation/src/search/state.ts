@@ -51,7 +51,9 @@ export interface Replica {
   readonly assignment: { readonly epoch: number; readonly masterId: number | undefined };
   readonly role: OwnRole;
   /** It has learned of its election. `setEpoch` is set once the controller has accepted its confirmation. */
-  readonly takeover?: { readonly epoch: number; readonly setEpoch?: number | undefined } | undefined;
+  readonly takeover?:
+    | { readonly epoch: number; readonly setEpoch?: number | undefined; readonly hasEligibleReplicas?: boolean }
+    | undefined;
   /** On a connected slave: the master's log end at the handshake. */
   readonly catchUpEnd?: number | undefined;
   readonly mastership?: Mastership | undefined;

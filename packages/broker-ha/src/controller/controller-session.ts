@@ -21,6 +21,13 @@ import {
   type Leaving,
 } from './requests';
 
+/** See `Requests.ControllerGetReplicaInfo`. */
+export interface PollExtensions {
+  readonly lossyEpoch?: number | undefined;
+  readonly comparesLogs?: boolean | undefined;
+  readonly isOnlyVoter?: boolean | undefined;
+}
+
 export interface SessionPorts {
   /** Values of the next heartbeat. */
   heartbeat(): Omit<HeartbeatValues, 'id' | 'timeoutMs' | 'priority'>;
@@ -59,8 +66,8 @@ export class ControllerSession {
   private fastPollUntilMs = -Infinity;
   private contactMs = -Infinity;
   private readonly cancels: Cancel[] = [];
-  /** BatonMQ's fields of the last poll; see `Requests.ControllerGetReplicaInfo`. A Java controller sends none. */
-  extensions: { readonly lossyEpoch?: number | undefined; readonly isOnlyVoter?: boolean | undefined } = {};
+  /** BatonMQ's fields of the last poll; undefined before the first. A Java controller sends none. */
+  extensions: PollExtensions | undefined;
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'timers' | 'random' | 'files' | 'log' | 'watchdog' | 'network'>,

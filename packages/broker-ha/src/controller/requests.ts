@@ -96,8 +96,15 @@ export function alterSetRequest(
   proposal: Proposal,
   now: number,
 ): OutgoingRequest {
-  const { masterEpoch, heldConfirmOffset } = proposal;
-  const values = { brokerName: names.brokerName, masterBrokerId, masterEpoch, invokeTime: now, heldConfirmOffset };
+  const { masterEpoch, heldConfirmOffset, syncedOffset } = proposal;
+  const values = {
+    brokerName: names.brokerName,
+    masterBrokerId,
+    masterEpoch,
+    invokeTime: now,
+    heldConfirmOffset,
+    syncedOffset,
+  };
   return Requests.ControllerAlterSyncStateSet.request(values, {
     syncStateSet: proposal.ids,
     syncStateSetEpoch: proposal.baseSetEpoch,

@@ -11,6 +11,11 @@ export function promisesCopies(rule: Pick<AckRule, 'allAckInSyncStateSet' | 'inS
   return rule.allAckInSyncStateSet || rule.inSyncReplicas > 1;
 }
 
+/** Whether a set of this size rejects sends under a rule that promises copies, so that those who leave it can stay eligible. */
+export function mayHoldConfirmOffset(rule: AckRule, size: number): boolean {
+  return promisesCopies(rule) && size < rule.minInSyncReplicas;
+}
+
 /** The smallest SyncStateSet with which sends succeed. */
 export function requiredMembers({ allAckInSyncStateSet, inSyncReplicas, minInSyncReplicas }: AckRule): number {
   return Math.max(minInSyncReplicas, allAckInSyncStateSet ? 1 : inSyncReplicas);

@@ -3,7 +3,12 @@ import { Lease, LEASE_CHECK_INTERVAL_MS, type LeaseOptions, type Reachability } 
 const DEFAULTS = { allAckInSyncStateSet: false, inSyncReplicas: 1, minInSyncReplicas: 1 };
 const CUT_OFF = { msSinceContact: 60_000, isOnlyVoter: true, hasSilentMember: true };
 
-function leaseAfter(checks: number, options: Partial<LeaseOptions> = {}, change: Partial<Reachability> = {}): Lease {
+function leaseAfter(
+  checks: number,
+  options: Partial<LeaseOptions> = {},
+  change: Partial<Reachability> = {},
+  isReplaced = false,
+): Lease {
   const lease = new Lease({
     ...DEFAULTS,
     controllerHeartBeatTimeoutMills: 10_000,
@@ -11,11 +16,13 @@ function leaseAfter(checks: number, options: Partial<LeaseOptions> = {}, change:
     ...options,
   });
   const facts = { ...CUT_OFF, ...change };
-  for (let count = 0; count < checks; count++)
+  for (let count = 0; count < checks; count++) {
     lease.check(
       facts,
       lease.isCutOff(facts.msSinceContact, () => facts.hasSilentMember),
     );
+    if (lease.needsProbe) lease.probed(isReplaced);
+  }
   return lease;
 }
 
@@ -43,6 +50,10 @@ it.each<[string, Partial<LeaseOptions>, Partial<Reachability>, boolean]>([
   ['minInSyncReplicas is 2', { haContinueWhenCutOff: true, minInSyncReplicas: 2 }, {}, false],
 ])('decides whether a master continues alone when %s', (_name, options, change, expected) => {
   expect(leaseAfter(6, options, change).isContinuing).toBe(expected);
+});
+
+it('a master that finds its successor does not continue', () => {
+  expect(leaseAfter(100, {}, {}, true)).toMatchObject({ isContinuing: false, shouldWithdraw: true });
 });
 
 it('a master that was only paused first tries to reach the others for a second', () => {

@@ -25,6 +25,8 @@ export const LEASE_CHECK_INTERVAL_MS = 200;
 const SHORT_LEASE_MS = 800;
 /** The master polls the controllers four times during these checks. */
 const CHECKS_BEFORE_CONTINUING = 5;
+/** By then a controller that is only cut off from the master has elected a successor. */
+const CHECKS_BEFORE_PROBING = 2;
 /** How long a master rejects all sends before it withdraws from the name servers. */
 const WITHDRAW_AFTER_MS = 5000;
 
@@ -43,12 +45,27 @@ export class Lease {
   private checksWithoutLease = 0;
   private checksCutOff = 0;
   private continues = false;
+  private wantsToContinue = false;
+  /** What the other replicas have said since the lease expired. */
+  private probe: 'none' | 'no-successor' | 'successor' = 'none';
 
   constructor(private readonly options: LeaseOptions) {}
 
   /** Whether the master continues although it reaches neither the controllers nor every member, and may have been replaced. */
   get isContinuing(): boolean {
     return this.continues;
+  }
+
+  /**
+   * Whether the owner should ask the other replicas for their epochs, and pass the result to `probed`. A member that has
+   * been elected falls silent just like one that has failed.
+   */
+  get needsProbe(): boolean {
+    return this.wantsToContinue && this.checksWithoutLease > CHECKS_BEFORE_PROBING && !this.hasSuccessor;
+  }
+
+  get hasSuccessor(): boolean {
+    return this.probe === 'successor';
   }
 
   /** Whether the master has rejected sends for so long that clients should stop coming. */
@@ -65,8 +82,17 @@ export class Lease {
   check({ msSinceContact, isOnlyVoter, hasSilentMember }: Reachability, isRejecting: boolean): void {
     this.checksWithoutLease = this.isValid(msSinceContact) ? 0 : this.checksWithoutLease + 1;
     const isAllowed = this.isContinuingPossible && (this.options.haContinueWhenCutOff ?? isOnlyVoter);
-    this.continues = isAllowed && hasSilentMember && this.checksWithoutLease > CHECKS_BEFORE_CONTINUING;
+    if (this.checksWithoutLease === 0) this.probe = 'none';
+    this.wantsToContinue = isAllowed && hasSilentMember;
+    this.continues =
+      this.wantsToContinue && this.checksWithoutLease > CHECKS_BEFORE_CONTINUING && this.probe === 'no-successor';
     this.checksCutOff = isRejecting && !this.continues ? this.checksCutOff + 1 : 0;
+  }
+
+  /** @param hasLaterEpoch a replica has responded with an epoch above this master's */
+  probed(hasLaterEpoch: boolean): void {
+    this.probe = hasLaterEpoch ? 'successor' : 'no-successor';
+    this.continues &&= !hasLaterEpoch;
   }
 
   /** Whether acknowledgements, and what consumers see, must wait for every member whatever the acknowledgement rule allows. */

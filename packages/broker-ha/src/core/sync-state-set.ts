@@ -1,4 +1,4 @@
-import { ackedOffset, enoughInSync, promisesCopies, safeOffset, type AckRule } from './ack-rule';
+import { ackedOffset, enoughInSync, mayHoldConfirmOffset, safeOffset, type AckRule } from './ack-rule';
 import { reviewLateness } from './late-slaves';
 import { Replica } from './replica';
 import { membersToDrop } from './shrink';
@@ -20,6 +20,8 @@ export interface MastershipStart {
   readonly masterEpoch: number;
   readonly set: readonly number[];
   readonly setEpoch: number;
+  /** See `RecordedSet`. The log that the master starts with is still confirmed. */
+  readonly hasEligibleReplicas?: boolean | undefined;
   /** End of the written log. */
   readonly written: number;
   /** Confirm offset so far. */
@@ -36,6 +38,8 @@ export interface Proposal {
   readonly ids: readonly number[];
   /** The confirm offset, if the master offers to hold it so that the leaving members remain eligible for election. */
   readonly heldConfirmOffset?: number | undefined;
+  /** Set if members leave. The caller must sync the log up to here first, because their copies no longer count. */
+  readonly syncedOffset?: number | undefined;
 }
 
 /** A SyncStateSet as the controller has recorded it. */
@@ -123,6 +127,7 @@ export class SyncStateSet {
     this.acked = this.confirm;
     this.setEpoch = -1;
     this.adopt({ ids: start.set, setEpoch: start.setEpoch });
+    if (start.hasEligibleReplicas === true) this.hold = 'held';
   }
 
   /** The SyncStateSet epoch of the set last adopted. */
@@ -204,7 +209,7 @@ export class SyncStateSet {
     return enoughInSync(this.options, this.localIds.length, this.pendingProposal?.ids.length ?? 0);
   }
 
-  /** The master has a record of its own to confirm, such as a new topic, and gives up the eligible replicas for it. */
+  /** The master has an administrative change to confirm, and gives up the eligible replicas for it. */
   releaseHold(): void {
     if (this.isHeld) this.hold = 'releasing';
   }
@@ -256,8 +261,7 @@ export class SyncStateSet {
     if (this.pendingProposal !== undefined || nowMs < this.nextProposalMs) return undefined;
     const ids = this.wanted(nowMs);
     this.leaving = this.localIds.filter((id) => !ids.includes(id));
-    const { options } = this;
-    const holds = promisesCopies(options) && ids.length < options.minInSyncReplicas && this.hold !== 'releasing';
+    const holds = mayHoldConfirmOffset(this.options, ids.length) && this.hold !== 'releasing';
     if (sameIds(ids, this.localIds) && (holds || !this.isHeld)) {
       this.recompute();
       return undefined;
@@ -269,6 +273,7 @@ export class SyncStateSet {
       masterEpoch: this.start.masterEpoch,
       baseSetEpoch: this.setEpoch,
       ids,
+      ...(this.leaving.length > 0 && { syncedOffset: this.writtenEnd }),
       ...(holds && { heldConfirmOffset: this.confirm }),
     };
     for (const id of this.leaving) this.proposedOut.add(id);

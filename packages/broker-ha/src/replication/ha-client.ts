@@ -1,6 +1,6 @@
 import { Scope, codeOf, parseAddress, textOf, type Host } from '@batonmq/host';
+import type { PollExtensions } from '../controller/controller-session';
 import type { Truncation } from '../controller/truncation-report';
-import { promisesCopies } from '../core/ack-rule';
 import type { EpochFile } from '../epochs/epoch-file';
 import { HaError } from '../errors';
 import type { HaOptions } from '../options';
@@ -54,8 +54,8 @@ export interface HaClientPorts {
   onTruncated(truncation: Truncation): void;
   /** The end of the confirmed log, which every later master has if the ack rule guarantees that. */
   guaranteedEnd(): number;
-  /** See `OwnHistory.lossyEpoch`. */
-  lossyEpoch(): number | undefined;
+  /** What the controller has said about the group's elections. */
+  elections(): PollExtensions;
   /** The log now has all that the master had when this connection began. */
   onCaughtUp(): void;
   /** See `RoleListener.beforeTransfer`. */
@@ -205,7 +205,7 @@ export class HaClient {
     scope.throwIfEnded();
     const connection = await connectToMaster(this.host.network, target, security);
     if (scope.hasEnded) return connection.destroy();
-    const promisedEnd = promisesCopies(this.options) ? this.ports.guaranteedEnd() : 0;
+    const promisedEnd = this.isConfirmGuaranteed() ? this.ports.guaranteedEnd() : 0;
     const link: MasterLink = new MasterLink(this.host, connection, this.log, this.epochs, {
       handshake: {
         brokerId: this.ownId(),
@@ -246,6 +246,12 @@ export class HaClient {
         'copying the whole log despite syncFromLastFile: this master would omit pending messages',
       );
     return false;
+  }
+
+  /** An election by heartbeats, as with a Java broker or controller, keeps what all members have, but not what only k have. */
+  private isConfirmGuaranteed(): boolean {
+    const { allAckInSyncStateSet, inSyncReplicas } = this.options;
+    return allAckInSyncStateSet || (inSyncReplicas > 1 && this.ports.elections().comparesLogs === true);
   }
 
   private isLearner(): boolean {
@@ -289,8 +295,8 @@ export class HaClient {
       confirmOffset: this.ports.guaranteedEnd(),
       assignedEpoch: this.master?.epoch ?? -1,
       acceptUnrecorded: queriedMaster && graceElapsed,
-      confirmIsGuaranteed: promisesCopies(options),
-      lossyEpoch: this.ports.lossyEpoch(),
+      confirmIsGuaranteed: this.isConfirmGuaranteed(),
+      lossyEpoch: this.ports.elections().lossyEpoch,
       mayTruncateConfirmed: options.haTruncateBelowConfirm === true,
     });
   }

@@ -21,13 +21,30 @@ export async function matchingReplicas(
   own: OwnLog,
   end: number,
 ): Promise<string[]> {
-  const type = Requests.GetBrokerEpochCache;
   const matches = async (address: string): Promise<boolean> => {
-    const { body } = decodeReply(type, await remoting.invoke(address, type.request({}), TIMEOUT_MS));
+    const body = await epochsAt(remoting, address);
     const epochs = body.epochList.map(({ epoch, startOffset }) => ({ epoch, startOffset: Number(startOffset) }));
     const point = findConsistentPoint(own.epochs, own.maxOffset, epochs, body.maxOffset);
     return body.brokerName === own.brokerName && point >= end;
   };
   const results = await Promise.all(addresses.map((address) => matches(address).catch(() => false)));
   return addresses.filter((_, at) => results[at]);
+}
+
+/** The highest epoch in the logs of those replicas of the group that respond; -1 if none does. Never throws. */
+export async function highestEpochAt(
+  remoting: Pick<RemotingClient, 'invoke'>,
+  addresses: readonly string[],
+  brokerName: string,
+): Promise<number> {
+  const bodies = await Promise.all(addresses.map((address) => epochsAt(remoting, address).catch(() => undefined)));
+  return Math.max(
+    -1,
+    ...bodies.map((body) => (body?.brokerName === brokerName ? (body.epochList.at(-1)?.epoch ?? -1) : -1)),
+  );
+}
+
+async function epochsAt(remoting: Pick<RemotingClient, 'invoke'>, address: string) {
+  const type = Requests.GetBrokerEpochCache;
+  return decodeReply(type, await remoting.invoke(address, type.request({}), TIMEOUT_MS)).body;
 }

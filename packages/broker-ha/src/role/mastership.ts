@@ -23,6 +23,8 @@ export interface MastershipPorts {
   lastContactMs(): number;
   /** Whether that leader is the only voter among the controllers. */
   isOnlyVoter(): boolean;
+  /** The highest epoch in the logs of the other replicas that respond; -1 if none does. Never throws. */
+  highestEpochOfReplicas(): Promise<number>;
   /** See `RoleListener.withdrawnChanged`. */
   withdrawnChanged(isWithdrawn: boolean): void;
   setAdopted(ids: readonly number[], setEpoch: number): void;
@@ -67,8 +69,7 @@ export class Mastership implements SlaveListener {
   private isDeadlineArmed = false;
   private readonly lease: Lease;
   private lastCutOffReason: string | undefined;
-  /** The log end when the confirm offset began to be held. A record beyond it ends the hold. */
-  private heldAtEnd: number | undefined;
+  private isProbing = false;
 
   constructor(
     private readonly host: Pick<Host, 'clock' | 'log' | 'halt'>,
@@ -121,7 +122,6 @@ export class Mastership implements SlaveListener {
   /** Starts a new epoch, keeping connections and acks. */
   renew(start: Omit<MastershipStart, 'nowMs'>): void {
     this.renewing = false;
-    this.heldAtEnd = undefined;
     this.endTransfer();
     this.set.begin({ ...start, nowMs: this.now() }, true);
     this.settle();
@@ -193,6 +193,7 @@ export class Mastership implements SlaveListener {
   /** See `ReplicaGroup.cutOffReason`. */
   cutOffReason(): string | undefined {
     if (!this.lease.isContinuing && !this.isCutOff()) return undefined;
+    if (this.lease.hasSuccessor) return 'the master has been replaced, and reaches no controller';
     const found = 'the master reaches neither a controller nor every member of its SyncStateSet';
     if (this.lease.isContinuing || !this.lease.isContinuingPossible) return `${found}; start or reconnect either`;
     return `${found}; start or reconnect either, or set haContinueWhenCutOff=true on it, which loses the sends if it has been replaced`;
@@ -203,6 +204,9 @@ export class Mastership implements SlaveListener {
     return new Promise((resolve) => {
       this.barriers.add(start, end, resolve);
       if (!this.accepting) this.barriers.fail();
+      if (!this.set.isHeld) return;
+      this.set.releaseHold();
+      this.check();
     });
   }
 
@@ -224,7 +228,6 @@ export class Mastership implements SlaveListener {
   appended(written: number): void {
     this.set.appended(written);
     this.settle();
-    if (this.set.isHeld) this.check();
   }
 
   /** A set read from the controller. @param readSentMs when the read was sent */
@@ -285,6 +288,7 @@ export class Mastership implements SlaveListener {
       { msSinceContact: this.msSinceContact(), isOnlyVoter: ports.isOnlyVoter(), hasSilentMember },
       this.isCutOff(),
     );
+    if (lease.needsProbe && !this.isProbing) this.scope.spawn('look for a successor', () => this.probeReplicas());
     const reason = this.cutOffReason();
     if (reason !== undefined && reason !== this.lastCutOffReason) {
       const fields = { set: this.set.union, reason };
@@ -296,6 +300,13 @@ export class Mastership implements SlaveListener {
     this.lastCutOffReason = reason;
     if (lease.shouldWithdraw !== wasWithdrawn) ports.withdrawnChanged(lease.shouldWithdraw);
     this.settle();
+  }
+
+  private async probeReplicas(): Promise<void> {
+    this.isProbing = true;
+    const epoch = await this.scope.wait(this.ports.highestEpochOfReplicas());
+    this.isProbing = false;
+    this.lease.probed(epoch > this.set.masterEpoch);
   }
 
   private settle(): void {
@@ -361,7 +372,6 @@ export class Mastership implements SlaveListener {
   }
 
   private check(): void {
-    if (this.log.maxOffset() > (this.heldAtEnd ?? Infinity)) this.set.releaseHold();
     const proposal = this.set.takeProposal(this.now());
     this.settle();
     if (proposal !== undefined) this.scope.spawn('change the SyncStateSet', () => this.send(proposal));
@@ -384,21 +394,24 @@ export class Mastership implements SlaveListener {
 
   /** Syncs before a shrink, because the copies on removed members no longer count (`lazy-flush`). */
   private async propose(proposal: Proposal): Promise<ProposalOutcome> {
-    const shrinks = this.set.ids.some((id) => !proposal.ids.includes(id));
     try {
-      if (shrinks) await this.makeDurable();
+      if (proposal.syncedOffset !== undefined) await this.makeDurable();
     } catch (error) {
       this.scope.throwIfEnded();
       this.host.log.error({ error: textOf(error) }, 'failed to sync the log; not shrinking the SyncStateSet');
       return { kind: 'rejected' };
     }
-    return this.ports.propose(proposal);
+    if (proposal.heldConfirmOffset === undefined) return this.ports.propose(proposal);
+    // Slaves acknowledge bytes, so the confirm offset may lie inside a message, which a slave drops when it restarts.
+    return this.ports.propose({
+      ...proposal,
+      heldConfirmOffset: Math.min(proposal.heldConfirmOffset, this.log.confirmedEnd?.() ?? Infinity),
+    });
   }
 
   private adopted(): void {
-    const { ids, epoch, isHeld } = this.set;
-    // An administrative change that still waits for its confirmation needs the hold to end, as a later one would.
-    this.heldAtEnd = isHeld ? (this.heldAtEnd ?? Math.min(this.log.maxOffset(), this.barriers.limit)) : undefined;
+    const { ids, epoch } = this.set;
+    if (this.barriers.limit !== Infinity) this.set.releaseHold();
     this.host.log.info({ set: ids, setEpoch: epoch }, 'SyncStateSet adopted');
     try {
       this.ports.setAdopted(ids, epoch);

@@ -1,5 +1,6 @@
 import { Scope, codeOf, textOf, type Host } from '@batonmq/host';
 import { isScopeEnded } from '@batonmq/host/internals';
+import { mayHoldConfirmOffset, type AckRule } from '../core/ack-rule';
 import { decideRole, mustFence, type ElectionResponse, type RoleAssignment, type OwnRole } from '../core/role-machine';
 import type { EpochFile } from '../epochs/epoch-file';
 import { HaError } from '../errors';
@@ -16,6 +17,7 @@ import { TakeoverWatch } from './takeover-watch';
 
 export interface RoleChangerDeps {
   readonly log: ReplicaLog;
+  readonly rule: AckRule;
   readonly epochs: EpochFile;
   readonly declined: DeclinedElection;
   readonly assignments: AssignmentFile;
@@ -217,9 +219,13 @@ export class RoleChanger {
    * Until the confirmation, the controller may elect another member of the previous set. Afterwards this broker is the
    * only member, so its log is synced first (`lazy-flush`).
    */
-  private async confirm(assignment: RoleAssignment, attempt: Scope): Promise<RoleAssignment> {
+  private async confirm(
+    assignment: RoleAssignment,
+    attempt: Scope,
+    holdsConfirmOffset?: boolean,
+  ): Promise<RoleAssignment> {
     await attempt.wait(Promise.all([this.deps.log.sync?.(), this.deps.assignments.save(assignment)]));
-    const response = this.deps.respond({ confirmedEpoch: assignment.epoch });
+    const response = this.deps.respond({ confirmedEpoch: assignment.epoch, holdsConfirmOffset });
     return this.requireOwn(assignment, await attempt.wait(this.watch.excusing(response)), attempt);
   }
 
@@ -268,7 +274,8 @@ export class RoleChanger {
     // Not abandoned, because the next role must not begin during a truncation.
     epochs.truncateSuffix(await log.truncateIncompleteTail());
     attempt.throwIfEnded();
-    const { set, setEpoch } = await this.confirm(assignment, attempt);
+    const holds = mayHoldConfirmOffset(this.deps.rule, 1) || undefined;
+    const { set, setEpoch, hasEligibleReplicas } = await this.confirm(assignment, attempt, holds);
     attempt.throwIfEnded();
     const end = log.maxOffset();
     const resumed = epochs.lastEpoch() === epoch;
@@ -279,6 +286,7 @@ export class RoleChanger {
       masterEpoch: epoch,
       set: set ?? [this.selfId],
       setEpoch: setEpoch ?? 0,
+      hasEligibleReplicas,
       written: end,
       confirm: Math.min(log.confirmOffset(), end),
       epochStart: epochs.entries.at(-1)?.startOffset ?? end,

@@ -75,7 +75,7 @@ export function alterSyncStateSet(set: BrokerSet | undefined, command: AlterSync
         eligible,
       }),
     },
-    { kind: 'syncStateSetAltered', brokerName, syncStateSet: wanted, eligible },
+    { kind: 'syncStateSetAltered', brokerName, syncStateSet: wanted, eligible, syncedOffset: command.syncedOffset },
   );
 }
 

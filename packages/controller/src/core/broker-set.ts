@@ -49,16 +49,20 @@ export interface LastMaster {
   readonly epoch: number;
   /** Its `Member.ackReplicas` at that time. */
   readonly ackReplicas?: number | undefined;
+  /** The log end that it synced before its last shrink. No power loss can leave it with less. */
+  readonly syncedOffset?: number | undefined;
+  /** How many candidates an operator has removed since its last change of the set. They may have held the other copies. */
+  readonly removedCandidates?: number | undefined;
 }
 
 /**
- * Replicas that left a SyncStateSet which thereby fell below minInSyncReplicas. The master confirms nothing while this
- * list exists, so they cannot fall behind and remain candidates.
+ * Replicas that left a SyncStateSet which thereby fell below minInSyncReplicas, at the master's request or through an
+ * election. The master confirms nothing more while this list exists, so they cannot fall behind and remain candidates.
  * @source Kafka's KIP-966, "Eligible Leader Replicas"
  */
 export interface EligibleReplicas {
   readonly ids: readonly number[];
-  /** The master's confirm offset when they left. A replica with a shorter log has been emptied or restored. */
+  /** The master's confirm offset when they left. A replica with a shorter log is not complete. */
   readonly confirmOffset: number;
 }
 
@@ -128,7 +132,8 @@ export function candidatesOf(set: BrokerSet): readonly number[] {
 }
 
 /** Whether the group has a master whose election is final. The master may have died since. */
-export const hasFinalMaster = ({ phase }: BrokerSet): boolean => phase.kind === 'confirmed' || phase.kind === 'serving';
+export const hasFinalMaster = ({ phase }: Pick<BrokerSet, 'phase'>): boolean =>
+  phase.kind === 'confirmed' || phase.kind === 'serving';
 
 /** Describes the invariant that the transition violates; undefined if it is valid. */
 export function brokenInvariant(previous: BrokerSet | undefined, next: BrokerSet): string | undefined {

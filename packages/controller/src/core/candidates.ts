@@ -37,10 +37,13 @@ export function ackReplicasOf(set: BrokerSet): number | undefined {
   return allReport ? set.lastMaster?.ackReplicas : undefined;
 }
 
+/** The number of candidates over which the copies were spread. Removing one does not put its copies on the others. */
+const sizeOf = (set: BrokerSet): number => candidatesOf(set).length + (set.lastMaster?.removedCandidates ?? 0);
+
 /** How many candidates an election needs if the last master is gone: any n - k + 1 of n include one of the k that had a message. */
 export function quorumOf(set: BrokerSet): number {
   const copies = ackReplicasOf(set) ?? 1;
-  return copies > 1 ? Math.max(1, candidatesOf(set).length - copies + 1) : 1;
+  return copies > 1 ? Math.max(1, sizeOf(set) - copies + 1) : 1;
 }
 
 /**
@@ -97,7 +100,8 @@ export function basisOf(
   const candidates = candidatesOf(set);
   const isCandidate = candidates.includes(broker.brokerId);
   const isCovered = (other: LiveBroker): boolean => compareLogs(broker, other) >= 0;
-  if (isCandidate && includeCompleteLog(set, reports.filter(isCovered))) return 'complete';
+  const reachesHold = broker.maxOffset >= (set.eligible?.confirmOffset ?? -Infinity);
+  if (isCandidate && reachesHold && includeCompleteLog(set, reports.filter(isCovered))) return 'complete';
 
   const rivals = liveBrokers(live, set).filter(({ brokerId }) => candidates.includes(brokerId));
   const members = lastSyncStateSet(set);
@@ -122,17 +126,24 @@ export function basisOf(
 function includeCompleteLog(set: BrokerSet, reports: readonly LiveBroker[]): boolean {
   const intact = reports.filter((one) => isIntactCandidate(set, one));
   if (intact.some(({ brokerId }) => brokerId === set.lastMaster?.brokerId)) return true;
-  const { length } = candidatesOf(set);
-  return intact.length > 0 && length - intact.length < (ackReplicasOf(set) ?? length);
+  return intact.length > 0 && sizeOf(set) - intact.length < (ackReplicasOf(set) ?? Infinity);
 }
 
 /** Whether a candidate still has everything that it acknowledged. If not, it counts as missing. */
-function isIntactCandidate(set: BrokerSet, broker: LiveBroker): boolean {
-  const { brokerId, epoch, maxOffset, hasLostTail, isStale, sinceRestartMs } = broker;
+function isIntactCandidate(
+  set: BrokerSet,
+  { brokerId, epoch, hasLostTail, isStale, sinceRestartMs }: LiveBroker,
+): boolean {
   const wasEmptied = sinceRestartMs !== undefined && epoch < 0;
-  if (hasLostTail === true || isStale === true || wasEmptied) return false;
-  if (lastSyncStateSet(set).includes(brokerId)) return true;
-  return set.eligible?.ids.includes(brokerId) === true && maxOffset >= set.eligible.confirmOffset;
+  return candidatesOf(set).includes(brokerId) && hasLostTail !== true && isStale !== true && !wasEmptied;
+}
+
+/** Whether this is the last master, with less than it had synced. Its store was restored, even if it looks like a power loss. */
+export function lacksSyncedLog(
+  { lastMaster }: BrokerSet,
+  { brokerId, maxOffset }: Pick<LiveBroker, 'brokerId' | 'maxOffset'>,
+): boolean {
+  return brokerId === lastMaster?.brokerId && maxOffset < (lastMaster.syncedOffset ?? -1);
 }
 
 /** A replica outside the SyncStateSet that kept copying from the last master can have what the members lost with their power. */

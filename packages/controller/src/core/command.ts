@@ -14,6 +14,8 @@ export interface AlterSyncStateSetCommand {
   readonly syncStateSetEpoch: number;
   /** The master's confirm offset, if it promises to confirm nothing with this set. See `EligibleReplicas`. */
   readonly heldConfirmOffset?: number | undefined;
+  /** See `LastMaster`. */
+  readonly syncedOffset?: number | undefined;
   readonly live: LiveView;
 }
 
@@ -39,6 +41,8 @@ export interface ElectMasterCommand {
   readonly passOver?: boolean | undefined;
   /** `brokerId` has synced its log, and confirms its election of this epoch. */
   readonly confirmedEpoch?: number | undefined;
+  /** With `confirmedEpoch`: it promises to confirm nothing beyond its present log while it is alone. See `EligibleReplicas`. */
+  readonly holdsConfirmOffset?: boolean | undefined;
   /** `brokerId` gives up its election of this epoch, in which it has not served. */
   readonly declinedEpoch?: number | undefined;
   readonly live: LiveView;

@@ -1,5 +1,5 @@
 import { ResponseCode, type ExtFields } from '@batonmq/remoting';
-import type { BrokerSet } from './broker-set';
+import { hasFinalMaster, type BrokerSet } from './broker-set';
 import type { Event } from './event';
 
 /** The response to a request. `code` is a `ResponseCode`; `body` is a JSON value. */
@@ -30,6 +30,6 @@ export function syncStateSetBody(set: Pick<BrokerSet, 'syncStateSet' | 'syncStat
   return {
     syncStateSet,
     syncStateSetEpoch,
-    ...(eligible && phase.kind === 'serving' && { eligibleReplicas: eligible.ids }),
+    ...(eligible && hasFinalMaster({ phase }) && { eligibleReplicas: eligible.ids }),
   };
 }

@@ -9,7 +9,7 @@ import { confirm, decline, passOver, returnToLastMaster } from './takeover';
 import { uncleanElection, waitFor } from './without-candidate';
 
 /** A request that names no broker. */
-export const ANY_BROKER = -1;
+const ANY_BROKER = -1;
 
 /** Decides an election request (docs/replication.md; controller.md 5.1, ReplicasInfoManager.electMaster). */
 export function decideElection(set: BrokerSet | undefined, command: ElectMasterCommand): Decision {

@@ -66,7 +66,9 @@ export const electionResponse = (set: BrokerSet) => ({ header: electionHeader(se
 /** RocketMQ's response if the master stays. */
 export function keepMaster(set: BrokerSet, ...events: Event[]): Decision {
   // RocketMQ has the set's epoch only in the header here.
-  const { syncStateSetEpoch: _, ...body } = syncStateSetBody(set);
+  const { syncStateSetEpoch: _, ...body } = syncStateSetBody(
+    events.reduce<BrokerSet | undefined>(applyEvent, set) as BrokerSet,
+  );
   const outcome = {
     code: ResponseCode.CONTROLLER_MASTER_STILL_EXIST,
     remark: `The old master ${set.masterBrokerId} of ${set.brokerName} is still alive, no election`,

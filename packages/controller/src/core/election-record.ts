@@ -2,7 +2,7 @@ import { candidatesOf, type BrokerSet } from './broker-set';
 import type { Command } from './command';
 import type { Departure, DepartureReason } from './departure';
 import type { Event } from './event';
-import { liveBroker, type LiveView } from './live-view';
+import { liveBroker, liveBrokers, type LiveView } from './live-view';
 
 /**
  * What triggered an election or an outage.
@@ -161,8 +161,12 @@ function riskOf(set: BrokerSet, event: Election, command: ViewedCommand): LossRi
   const { masterBrokerId: elected, because, basis } = event;
   if (elected === undefined || set.masterEpoch === 0 || because === 'serving') return undefined;
   if (basis === 'forced') return 'forced';
-  const hasLostTail = liveBroker(command.live, set, elected)?.hasLostTail === true;
-  if (basis === 'all-reported' || (basis === 'best-effort' && hasLostTail)) return 'power-loss';
+  const isPowerLoss = liveBrokers(command.live, set).some(
+    ({ brokerId, hasLostTail }) => hasLostTail && (basis === 'all-reported' || brokerId === elected),
+  );
+  if (isPowerLoss && (basis === 'all-reported' || basis === 'best-effort')) return 'power-loss';
+  // Otherwise a store was emptied, or an operator has removed the replicas that may have had more.
+  if (basis === 'all-reported') return set.lastMaster?.ackReplicas === 1 ? 'unreplicated' : 'forced';
   const last = set.lastMaster;
   if (last === undefined) return 'unknown';
   if (last.brokerId === elected) return undefined;

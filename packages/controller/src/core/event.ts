@@ -1,4 +1,6 @@
 import {
+  candidatesOf,
+  hasFinalMaster,
   lastSyncStateSet,
   type BrokerSet,
   type EligibleReplicas,
@@ -22,10 +24,16 @@ export type Event =
       readonly brokerName: string;
       readonly syncStateSet: readonly number[];
       readonly eligible?: EligibleReplicas | undefined;
+      readonly syncedOffset?: number | undefined;
     }
   | MasterElected
   /** The elected broker has synced its log and starts serving. `isLossy`: see `BrokerSet.lossyEpoch`. */
-  | { readonly kind: 'masterConfirmed'; readonly brokerName: string; readonly isLossy?: boolean | undefined }
+  | {
+      readonly kind: 'masterConfirmed';
+      readonly brokerName: string;
+      readonly isLossy?: boolean | undefined;
+      readonly eligible?: EligibleReplicas | undefined;
+    }
   /** The elected broker runs, but has not served and never will in this epoch. Any confirmation of it is void. */
   | { readonly kind: 'masterPassedOver'; readonly brokerName: string }
   /** A broker that was passed over has restarted, so whatever held it up may be gone. */
@@ -66,11 +74,11 @@ export function applyEvent(set: BrokerSet | undefined, event: Event): BrokerSet 
     case 'memberUpdated':
       return set?.members.has(event.member.brokerId) === true ? withMember(set, event.member) : set;
     case 'syncStateSetAltered':
-      return set && altered(set, event.syncStateSet, event.eligible);
+      return set && altered(set, event);
     case 'masterElected':
       return set && elected(set, event);
     case 'masterConfirmed':
-      return set && withLoss(confirmed(set), event.isLossy);
+      return set && withLoss({ ...confirmed(set), eligible: event.eligible }, event.isLossy);
     case 'masterPassedOver':
       return set && passedOver(set);
     case 'memberRestarted':
@@ -122,9 +130,15 @@ function withFinalMaster(set: BrokerSet, phase: Phase): BrokerSet {
   return { ...set, phase, lastMaster, eligible: undefined, everInSync };
 }
 
-function altered(set: BrokerSet, ids: readonly number[], eligible: EligibleReplicas | undefined): BrokerSet {
-  const next = withFinalMaster(withSyncStateSet(set, ids), { kind: 'serving' });
-  return { ...next, eligible, isUnchangedSinceAdoption: undefined };
+function altered(set: BrokerSet, event: Extract<Event, { kind: 'syncStateSetAltered' }>): BrokerSet {
+  const {
+    syncStateSet,
+    eligible,
+    syncedOffset = hasFinalMaster(set) ? set.lastMaster?.syncedOffset : undefined,
+  } = event;
+  const next = withFinalMaster(withSyncStateSet(set, syncStateSet), { kind: 'serving' });
+  const lastMaster = next.lastMaster && { ...next.lastMaster, syncedOffset };
+  return { ...next, lastMaster, eligible, isUnchangedSinceAdoption: undefined };
 }
 
 function elected(
@@ -169,6 +183,7 @@ function passedOver(set: BrokerSet): BrokerSet {
       previousSet,
       passedOver: [...before.filter((id) => id !== masterId), masterId],
     },
+    eligible: phase.kind === 'confirmed' ? undefined : set.eligible,
     // The confirmed messages were placed by the earlier master's rule, since this one has acknowledged none.
     lastMaster:
       phase.kind === 'confirmed' && lastMaster ? { ...lastMaster, ackReplicas: phase.previousAckReplicas } : lastMaster,
@@ -192,9 +207,12 @@ function without(set: BrokerSet, brokerIds: readonly number[]): BrokerSet | unde
   if (members.size === 0) return undefined;
   const isMasterGone = set.masterBrokerId !== undefined && !remains(set.masterBrokerId);
   const base = isMasterGone ? { ...vacant(set), masterEpoch: set.masterEpoch + 1 } : set;
+  const removedCandidates =
+    (set.lastMaster?.removedCandidates ?? 0) + candidatesOf(set).filter((id) => !remains(id)).length;
   const next: BrokerSet = {
     ...base,
     members,
+    lastMaster: set.lastMaster && { ...set.lastMaster, removedCandidates: removedCandidates || undefined },
     phase: withIds(withIds(base.phase, 'previousSet', remains), 'passedOver', remains),
     eligible: base.eligible && { ...base.eligible, ids: base.eligible.ids.filter(remains) },
     everInSync: base.everInSync.filter(remains),

@@ -1,5 +1,7 @@
 import { candidatesOf, type BrokerSet } from './broker-set';
 import type { LogPosition } from './compare-logs';
+import { decideElection, electionCommand } from './elect-master';
+import { liveBroker, type LiveView } from './live-view';
 
 export interface PreviewedCandidate {
   readonly brokerId: number;
@@ -28,7 +30,7 @@ export interface ElectionPreview {
 export function previewElection(
   set: BrokerSet,
   positionOf: (brokerId: number) => LogPosition | undefined,
-  isAlive: (brokerId: number) => boolean,
+  live: LiveView,
 ): ElectionPreview {
   const positions = [...set.members.values()].map((member) => ({
     member,
@@ -40,10 +42,19 @@ export function previewElection(
     ...positions.filter(({ epoch }) => epoch === latest).map(({ maxOffset }) => maxOffset),
   );
   const candidates = positions.map(({ member: { brokerId, address }, epoch, maxOffset }): PreviewedCandidate => {
-    const alive = isAlive(brokerId);
+    const alive = liveBroker(live, set, brokerId) !== undefined;
     const inSync = candidatesOf(set).includes(brokerId);
     const lostBytes = Math.max(0, highestOffset - Math.max(0, maxOffset));
-    return { brokerId, address, alive, inSync, epoch, maxOffset, lostBytes, elected: howElected(alive, inSync) };
+    return {
+      brokerId,
+      address,
+      alive,
+      inSync,
+      epoch,
+      maxOffset,
+      lostBytes,
+      elected: alive ? howElected(set, live, brokerId) : 'no',
+    };
   });
   const { brokerName, masterBrokerId, masterEpoch } = set;
   return { brokerName, masterBrokerId, masterEpoch, highestOffset, candidates };
@@ -51,7 +62,9 @@ export function previewElection(
 
 const NOTHING: LogPosition = { epoch: -1, maxOffset: -1 };
 
-function howElected(alive: boolean, inSync: boolean): PreviewedCandidate['elected'] {
-  if (!alive) return 'no';
-  return inSync ? 'clean' : 'unclean';
+/** Asks the rules themselves, without applying the result. */
+function howElected(set: BrokerSet, live: LiveView, brokerId: number): PreviewedCandidate['elected'] {
+  if (brokerId === set.masterBrokerId) return 'clean';
+  const [event] = decideElection(set, { ...electionCommand(set, live, false), brokerId, designateElect: true }).events;
+  return event?.kind === 'masterElected' && event.basis !== 'forced' ? 'clean' : 'unclean';
 }

@@ -12,13 +12,14 @@ export function replicaInfo(set: BrokerSet | undefined, extensions?: { readonly 
     return { code: ResponseCode.CONTROLLER_BROKER_METADATA_NOT_EXIST, remark: 'Broker metadata is not existed' };
   }
   const { masterBrokerId, masterEpoch } = set;
+  const comparesLogs = set.everInSync.every((id) => set.members.get(id)?.confirmsMastership === true);
   return {
     code: ResponseCode.SUCCESS,
     header: Requests.ControllerGetReplicaInfo.response.header.encode({
       masterBrokerId,
       masterAddress: masterAddressOf(set),
       masterEpoch,
-      ...(extensions && { ...extensions, lossyEpoch: set.lossyEpoch }),
+      ...(extensions && { ...extensions, lossyEpoch: set.lossyEpoch, comparesLogs }),
     }),
     body: syncStateSetBody(set),
   };

@@ -64,6 +64,20 @@ describe('known-losses: lazy-flush, members lost their unsynced tails with the p
   });
 });
 
+it('a restored sole member is elected after the wait, but the other replicas may not truncate for it', () => {
+  const group = new Group(undefined, 2);
+  group.alter([1]);
+  group.register(1);
+  expect([group.failOver({ 1: lostPower(40, LATER) }), group.set.lossyEpoch]).toEqual([1, undefined]);
+});
+
+it('with inSyncReplicas=2, removing the lost master does not make one slave sufficient', () => {
+  const group = new Group(2);
+  group.clean([1]);
+  expect(group.failOver({ 3: 5 })).toBeUndefined();
+  expect([group.failOver({ 2: restarted(25), 3: 5 }), group.set.lossyEpoch]).toEqual([2, undefined]);
+});
+
 describe('with inSyncReplicas=1', () => {
   it('restarted slaves wait briefly for the last master', () => {
     const group = new Group(1);
@@ -112,6 +126,30 @@ describe('the last to leave a set that fell below minInSyncReplicas', () => {
     ['it was emptied, and is copying the log again', { 3: 60 }],
     ['only an earlier one runs', { 2: 100 }],
   ])('is not elected if %s', (_name, ends) => expect(shrunk().failOver(ends)).toBeUndefined());
+
+  it('is waited for by a master that has less than it had synced', () => {
+    const group = shrunk();
+    group.register(1);
+    expect(group.failOver({ 1: lostPower(40, LATER) })).toBeUndefined();
+    expect(group.failOver({ 1: lostPower(40, LATER), 3: restarted(100) })).toBe(3);
+  });
+
+  it.each([
+    ['stays eligible if the master restarts with the same log', 100, 3],
+    ['is no longer eligible if the master then confirms more', 120, undefined],
+  ])('%s', (_name, end, successor) => {
+    const group = shrunk();
+    group.register(1);
+    group.elect({ 1: restarted(end) });
+    group.confirm({ 1: restarted(end) }, { holdsConfirmOffset: true });
+    expect(group.failOver({ 3: 150 })).toBe(successor);
+  });
+
+  it('counts with inSyncReplicas=2 even if it lagged', () => {
+    const group = new Group(2);
+    group.alter([1], 100);
+    expect(group.failOver({ 2: 100, 3: 60 })).toBe(2);
+  });
 
   it('is not waited for by the master', () => {
     const group = shrunk();

@@ -1,5 +1,5 @@
-import { candidatesOf, type BrokerSet } from './broker-set';
-import { ackReplicasOf, RESTART_WAIT_MS } from './candidates';
+import { lastSyncStateSet, type BrokerSet } from './broker-set';
+import { ackReplicasOf, lacksSyncedLog, RESTART_WAIT_MS } from './candidates';
 import { liveBroker, type LiveView } from './live-view';
 import type { Heartbeat } from './liveness-table';
 
@@ -15,7 +15,7 @@ export interface StaleReplica {
 }
 
 /**
- * The candidates that restarted with less than they must have had, without a power loss that explains it. Such a store
+ * The members that restarted with less than they must have had, without a power loss that explains it. Such a store
  * was restored from a backup or replaced, and the replica cannot know that itself. Replicas that have caught up since their
  * start are never stale: their heartbeats lag behind their logs, and a failover must not wait.
  *
@@ -28,9 +28,13 @@ export function staleReplicas(
   reportOf: (brokerId: number) => LogReport | undefined,
 ): StaleReplica[] {
   const isAlive = (id: number): boolean => liveBroker(live, set, id) !== undefined;
-  return candidatesOf(set).flatMap((brokerId) => {
+  return lastSyncStateSet(set).flatMap((brokerId) => {
     const own = reportOf(brokerId);
-    if (own?.sinceRestartMs === undefined || own.hasLostTail === true || !isAlive(brokerId)) return [];
+    if (own?.sinceRestartMs === undefined || !isAlive(brokerId)) return [];
+    const isRestored = lacksSyncedLog(set, { brokerId, maxOffset: own.maxOffset });
+    const [eligibleId] = set.eligible?.ids ?? [];
+    if (isRestored && eligibleId !== undefined) return [{ brokerId, aheadId: eligibleId }];
+    if (own.hasLostTail === true && !isRestored) return [];
     const waitsForStopped = own.sinceRestartMs < RESTART_WAIT_MS;
     const aheadId = [...set.members.keys()].find(
       (id) => (waitsForStopped || isAlive(id)) && showsLoss(set, brokerId, own, reportOf(id)),

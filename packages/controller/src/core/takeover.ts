@@ -1,13 +1,13 @@
 // The second half of an election: the elected broker confirms it, gives it up, or is passed over
 // (docs/replication.md, "An election").
 import { ResponseCode } from '@batonmq/remoting';
-import { candidatesOf, lastSyncStateSet, type BrokerSet } from './broker-set';
-import { ackReplicasOf, basisOf, chooseByReports, chooseMaster, finalReports } from './candidates';
+import { candidatesOf, lastSyncStateSet, type BrokerSet, type EligibleReplicas } from './broker-set';
+import { ackReplicasOf, basisOf, chooseByReports, chooseMaster, finalReports, lacksSyncedLog } from './candidates';
 import type { ElectMasterCommand } from './command';
 import { compareLogs } from './compare-logs';
 import { reject, type Decision } from './decision';
 import { elect, electionEvent, keepMaster } from './election-events';
-import { applyEvent, type Event } from './event';
+import { applyEvent, ascending, type Event } from './event';
 import { liveBroker, liveBrokers, type LiveBroker, type LiveView } from './live-view';
 import { uncleanElection, waitFor } from './without-candidate';
 
@@ -20,7 +20,7 @@ const OPTIONAL_REPORTS_WAIT_MS = 100;
  * Makes a provisional election final if the final reports allow it, or elects the replica that they show to have more.
  * The elected broker's own report is always needed, because it may have lost power since its last heartbeat.
  */
-export function confirm(set: BrokerSet, { brokerId, unclean, live }: ElectMasterCommand): Decision {
+export function confirm(set: BrokerSet, { brokerId, unclean, holdsConfirmOffset, live }: ElectMasterCommand): Decision {
   const { phase, brokerName } = set;
   if (phase.kind !== 'provisional') return keepMaster(set);
   if (phase.isImposed) return keepMaster(set, { kind: 'masterConfirmed', brokerName });
@@ -28,7 +28,10 @@ export function confirm(set: BrokerSet, { brokerId, unclean, live }: ElectMaster
   const own = reports.find((one) => one.brokerId === brokerId);
   if (own === undefined) return waitFor(set, live, 'too-few-reports');
   const basis = basisOf(set, own, live, reports);
-  if (basis === 'complete') return keepMaster(set, { kind: 'masterConfirmed', brokerName });
+  if (basis === 'complete') {
+    const eligible = holdsConfirmOffset === true ? eligibleAfterElection(set, own) : undefined;
+    return keepMaster(set, { kind: 'masterConfirmed', brokerName, eligible });
+  }
 
   const choice = chooseByReports(set, live, reports);
   if (choice.kind === 'wait') return (unclean && uncleanElection(set, live)) || waitFor(set, live, choice.because);
@@ -37,7 +40,19 @@ export function confirm(set: BrokerSet, { brokerId, unclean, live }: ElectMaster
   if (compareLogs(best, own) > 0 || (basis === undefined && choice.basis === 'complete'))
     return elect(set, electionEvent(set, best.brokerId, live, { because: 'longer-log', basis: choice.basis }));
   if (basis === undefined) return waitFor(set, live, 'too-few-reports');
-  return keepMaster(set, { kind: 'masterConfirmed', brokerName, isLossy: true });
+  // A restored master may lack any amount, so replicas that return later keep what they have until an operator decides.
+  const isLossy = !reports.some((one) => lacksSyncedLog(set, one));
+  return keepMaster(set, { kind: 'masterConfirmed', brokerName, isLossy });
+}
+
+/**
+ * A new master confirms its whole log, so the other candidates stay eligible if they reach its end. Replicas that were only
+ * eligible have not followed the last master, and their logs may differ from this one beyond the offset that it held.
+ */
+function eligibleAfterElection(set: BrokerSet, { brokerId, maxOffset }: LiveBroker): EligibleReplicas | undefined {
+  const previous = maxOffset <= (set.eligible?.confirmOffset ?? -1) ? candidatesOf(set) : lastSyncStateSet(set);
+  const ids = ascending(previous.filter((id) => id !== brokerId));
+  return ids.length === 0 ? undefined : { ids, confirmOffset: maxOffset };
 }
 
 /** How much longer a confirmation should be held back for reports that could change its outcome, in ms; 0 if there are none. */

@@ -100,7 +100,7 @@ export class BrokerRequests {
     fields: RequestHeader<typeof Requests.ControllerAlterSyncStateSet>,
     body: { syncStateSet: readonly number[]; syncStateSetEpoch: number },
   ): Promise<Outcome> {
-    const { brokerName, masterBrokerId, masterEpoch, heldConfirmOffset } = fields;
+    const { brokerName, masterBrokerId, masterEpoch, heldConfirmOffset, syncedOffset } = fields;
     const { syncStateSet: wanted, syncStateSetEpoch } = body;
     const syncStateSet = await this.withoutUnreachable(brokerName, wanted);
     const proposal = {
@@ -111,6 +111,7 @@ export class BrokerRequests {
       syncStateSet,
       syncStateSetEpoch,
       heldConfirmOffset,
+      syncedOffset,
       live: this.liveness.view(brokerName),
     } as const;
     return this.executor.decide(withoutIneligible(this.machine.sets.get(brokerName), proposal));
@@ -149,6 +150,7 @@ export class BrokerRequests {
       // Replace only the master that prepared the transfer, or that was checked above.
       ifMasterEpoch: isForced ? set?.masterEpoch : plannedEpoch,
       confirmedEpoch,
+      holdsConfirmOffset: fields.holdsConfirmOffset,
       declinedEpoch,
       isTransferred: transfer?.kind === 'ready' || undefined,
       live,

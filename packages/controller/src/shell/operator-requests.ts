@@ -56,7 +56,7 @@ export class OperatorRequests {
     const lastHeartbeatOf = (id: number) => liveness.lastHeartbeatOf(keyOf(id));
     return {
       code: ResponseCode.SUCCESS,
-      body: previewElection(set, lastHeartbeatOf, (id) => liveness.isAlive(keyOf(id))),
+      body: previewElection(set, lastHeartbeatOf, liveness.electionView(set)),
     };
   }
 

@@ -71,6 +71,8 @@ export const ControllerAlterSyncStateSet = defineRequest({
     invokeTime: optional(int64()),
     /** BatonMQ extension: the master's confirm offset, which it will not raise while the response lists `eligibleReplicas`. */
     heldConfirmOffset: optional(int64()),
+    /** BatonMQ extension: the log end that the master has synced before it removes a member. */
+    syncedOffset: optional(int64()),
   },
   body: jsonBody(object({ syncStateSet: v.array(integer), syncStateSetEpoch: or(integer, 0) })),
   response: { header: { newSyncStateSetEpoch: int32() }, body: jsonBody(syncStateSet) },
@@ -92,6 +94,8 @@ export const ControllerElectMaster = defineRequest({
     unclean: optional(flag(false)),
     /** BatonMQ extension: `brokerId` was elected in this master epoch, has synced its log, and is about to serve. */
     confirmedEpoch: optional(int32()),
+    /** BatonMQ extension, with confirmedEpoch: it will confirm nothing beyond its log while the response lists `eligibleReplicas`. */
+    holdsConfirmOffset: optional(flag(false)),
     /** BatonMQ extension: `brokerId` was elected in this master epoch, has not served in it, and never will. */
     declinedEpoch: optional(int32()),
   },
@@ -156,6 +160,8 @@ export const ControllerGetReplicaInfo = defineRequest({
       masterEpoch: optional(int32()),
       /** BatonMQ extension: the last epoch whose master may lack confirmed messages, as the table of guarantees allows. */
       lossyEpoch: optional(int32()),
+      /** BatonMQ extension: the group has no Java broker, so its elections compare final reports of the logs. */
+      comparesLogs: optional(flag(false)),
       /** BatonMQ extension: the responding controller is the only voter of its Raft group. */
       isOnlyVoter: optional(flag(false)),
     },

@@ -9,12 +9,19 @@ const MIB = 1024 * 1024;
 export const masters: Check = ({ replicaGroups, brokers, nameServerList, controllerList }) =>
   [...(replicaGroups ?? [])].flatMap(([name, group]): Finding[] => {
     const members = brokers.filter(({ brokerName }) => brokerName === name);
-    if (group.masterAddress === undefined)
+    // The controllers keep a dead master recorded while they wait for more candidates.
+    const down = group.inSync.filter(({ alive }) => !alive);
+    const isRunning = members.some(({ address, status }) => address === group.masterAddress && status !== undefined);
+    const awaited = down.length > 0 ? down : group.inSync;
+    if (
+      group.masterAddress === undefined ||
+      (!isRunning && down.some(({ brokerAddress }) => brokerAddress === group.masterAddress))
+    )
       return [
         finding('no-master', `master of ${name}`, {
           name,
           ids: group.inSync.map(({ brokerId }) => brokerId).join(', '),
-          addresses: group.inSync.map(({ brokerAddress }) => brokerAddress).join(', '),
+          addresses: awaited.map(({ brokerAddress }) => brokerAddress).join(', '),
           controllerList,
         }),
       ];

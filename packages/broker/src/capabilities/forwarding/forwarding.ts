@@ -89,7 +89,7 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
     const { isMaster, epoch } = role;
     const type = core.catalog.get(code);
     const arrival = {
-      needsMaster: type?.servedBy === 'master' && !(type.classicSlaveFallback && core.slaveCommits.isWithoutMaster),
+      needsMaster: type?.servedBy === 'master' && !(type.classicSlaveFallback && hasNoMasterToAsk()),
       hop: ForwardingHeader.field(request, 'hop'),
     };
     switch (hopRule.decide(arrival, { isMaster, epoch, serves: isMaster && serves() })) {
@@ -108,6 +108,11 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
         if (!isMaster && variantOf(pullRequests, code)) forwardCommit(request, client);
         return undefined;
     }
+  }
+
+  /** Consumers need offsets and their group's members to read, also from a classic slave or a master that is cut off. */
+  function hasNoMasterToAsk(): boolean {
+    return core.slaveCommits.isWithoutMaster || group.cutOffReason?.() !== undefined;
   }
 
   /** The sender learned of the election first. Waiting for the role change saves it a retry. */

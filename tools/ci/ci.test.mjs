@@ -25,6 +25,11 @@ test('consecutive runs cover every step once', () => {
   assert.deepEqual(covered.sort(), steps.map(({ name }) => name).sort());
 });
 
+test('a machine that has time for only two optional steps per run reaches every step', () => {
+  const reached = Array.from({ length: 2 * steps.length }, (_, run) => selected([], run).slice(0, 2)).flat();
+  assert.deepEqual([...new Set(reached)].sort(), steps.map(({ name }) => name).sort());
+});
+
 test('shards are balanced by duration', () => {
   const durations = { a: 10, b: 90, c: 20, d: 80, e: 30, f: 100, g: 70 };
   const named = Object.keys(durations).map((name) => ({ name }));

@@ -2,6 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 
 /** This many consecutive runs cover all optional steps. */
 export const SHARDS = 4;
+/** The fractional parts of its multiples are spread evenly, however many of them are taken. */
+const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 const DURATIONS_FILE = new URL('durations.json', import.meta.url);
 
 /** Seconds by step name, as recorded by `npm run verify -- --record`. */
@@ -29,12 +31,13 @@ export function shardsOf(steps, durations) {
 /**
  * The optional steps of one run, in order: those whose inputs have changed, then the run's shard.
  * @param changedFiles paths relative to the repository root
- * @param runNumber selects the shard. Every second turn of a shard is reversed, so that a slow machine does not always
- * leave out the same steps.
+ * @param runNumber selects the shard. Each turn of a shard starts at another step, so that a machine that has no time for
+ * the whole shard does not always leave out the same steps.
  */
 export function selectSteps(steps, durations, changedFiles, runNumber) {
   const changed = steps.filter(({ inputs }) => inputs.some((input) => changedFiles.some((file) => input.test(file))));
   const shard = shardsOf(steps, durations)[runNumber % SHARDS].steps;
-  if (Math.floor(runNumber / SHARDS) % 2 === 1) shard.reverse();
-  return [...new Set([...changed, ...shard])];
+  const turn = Math.floor(runNumber / SHARDS);
+  const first = Math.floor(((turn * GOLDEN_RATIO) % 1) * shard.length);
+  return [...new Set([...changed, ...shard.slice(first), ...shard])];
 }

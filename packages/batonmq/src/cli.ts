@@ -108,6 +108,7 @@ function up(options: CommonOptions & { readonly port: number; readonly console: 
     printStart({ directory, nameServers, brokers });
     await cluster.start();
     if (options.console) webConsole = await serveConsole(cluster, options.port);
+    const master = await cluster.masterNode();
     const nodes = cluster.nodes.map(({ name, kind, address, pid }) => ({ name, kind, address, pid }));
     const addresses = {
       namesrvAddr: cluster.namesrvAddress,
@@ -125,7 +126,8 @@ function up(options: CommonOptions & { readonly port: number; readonly console: 
       for (const node of nodes)
         process.stdout.write(`  ${node.name.padEnd(14)} ${node.address.padEnd(20)} pid ${node.pid}\n`);
       const look = webConsole ? `open ${webConsole.url}` : 'connect a client';
-      process.stdout.write(`\nNext: ${look}${brokers > 1 ? ' and kill the master to see a failover' : ''}.\n`);
+      const kill = `, and kill the master (${master.name}, pid ${master.pid}) to see a failover`;
+      process.stdout.write(`\nNext: ${look}${brokers > 1 ? kill : ''}.\n`);
     }
     prompt = new RestartPrompt(cluster.nodes);
     prompt.start();

@@ -66,7 +66,8 @@ describe('G11: storePathEpochFile', () => {
         const master = await masterOf(admin, brokers);
         const victim = lost === 'master' ? master : (brokers.find((one) => one !== master) as ServerProcess);
         await victim.kill();
-        rmSync(epochsOf(victim));
+        // A replica restores the file from its copy, so it has lost its epochs only if both are gone.
+        for (const suffix of ['', '.bak']) rmSync(epochsOf(victim) + suffix);
         const alone = (group: ReplicaGroup): boolean => inSync(1)(group) && group.masterAddress !== victim.address;
         await groupWhen(admin, 'the other one is master', alone);
         await victim.start();

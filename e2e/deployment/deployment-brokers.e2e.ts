@@ -18,7 +18,8 @@ describe('G10: the periods and limits of a broker', () => {
     const [port = 0] = await freePorts(1);
     const exporter = { metricsExporterType: 'PROM', metricsPromExporterPort: port, metricsPromExporterHost: HOST };
     const { processes, controllers } = await deployment.controllers(1, exporter);
-    await startAll([...processes, ...(await deployment.brokers(1, '', controllers, keys))]);
+    const { names } = await deployment.nameServers(1, 0);
+    await startAll([...processes, ...names, ...(await deployment.brokers(1, addresses(names), controllers, keys))]);
     const count = async (): Promise<number> => {
       const text = await (await fetch(`http://${HOST}:${port}/metrics`)).text();
       const line = new RegExp(`^request_total\\{[^}]*request_type="${requestType}"[^}]*"success"\\} (\\d+)`, 'm');

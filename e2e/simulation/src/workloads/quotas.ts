@@ -31,7 +31,14 @@ export const quotas: Workload = {
       for (const { body } of messages) model.commit(model.deliver(body));
       offset = next;
     });
-    context.produce(200, () => topic.append(topic.model.add()));
+    context.produce(200, async () => {
+      // A rejection for the quota is what this workload provokes, so it does not count as a failed operation.
+      for (;;) {
+        const { ok, remark } = await topic.send(topic.model.add());
+        if (ok || !String(remark).includes('[LIMIT quota.')) return ok;
+        await context.sleep(1000 / SENDS_PER_SECOND);
+      }
+    });
     context.verify(async () => {
       // That queue does not exist, so these sends count but store nothing.
       const burst = await Promise.all(

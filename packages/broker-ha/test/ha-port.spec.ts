@@ -35,10 +35,16 @@ function scriptedPort(hasUsers = true) {
 async function master(hasUsers?: boolean) {
   const port = scriptedPort(hasUsers);
   const proofs: Buffer[] = [];
-  const server = new HaServer(port.host, OPTIONS, {} as never, { entries: [] } as never, (_, proof) => {
-    proofs.push(encodeLinkProof(proof));
-    return new Promise(() => {});
-  });
+  const server = new HaServer(
+    port.host,
+    OPTIONS,
+    { minOffset: () => -1 } as never,
+    { entries: [] } as never,
+    (_, proof) => {
+      proofs.push(encodeLinkProof(proof));
+      return new Promise(() => {});
+    },
+  );
   await server.start();
   server.serve({ onEnd: () => {} } as never, { connected: () => {} } as never, 0, undefined);
   const claim = (remote: string) => {
@@ -88,7 +94,7 @@ it('a classic master identifies trusted connections and destroys others', async 
   const server = new ClassicServer(
     host,
     OPTIONS,
-    { minOffset: () => -1, maxOffset: () => 0 } as never,
+    { maxOffset: () => 0 } as never,
     () => {},
     () => true,
   );

@@ -301,7 +301,7 @@ describe('two-slaves-leave', () => {
     fixture.set.closed(3, 30);
     expect(fixture.set.takeProposal(fixture.nowMs)).toBeUndefined();
     fixture.accepted(first);
-    expect(fixture.propose()).toEqual({ masterEpoch: 4, baseSetEpoch: 8, ids: [1] });
+    expect(fixture.propose()).toEqual({ masterEpoch: 4, baseSetEpoch: 8, ids: [1], syncedOffset: 1000 });
   });
 
   it('the late close of an old connection removes no member', () => {

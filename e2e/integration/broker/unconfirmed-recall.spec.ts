@@ -40,7 +40,7 @@ describe('a recall that is still waiting for the slaves', () => {
     await start();
     const [handle] = [await sendTimer('recalled', 60), await sendTimer('kept', 60)];
     await cluster.world.run(1500);
-    pauseSlaves(1000);
+    pauseSlaves(900);
     const response = recall(handle);
     await cluster.world.run(100);
     shiftClock(HOUR_MS);

@@ -107,7 +107,11 @@ export const brokerModeKeys = {
     unit: 'ms',
     doc: 'longest interval for fetching the role assignment from the controller; renewing a lease shortens it',
   }),
-  checkSyncStateSetPeriod: long(5000, { min: 1, unit: 'ms', doc: 'interval for checking the SyncStateSet' }),
+  checkSyncStateSetPeriod: long(5000, {
+    min: 1,
+    unit: 'ms',
+    doc: 'longest interval between checks of the SyncStateSet, which are also made every 200 ms',
+  }),
   syncControllerMetadataPeriod: long(10000, {
     min: 1,
     unit: 'ms',

@@ -3,7 +3,7 @@ export type { BrokerSet } from './core/broker-set';
 export { RaftConsensus } from './raft/raft-consensus';
 // The pure cores, for the exhaustive search.
 export { alterSyncStateSet, withoutIneligible } from './core/alter-sync-state-set';
-export { brokenInvariant } from './core/broker-set';
+export { brokenInvariant, candidatesOf } from './core/broker-set';
 export type { Decision } from './core/decision';
 export { automaticElection, decideElection, electionCommand } from './core/elect-master';
 export { applyEvent } from './core/event';

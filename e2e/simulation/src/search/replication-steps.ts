@@ -1,5 +1,6 @@
 // What Mastership, SlaveLink and MasterLink do, in the order of their production code.
 import { alignWith, type Proposal, type ProposalOutcome } from '@batonmq/broker-ha/internals';
+import { candidatesOf } from '@batonmq/controller/internals';
 import { ResponseCode } from '@batonmq/remoting';
 import type { Model } from './model';
 import { hasTwin, lastEpochOf, replicaOf, withFacts, withReplica } from './state';
@@ -171,7 +172,11 @@ function connect(model: Model, state: State, slave: Replica, master: Replica): S
     one.connected(slave.id, 0, false, maxOffset),
   );
   const mastership = { ...master.mastership, set: connected, links: [...new Set([...links, slave.id])].sort() };
-  const removed = [...slave.log.slice(point)].find((record) => state.facts.confirmed.includes(record));
+  // A new master confirms its whole log. A replica that it does not count on may still follow the replaced master, and
+  // then truncates records that it never knew to be confirmed.
+  const isBystander = set.value.masterEpoch < state.group.masterEpoch && !candidatesOf(state.group).includes(slave.id);
+  const promised = slave.log.slice(point, isBystander ? slave.confirm : undefined);
+  const removed = [...promised].find((record) => state.facts.confirmed.includes(record));
   return {
     kind: 'progress',
     name: `${slave.id} connects to ${master.id}${log === slave.log ? '' : `, and truncates its log to ${log}`}`,

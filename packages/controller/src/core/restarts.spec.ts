@@ -145,6 +145,17 @@ describe('the last to leave a set that fell below minInSyncReplicas', () => {
     expect(group.failOver({ 3: 150 })).toBe(successor);
   });
 
+  it.each([
+    ['makes the last master eligible if it has followed that master', 2, [1]],
+    ['makes nobody eligible if its log goes on in an earlier epoch, because the others differ there', 1, undefined],
+  ])('once elected, %s', (_name, epoch, ids) => {
+    const group = shrunk();
+    const reports = { 3: { epoch, maxOffset: 120 } };
+    group.elect(reports);
+    group.confirm(reports, { holdsConfirmOffset: true });
+    expect([group.serving, group.set.eligible?.ids]).toEqual([3, ids]);
+  });
+
   it('counts with inSyncReplicas=2 even if it lagged', () => {
     const group = new Group(2);
     group.alter([1], 100);

@@ -46,11 +46,16 @@ export function confirm(set: BrokerSet, { brokerId, unclean, holdsConfirmOffset,
 }
 
 /**
- * A new master confirms its whole log, so the other candidates stay eligible if they reach its end. Replicas that were only
- * eligible have not followed the last master, and their logs may differ from this one beyond the offset that it held.
+ * A new master confirms its whole log, so the other candidates stay eligible if they reach its end. An offset proves that
+ * only between logs of one history. All candidates agree up to the offset that the last master held, but beyond it only
+ * those that have followed that master do.
  */
-function eligibleAfterElection(set: BrokerSet, { brokerId, maxOffset }: LiveBroker): EligibleReplicas | undefined {
-  const previous = maxOffset <= (set.eligible?.confirmOffset ?? -1) ? candidatesOf(set) : lastSyncStateSet(set);
+function eligibleAfterElection(set: BrokerSet, own: LiveBroker): EligibleReplicas | undefined {
+  const { brokerId, maxOffset } = own;
+  const isWithinHold = maxOffset <= (set.eligible?.confirmOffset ?? -1);
+  const hasFollowed = lastSyncStateSet(set).includes(brokerId) || own.epoch === set.lastMaster?.epoch;
+  if (!isWithinHold && !hasFollowed) return undefined;
+  const previous = isWithinHold ? candidatesOf(set) : lastSyncStateSet(set);
   const ids = ascending(previous.filter((id) => id !== brokerId));
   return ids.length === 0 ? undefined : { ids, confirmOffset: maxOffset };
 }

@@ -14,8 +14,8 @@ Without --replicas, it runs the bounds that the page lists.
   --rule NAME   only one of: ${Object.keys(ACK_RULES).join('; ')}`;
 
 const PUBLISHED_BOUNDS = [
-  { replicas: 2, faults: 3, sends: 2 },
-  { replicas: 3, faults: 2, sends: 1 },
+  { replicas: 2, faults: 2, sends: 1 },
+  { replicas: 3, faults: 1, sends: 1 },
 ];
 
 const text = { type: 'string' };

@@ -21,14 +21,16 @@ export function* replicationSteps(model: Model, state: State): Generator<Step> {
 }
 
 /**
- * Stores a master's changed state and raises its confirm offset, which its slaves learn at once. The lease is taken to be exact: it has expired if and only
- * if the controller has begun a later epoch.
+ * Stores a master's changed state and raises its confirm offset, which its slaves learn at once. With one copy, the lease
+ * is taken to be exact: it has expired if and only if the controller has begun a later epoch. With more copies it never
+ * expires, because fencing must then hold without any clock.
  */
 export function settled({ bounds: { rule }, lease }: Model, state: State, id: number, mastership: Mastership): State {
   const master = replicaOf(state, id);
   const set = mastership.set.value;
   const isReplaced = state.group.masterEpoch > set.masterEpoch;
-  const needsAll = !rule.allAckInSyncStateSet && lease.needsAllMembers(isReplaced ? Infinity : 0);
+  const hasExpired = isReplaced && rule.inSyncReplicas === 1;
+  const needsAll = !rule.allAckInSyncStateSet && lease.needsAllMembers(hasExpired ? Infinity : 0);
   const confirm = Math.max(master.confirm, Math.min(set.confirmOffset, needsAll ? set.replicatedToAll() : Infinity));
   if (confirm === master.confirm) return withReplica(state, id, { mastership });
   const waitsForDisk = set.mayHaveShrunk || master.takeover !== undefined;

@@ -56,19 +56,25 @@ const lastingOf = ({ rounds }: ScenarioPlan) => rounds.at(-1)?.lasting;
 export const deploymentMutants: readonly DeploymentMutant[] = [
   {
     name: 'a timer of a former master raises the confirm offset above its truncated log',
-    seed: 13,
+    seed: 15,
     isPromising: (plan) => copiesOf(plan) === 1 && plan.rounds.some(({ loadMs }) => loadMs !== undefined),
     mutate: (broker) =>
       inMasterships(broker, (mastership) => {
-        const { scope } = mastership as unknown as { scope: Scope };
-        const timers = { ...scope.timers, after: broker.core.host.timers.after };
+        const { scope, log } = mastership as unknown as { scope: Scope; log: { durableOffset(): number } };
+        const { after, every } = broker.core.host.timers;
+        const timers = { ...scope.timers, after, every };
         const outliving = new Proxy(scope, {
           get: (target, key) => {
             const value: unknown = key === 'hasEnded' ? false : key === 'timers' ? timers : Reflect.get(target, key);
             return typeof value === 'function' ? (value.bind(target) as unknown) : value;
           },
         });
-        Object.assign(mastership, { scope: outliving });
+        // The durable offset is a second protection, which would hide the bug, so the former master ignores it.
+        const durableOffset = (): number => (scope.hasEnded ? Infinity : log.durableOffset());
+        const unbounded = new Proxy(log, {
+          get: (target, key) => (key === 'durableOffset' ? durableOffset : (Reflect.get(target, key) as unknown)),
+        });
+        Object.assign(mastership, { scope: outliving, log: unbounded });
       }),
     detectedBy: /the confirm offset \d+ is beyond the log end/,
   },

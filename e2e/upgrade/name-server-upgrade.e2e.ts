@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { freePorts } from 'batonmq';
-import { eventually } from '../harness/deadline';
+import { eventually, within } from '../harness/deadline';
 import { groupWhen, inSync, startAll, type Deployment, type ServerProcess } from '../harness/deployment';
 import { javaMember, javaNameServer, type JavaProcess } from '../harness/java-member';
 import { SteadyTraffic } from '../harness/steady-traffic';
@@ -18,7 +18,7 @@ class OldDeployment {
     readonly traffic: SteadyTraffic,
   ) {}
 
-  static async start(deployment: Deployment, directory: string, ports: readonly number[]): Promise<OldDeployment> {
+  static async prepare(directory: string, ports: readonly number[]): Promise<OldDeployment> {
     const names = await Promise.all(
       ports.map((port, index) =>
         javaNameServer(join(directory, `old-names-${index}`), { artifacts: 'server-4.9.7', ports: [port, 0] }),
@@ -27,16 +27,21 @@ class OldDeployment {
     const at = names.map(({ address }) => address).join(';');
     const keys = { brokerName: 'classic', enableControllerMode: 'false', brokerId: '0', brokerRole: 'ASYNC_MASTER' };
     const master = await javaMember(join(directory, 'classic'), { names: at, controllers: '' }, keys);
-    const old = new OldDeployment(names, master, new SteadyTraffic(at, BUSY));
+    return new OldDeployment(names, master, new SteadyTraffic(at, BUSY));
+  }
+
+  /** Call `stop` also if this fails. */
+  async start(deployment: Deployment): Promise<void> {
+    const { names, master } = this;
+    const at = names.map(({ address }) => address).join(';');
     for (const { server } of [...names, master]) server.start();
     const admin = deployment.admin(at, at);
     await eventually(LIMIT_MS, 'the topic is created', async () => {
       await admin.createTopic(master.address, BUSY, 4);
       return true;
     });
-    for (const { address } of names) await old.isKnownAt(deployment, address);
-    await old.traffic.start();
-    return old;
+    for (const { address } of names) await this.isKnownAt(deployment, address);
+    await this.traffic.start();
   }
 
   /** Waits until a name server has the topic's route, so others can be stopped. */
@@ -56,7 +61,7 @@ class OldDeployment {
   }
 
   async stop(): Promise<void> {
-    await this.traffic.stop();
+    await within(LIMIT_MS, 'the clients stop', this.traffic.stop());
     await Promise.all([this.master, ...this.names].map(({ server }) => server.kill()));
   }
 }
@@ -79,12 +84,12 @@ interopSuite(
       'each name server is replaced by one of ours that has a controller',
       onGuideDefaults(async (deployment, directory) => {
         const { names, controllers } = await deployment.nameServers(3, 3);
-        const old = await OldDeployment.start(
-          deployment,
+        const old = await OldDeployment.prepare(
           directory,
           names.map(({ port }) => port),
         );
         try {
+          await old.start(deployment);
           for (const [index, { server }] of old.names.entries()) {
             const ours = names[index] as ServerProcess;
             await server.kill();
@@ -103,8 +108,9 @@ interopSuite(
       'name servers stay as they are, and controllers are added beside them',
       onGuideDefaults(async (deployment, directory) => {
         const { processes, controllers } = await deployment.controllers(3);
-        const old = await OldDeployment.start(deployment, directory, await freePorts(1));
+        const old = await OldDeployment.prepare(directory, await freePorts(1));
         try {
+          await old.start(deployment);
           for (const part of processes) await part.start();
           await expectFailover(deployment, (old.names[0] as JavaProcess).address, controllers);
           await old.expectUndisturbed();

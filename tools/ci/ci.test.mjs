@@ -102,3 +102,21 @@ test('a step that ignores SIGTERM is stopped at the time limit, and does not fai
   await running;
   assert.deepEqual([runner.stoppedSteps, runner.failed], [['slow'], 0]);
 });
+
+test('a step ends although it leaves a process behind that holds its output', NEEDS_BASH, async (t) => {
+  t.mock.method(console, 'log', () => {});
+  const runner = new Runner();
+  await runner.run({ name: 'leaky', command: 'sleep 3600 & false' });
+  assert.deepEqual(runner.failedSteps, ['leaky']);
+});
+
+test('a step that hangs is repeated without a time limit', NEEDS_BASH, async (t) => {
+  t.mock.method(console, 'log', () => {});
+  const [runner, file, limit] = [new Runner(), temporaryFile(t), new AbortController()];
+  const command = `test -e '${file}' || { touch '${file}'; sleep 3600; }`;
+  const running = runner.run({ name: 'hung', command }, { hung: limit.signal });
+  while (!existsSync(file)) await setTimeout(10);
+  limit.abort();
+  await running;
+  assert.deepEqual([runner.flakySteps, runner.stoppedSteps, runner.failed], [['hung'], [], 0]);
+});

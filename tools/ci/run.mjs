@@ -20,6 +20,8 @@ const git = (...args) => (spawnSync('git', args, { encoding: 'utf8' }).stdout ??
 const START_MINUTES = wholeNumber('BATONMQ_CI_MINUTES', 50);
 /** An optional step that still runs at this time is stopped, which does not fail the run. */
 const STOP_MINUTES = START_MINUTES + 20;
+/** A mandatory suite that takes longer is stopped and repeated. The longest needs four minutes on two slow cores. */
+const HUNG_MINUTES = 9;
 /** A fresh clone cannot count runs, so without help from the CI service it counts commits. */
 const RUN_NUMBER = wholeNumber('BATONMQ_CI_RUN', git('rev-list', '--count', 'HEAD')[0] ?? 0);
 const RECENT_COMMITS = 10;
@@ -46,7 +48,8 @@ printList(`Optional steps (changed inputs, then shard ${(RUN_NUMBER % SHARDS) + 
 const runner = new Runner();
 for (const command of readme) await runner.run({ name: command, command });
 await runSteps(mandatoryChecks, 2, (check) => runner.run(check));
-for (const suite of suites.filter(isMandatory)) await runner.run(suite, { repeat: true });
+for (const suite of suites.filter(isMandatory))
+  await runner.run(suite, { repeat: true, hung: AbortSignal.timeout(HUNG_MINUTES * 60_000) });
 
 const stop = AbortSignal.timeout(msUntil(STOP_MINUTES));
 const mayStart = () => msUntil(START_MINUTES) > 0;

@@ -58,9 +58,11 @@ async function attempt({ name, command }, stop) {
   let killTimer;
   const onStop = () => {
     signalGroup(child.pid, 'SIGTERM');
-    killTimer = setTimeout(kill, GRACE_MS);
+    killTimer ??= setTimeout(kill, GRACE_MS);
   };
   stop?.addEventListener('abort', onStop);
+  // A server that the command has left behind would keep the pipes open forever.
+  child.once('exit', onStop);
   const [code] = await once(child, 'close');
   stop?.removeEventListener('abort', onStop);
   clearTimeout(killTimer);
@@ -89,12 +91,14 @@ export class Runner {
 
   /**
    * @param {{ name: string, command: string }} step
-   * @param {{ repeat?: boolean, stop?: AbortSignal }} options `repeat` runs a failed step once more
+   * @param {{ repeat?: boolean, stop?: AbortSignal, hung?: AbortSignal }} options `repeat` runs a failed step once more.
+   * `stop` ends the step without a result. `hung`, used instead of `stop`, ends only the first attempt and then repeats the
+   * step, so that a machine that is merely slow does not fail it.
    * @returns the duration in seconds if the step passed
    */
-  async run(step, { repeat = false, stop } = {}) {
-    const first = await attempt(step, stop);
-    const isRepeated = repeat && first.outcome === 'failed';
+  async run(step, { repeat = false, stop, hung } = {}) {
+    const first = await attempt(step, hung ?? stop);
+    const isRepeated = (repeat && first.outcome === 'failed') || (hung !== undefined && first.outcome === 'stopped');
     const { outcome, passed, failed, seconds } = isRepeated ? await attempt(step, stop) : first;
     if (outcome === 'stopped') {
       this.stoppedSteps.push(isRepeated ? `${step.name} (after it had failed once)` : step.name);

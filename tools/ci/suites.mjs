@@ -19,7 +19,8 @@ export function listSuites() {
       .map((file) => ({
         name: `${area}/${file.replace('.e2e.ts', '')}`,
         inputs: [new RegExp(`^e2e/${area}/${file}$`)],
-        command: `npm run e2e --silent --workspace @batonmq/e2e -- --runTestsByPath ${area}/${file}`,
+        // Without --forceExit, Jest waits forever for a server that a failed test has left behind. The runner ends that server.
+        command: `npm run e2e --silent --workspace @batonmq/e2e -- --forceExit --runTestsByPath ${area}/${file}`,
       })),
   );
 }

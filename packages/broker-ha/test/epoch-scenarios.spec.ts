@@ -22,6 +22,15 @@ describe('epoch scenarios', () => {
     expect(group.replicas.slice(1).every((one) => one.log.truncations.length === 0)).toBe(true);
   });
 
+  it('the slaves rejoin a master that is elected again after an epoch that it has missed', async () => {
+    const group = await formed(4);
+    await sendAndAck(group);
+    group.state.masterEpoch++;
+    group.controller.crown(1);
+    await group.until('the set is complete', inSet(group, 3), 1000);
+    await sendAndAck(group);
+  });
+
   it('same-master-new-epoch: a restarted master resumes its epoch, and no replica discards data', async () => {
     const group = await formed(5);
     await sendAndAck(group, 20);

@@ -128,12 +128,13 @@ function serve(model: Model, state: State, replica: Replica): Pick<Step, 'next'>
   const set = (mastership?.set ?? model.unusedSet).after(JSON.stringify(start), (one) =>
     one.begin(start, mastership !== undefined),
   );
-  const serving = withReplica(state, id, {
+  const keepsSlaves = mastership?.set.value.keepsSlavesIn(masterEpoch) === true;
+  const serving = withReplica(keepsSlaves ? state : withoutMastership(state, id), id, {
     role: { ...NO_ROLE, role: 'master', epoch: masterEpoch, masterId: id },
     epochs: withEpoch(replica, masterEpoch, log.length),
     ...{ takeover: undefined, restart: undefined, hasLostTail: false },
   });
-  return { next: settled(model, serving, id, { set, links: mastership?.links ?? [] }) };
+  return { next: settled(model, serving, id, { set, links: keepsSlaves ? mastership.links : [] }) };
 }
 
 function* controllerSteps({ controller }: Model, state: State): Generator<Step> {

@@ -313,6 +313,19 @@ describe('two-slaves-leave', () => {
   });
 });
 
+describe('a master that is elected again', () => {
+  it.each([
+    ['keeps the acks of its slaves in the next epoch', 5, [1, 2]],
+    ['forgets them after an epoch that may have had another master', 6, undefined],
+  ])('%s', (_name, masterEpoch, proposed) => {
+    const fixture = new Fixture([1, 2]);
+    fixture.connect(2, 1000);
+    fixture.begin([1], masterEpoch, 9, 1000, true);
+    fixture.ack(2, 1000);
+    expect(fixture.set.takeProposal(fixture.nowMs)?.ids).toEqual(proposed);
+  });
+});
+
 describe('late responses', () => {
   it('to a proposal of an earlier epoch change nothing', () => {
     const fixture = new Fixture([1, 2]);

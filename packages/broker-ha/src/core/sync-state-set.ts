@@ -113,17 +113,28 @@ export class SyncStateSet {
 
   constructor(private readonly options: SyncStateSetOptions) {}
 
-  /** Begins a mastership, or a new epoch of the present one (then connections and their acks stay). */
-  begin(start: MastershipStart, keepReplicas: boolean): void {
+  /**
+   * Whether the slaves' connections and acks stay valid when this master is elected again in `masterEpoch`.
+   *
+   * They do only if no epoch lies in between. Such an epoch may have had another master, which a slave may now follow
+   * although its connection to this master still seems open. If its old ack let that slave join the set, it could then
+   * truncate confirmed messages to match the other master.
+   */
+  keepsSlavesIn(masterEpoch: number): boolean {
+    return masterEpoch <= this.masterEpoch + 1;
+  }
+
+  /** Begins a mastership or, with `isRenewal`, a new epoch of the present one. See also `keepsSlavesIn`. */
+  begin(start: MastershipStart, isRenewal: boolean): void {
+    if (!isRenewal || !this.keepsSlavesIn(start.masterEpoch)) this.replicas.clear();
     this.start = start;
-    if (!keepReplicas) this.replicas.clear();
     this.joining.clear();
     this.notBeforeMs.clear();
     this.rejections.clear();
     this.pendingProposal = undefined;
     this.nextProposalMs = 0;
     this.writtenEnd = start.written;
-    this.confirm = keepReplicas ? Math.max(this.confirm, start.confirm) : start.confirm;
+    this.confirm = isRenewal ? Math.max(this.confirm, start.confirm) : start.confirm;
     this.acked = this.confirm;
     this.setEpoch = -1;
     this.adopt({ ids: start.set, setEpoch: start.setEpoch });

@@ -131,6 +131,11 @@ export class HaServer implements Lifecycle {
 
   private stopServing(): void {
     this.serving = undefined;
+    this.disconnectSlaves();
+  }
+
+  /** Closes all connections. Slaves that still follow this master connect again. */
+  disconnectSlaves(): void {
     for (const link of [...this.links]) link.close();
   }
 

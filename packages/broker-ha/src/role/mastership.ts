@@ -119,7 +119,7 @@ export class Mastership implements SlaveListener {
     this.renewing = true;
   }
 
-  /** Starts a new epoch, keeping connections and acks. */
+  /** Starts a new epoch without interrupting sends. */
   renew(start: Omit<MastershipStart, 'nowMs'>): void {
     this.renewing = false;
     this.endTransfer();

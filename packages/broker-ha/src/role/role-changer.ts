@@ -319,6 +319,7 @@ export class RoleChanger {
     attempt.throwIfEnded();
     const end = log.maxOffset();
     epochs.append(assignment.epoch, end);
+    const keepsSlaves = mastership.set.keepsSlavesIn(assignment.epoch);
     mastership.renew({
       selfId: this.selfId,
       masterEpoch: assignment.epoch,
@@ -329,7 +330,8 @@ export class RoleChanger {
       epochStart: end,
     });
     mastership.accept();
-    server.notifySlaves();
+    if (keepsSlaves) server.notifySlaves();
+    else server.disconnectSlaves();
     await this.notifyMaster(mastership, attempt);
     this.setRole({ ...this.role, epoch: assignment.epoch, masterAddress: assignment.masterAddress });
   }

@@ -28,6 +28,7 @@ export type LimitName =
   | 'maxConnectionsPerAddress'
   | 'openFiles'
   | 'tlsHandshakes'
+  | 'sendWindow'
   | 'maxTopicEntries'
   | 'maxGroupEntries'
   | 'maxOffsetEntries'

@@ -15,6 +15,7 @@ import { grpcDetector } from './grpc-detector';
 import { Relay, type RelayDeps } from './relay';
 import { RelayMemory } from './relay-memory';
 import { ReplicaGroups } from './replica-groups';
+import { SendWindow } from './send-window';
 
 /** How long a stopping proxy waits for a connection to become idle, and then again for its last requests. */
 const DRAIN_MS = 3000;
@@ -50,6 +51,7 @@ export class RemotingPort implements Lifecycle {
   private readonly groups: ReplicaGroups;
   private readonly routes: AdvertisedRoutes;
   private readonly memory: RelayMemory;
+  private readonly sendWindow: SendWindow;
   private readonly handshakes: HandshakeQueue;
   private stopping: Promise<void> | undefined;
   private onDrained = (): void => {};
@@ -61,6 +63,7 @@ export class RemotingPort implements Lifecycle {
     serveGrpc: (connection: Connection) => void,
   ) {
     this.memory = new RelayMemory(host, deps.catalog);
+    this.sendWindow = new SendWindow(host.clock, deps.catalog);
     this.handshakes = new HandshakeQueue(host);
     this.siblings = deps.siblings && new SiblingRequests(deps.sessions, deps.operators, deps.siblings);
     this.groups = new ReplicaGroups(host, deps.brokers, () => this.restoreRegistrations());
@@ -81,7 +84,8 @@ export class RemotingPort implements Lifecycle {
     );
     this.server.router.declare(deps.catalog.values());
     this.server.handleDefault((request, peer) => void this.serve(request, peer));
-    this.server.router.intercept(new Backpressure(host, this.server.router, this.memory.sends).intercept);
+    for (const rule of [this.sendWindow, this.memory.sends])
+      this.server.router.intercept(new Backpressure(host, this.server.router, rule).intercept);
     if (deps.access !== undefined) this.server.router.intercept(deps.access.interceptor);
     this.server.onPeerClosed(({ id }) => this.clients.get(id)?.connection.finishIfIdle());
   }
@@ -137,7 +141,8 @@ export class RemotingPort implements Lifecycle {
         const own = this.answerLocally(request);
         const response = own && (await own);
         if (response !== undefined) return response;
-        return await relay.forward(request, isAbandoned);
+        const forwarding = relay.forward(request, isAbandoned);
+        return await (type?.kind === 'send' ? this.sendWindow.track(request, peer, forwarding) : forwarding);
       } finally {
         reservation.release();
       }

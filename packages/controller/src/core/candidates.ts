@@ -97,6 +97,7 @@ export function basisOf(
   live: LiveView,
   reports: readonly LiveBroker[],
 ): Basis | undefined {
+  if (mayBeEarlierMaster(set, broker)) return undefined;
   const candidates = candidatesOf(set);
   const isCandidate = candidates.includes(broker.brokerId);
   const isCovered = (other: LiveBroker): boolean => compareLogs(broker, other) >= 0;
@@ -117,6 +118,17 @@ export function basisOf(
   const mayServe = ({ brokerId }: LiveBroker): boolean =>
     electable(live, set, brokerId) !== undefined && !passedOverIn(set).includes(brokerId);
   return rivals.filter(mayServe).every(isCovered) ? 'best-effort' : undefined;
+}
+
+/**
+ * Whether a replica outside the SyncStateSet has not learned of the last final election, and so may still be serving as the
+ * master that this election replaced. If it were named master again, the slaves would return to it, and it could confirm
+ * messages in its old epoch, of which the last master knows nothing. Its next poll of the controller ends this state.
+ */
+function mayBeEarlierMaster(set: BrokerSet, { brokerId, assignedEpoch, sinceRestartMs }: LiveBroker): boolean {
+  // Java brokers report no assignment, and a process that has not led since its start is not a master.
+  if (assignedEpoch === undefined || sinceRestartMs !== undefined) return false;
+  return !lastSyncStateSet(set).includes(brokerId) && assignedEpoch < (set.lastMaster?.epoch ?? 0);
 }
 
 /**

@@ -156,6 +156,14 @@ describe('the last to leave a set that fell below minInSyncReplicas', () => {
     expect([group.serving, group.set.eligible?.ids]).toEqual([3, ids]);
   });
 
+  it('is succeeded by the master that it replaced only after that master has learned of its replacement', () => {
+    const group = shrunk();
+    group.elect({ 3: 100 });
+    group.confirm({ 3: 100 }, { holdsConfirmOffset: true });
+    expect(group.elect({ 1: [120] }).events).toEqual([]);
+    expect(group.failOver({ 1: 120 })).toBe(1);
+  });
+
   it('counts with inSyncReplicas=2 even if it lagged', () => {
     const group = new Group(2);
     group.alter([1], 100);

@@ -6,7 +6,7 @@ const { ACK_RULES, search } = createRequire(import.meta.url)('../dist/search/sea
 const USAGE = `usage: npm run search -- [--replicas N] [--faults N] [--sends N] [--rule NAME]
 
 Checks the election and replication rules in every state that a replica group can reach (docs/replication.md).
-Without --replicas, it runs the bounds that the page lists.
+Without --replicas, it runs the bounds that the page lists, which takes a quarter of an hour.
 
   --replicas N  2 or 3
   --faults N    default 2
@@ -14,8 +14,8 @@ Without --replicas, it runs the bounds that the page lists.
   --rule NAME   only one of: ${Object.keys(ACK_RULES).join('; ')}`;
 
 const PUBLISHED_BOUNDS = [
-  { replicas: 2, faults: 2, sends: 1 },
-  { replicas: 3, faults: 1, sends: 1 },
+  { replicas: 2, faults: 3, sends: 1 },
+  { replicas: 3, faults: 2, sends: 1 },
 ];
 
 const text = { type: 'string' };

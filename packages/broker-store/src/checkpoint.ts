@@ -5,18 +5,19 @@ const FILE_BYTES = 4096;
 /** Our fields leave room for RocketMQ's to grow, and share their sector, so that all are written atomically. */
 const OURS_AT = 256;
 const CRC_AT = OURS_AT + 16;
-const USED_BYTES = CRC_AT + 4;
+const SCRUB_AT = CRC_AT + 4;
+const USED_BYTES = SCRUB_AT + 8;
 /** Safety margin for recovery: the checkpoint may be slightly ahead of the data on disk. */
 const MARGIN_MS = 3000;
 
 /**
- * Records how far the other store files are synced. RocketMQ's five i64 values and two of ours, zero-padded to
+ * Records how far the other store files are synced. RocketMQ's five i64 values and three of ours, zero-padded to
  * 4096 bytes.
  *
  *     0            8              16            24                    32
  *     | log time   | queues time  | index time  | master's flushed    | confirm offset
- *     256          264            272
- *     | log start  | durable end  | CRC-32 of both
+ *     256          264            272              276
+ *     | log start  | durable end  | CRC-32 of both | scrubbed to
  *
  * @source StoreCheckpoint
  */
@@ -33,6 +34,8 @@ export class Checkpoint {
   durableEnd = 0;
   /** Start of the oldest log file that retention has not deleted. */
   logStart = 0;
+  /** Start of the log file at which the scrubber resumes its pass; 0 between passes. Only a hint, so it has no CRC. */
+  scrubbedTo = 0;
   /** Upper bound of the confirm offset on disk. Unknown after `load`, which may have read only the page cache. */
   private confirmHigh = Infinity;
   private file: OpenFile | undefined;
@@ -60,6 +63,7 @@ export class Checkpoint {
     if (this.saved.readInt32BE(CRC_AT) !== this.crcOf(this.saved)) return;
     this.logStart = readInt64(this.saved, OURS_AT);
     this.durableEnd = readInt64(this.saved, OURS_AT + 8);
+    this.scrubbedTo = readInt64(this.saved, SCRUB_AT);
   }
 
   /** Whether the confirm offset on disk, or in a pending write, may exceed `offset`. */
@@ -146,6 +150,7 @@ export class Checkpoint {
   private encodeOurs(content: Buffer): void {
     writeInt64(content, this.logStart, OURS_AT);
     writeInt64(content, this.durableEnd, OURS_AT + 8);
+    writeInt64(content, this.scrubbedTo, SCRUB_AT);
     content.writeInt32BE(this.crcOf(content), CRC_AT);
   }
 

@@ -63,6 +63,34 @@ describe('the scrubber', () => {
     await f.store.stop();
   });
 
+  it('resumes its pass after a restart, and begins the next one at the oldest file', async () => {
+    const { f, ends, walk } = await filled();
+    await walk.step(16 << 10);
+    await f.store.stop();
+    const { store } = await Fixture.open(f.root, f.store.options);
+    const { scrubber } = store['services'];
+    await round(scrubber);
+    expect(scrubber.checkedBytes).toBe(ends.at(-1)! - (16 << 10));
+    await round(scrubber);
+    expect(scrubber.checkedBytes).toBe(2 * ends.at(-1)! - (16 << 10));
+    await store.stop();
+  });
+
+  it('verifies recent data while the log grows faster than it is scrubbed', async () => {
+    const { f, found } = await filled();
+    const { scrubber } = f.store['services'];
+    Object.assign(f.store.options, { scrubBytesPerSecond: 4096 });
+    for (let tick = 1; tick <= 4; tick++) {
+      const end = await f.put(...Array.from({ length: 4 }, () => message('T', 0, Buffer.alloc(10_000))));
+      flip(f.root, end - 5000);
+      scrubber['tick']();
+      await scrubber['running'];
+      if (tick === 2) expect(found.at(-1)?.to).toBe(end);
+    }
+    expect(scrubber['passAt']).toBe(32 << 10);
+    await f.store.stop();
+  });
+
   it('respects its rate limit and stops with the store', async () => {
     const { f, ends, walk } = await filled();
     await walk.step(1);

@@ -12,6 +12,10 @@ const FIRST_MS = 60_000;
 /**
  * Periodically reads the synced log at a limited rate and verifies each record's framing, offset and checksum. Reports
  * each corrupt range once per pass, and adds missing checksums. Uses the thread pool.
+ *
+ * A pass goes from the oldest file to the newest, and resumes in the same file after a restart. If the log grows faster
+ * than it is scrubbed, that pass only ever sees files that are about to expire. So while a pass is in older files, up to
+ * half of the rate goes to recent data: the newest file is verified to its end, and then the one that is newest by then.
  */
 export class Scrubber {
   checkedBytes = 0;
@@ -19,6 +23,12 @@ export class Scrubber {
   rounds = 0;
   private readonly header = new RecordHeader();
   private window: Buffer = Buffer.alloc(0);
+  /** The next offset of the pass; -1 between passes. */
+  private passAt = -1;
+  /** The next offset in the recent file. */
+  private recentAt = 0;
+  private isRecentTurn = false;
+  /** The next offset of the running step, which continues one of those two; -1 once it has reached the synced end. */
   private position = -1;
   private nextRoundMs = 0;
   private running: Promise<void> | undefined;
@@ -52,41 +62,70 @@ export class Scrubber {
 
   private tick(): void {
     if (this.stopped || this.running !== undefined) return;
-    this.running = this.step(Math.ceil(this.deps.options.scrubBytesPerSecond / TICKS_PER_SECOND))
+    const bytes = Math.ceil(this.deps.options.scrubBytesPerSecond / TICKS_PER_SECOND);
+    this.isRecentTurn = !this.isRecentTurn && this.hasRecent(bytes);
+    this.running = (this.isRecentTurn ? this.stepRecent(bytes) : this.step(bytes))
       .catch((error: unknown) =>
         this.deps.host.log.warn({ error: textOf(error) }, 'scrubber failed to read the commit log'),
       )
       .finally(() => (this.running = undefined));
   }
 
-  /** Verifies approximately the next `bytes` of the log. */
+  /** Verifies approximately the next `bytes` of the pass. */
   async step(bytes: number): Promise<void> {
-    const { commitLog: log, host } = this.deps;
+    const { commitLog: log, host, checkpoint } = this.deps;
     const now = host.clock.monotonicMs();
-    if (this.position < 0) {
+    if (this.passAt < 0) {
       if (now < this.nextRoundMs || log.min < 0) return;
       this.nextRoundMs = now + this.deps.options.scrubInterval;
-      this.position = log.min;
+      const { scrubbedTo } = checkpoint;
+      this.passAt = log.series.has(scrubbedTo) ? scrubbedTo : log.min;
     }
+    this.passAt = await this.verify(this.passAt, bytes);
+    if (this.passAt < 0) this.rounds++;
+    checkpoint.scrubbedTo = log.series.startOf(Math.max(0, this.passAt));
+  }
+
+  /** Whether `bytes` of recent data are waiting in a file that the pass has not reached. */
+  private hasRecent(bytes: number): boolean {
+    const { series, min } = this.deps.commitLog;
+    const lastStep = this.syncedEnd() - bytes;
+    if (this.passAt < 0 || lastStep < 0) return false;
+    if (this.recentAt % series.fileSize === 0 || this.recentAt <= Math.max(min, this.passAt))
+      this.recentAt = Math.max(this.recentAt, series.startOf(lastStep));
+    return this.passAt < series.startOf(this.recentAt) && this.recentAt <= lastStep;
+  }
+
+  private async stepRecent(bytes: number): Promise<void> {
+    const { series } = this.deps.commitLog;
+    const from = this.recentAt;
+    const next = Math.max(0, await this.verify(from, bytes));
+    // At the start of a file, `hasRecent` chooses the newest one.
+    this.recentAt = series.startOf(next) > from ? series.startOf(next) : next;
+  }
+
+  /** @returns the offset at which to continue; -1 at the synced end */
+  private async verify(from: number, bytes: number): Promise<number> {
+    const { commitLog: log } = this.deps;
+    this.position = Math.max(from, log.min);
+    this.truncatedTo = Infinity;
     const until = this.position + bytes;
     while (this.position >= 0 && this.position < until && !this.stopped) {
       this.position = Math.max(Math.min(this.position, this.truncatedTo), log.min);
       this.truncatedTo = Infinity;
       const end = Math.min(this.syncedEnd(), log.writtenEnd);
-      if (this.position >= end) return this.endRound();
+      if (this.position >= end) return -1;
       if (!log.hasFile(this.position)) this.position += log.fileSize - (this.position % log.fileSize);
       else await this.checkSome(end);
     }
+    return Math.min(this.position, this.truncatedTo);
   }
 
   /** Called when the log is truncated to `offset`. */
   truncateTo(offset: number): void {
     this.truncatedTo = Math.min(this.truncatedTo, offset);
-  }
-
-  private endRound(): void {
-    this.position = -1;
-    this.rounds++;
+    this.passAt = Math.min(this.passAt, offset);
+    this.recentAt = Math.min(this.recentAt, offset);
   }
 
   /** Verifies one window within one segment. */
@@ -180,7 +219,8 @@ export class Scrubber {
     } else if (limit < start + this.deps.commitLog.fileSize && header.read(this.window, 0, got) === FOUND.incomplete) {
       // The record is only partly synced, unless its size is damaged. The next pass verifies it.
       if (this.isCurrent) this.deps.damage.checkRecord(from);
-      return this.endRound();
+      this.position = -1;
+      return;
     }
     const to = await this.nextGood(file, from + 1, start, limit);
     if (!this.isCurrent) return;

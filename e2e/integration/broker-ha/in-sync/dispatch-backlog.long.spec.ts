@@ -50,6 +50,18 @@ it.each(['restart', 'pause'])(
   },
 );
 
+it('a new replica does not join on the strength of having dispatched its empty log', async () => {
+  const group = await start();
+  const { cluster, slave } = group;
+  await send(group, 30);
+  const resume = suspendDispatch(slave);
+  await group.replaceDisk();
+  expect(await cluster.world.run(5000, () => cluster.groupState()?.syncStateSet.length === 2)).toBe(false);
+  expect(slave.service!.core.admission.missing()).toEqual(['dispatch']);
+  resume();
+  await group.inSync(2);
+});
+
 describe('a replica joins once its derived state has caught up', () => {
   /** Each read of the topic returns one message and takes `readMs`, also in later processes. @returns the last offset read */
   function slowReads(node: BrokerNode, topic: string, readMs: number): () => number {

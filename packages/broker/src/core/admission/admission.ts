@@ -60,7 +60,11 @@ export class Admission {
 
   /** See `RoleListener.isComplete`. */
   isComplete(uncopiedBytes: number): boolean {
-    return this.catchUp.update(uncopiedBytes) && !this.needsTransfer && this.meetsRequirements();
+    if (!this.needsTransfer && this.meetsRequirements()) return this.catchUp.update(uncopiedBytes);
+    // The readers are checked last. Those of a new replica have caught up with its empty log, which says nothing about
+    // the log that it copies while it waits for the other requirements.
+    this.catchUp.restart();
+    return false;
   }
 
   /** Whether state from before the start of the log is still to be copied. */

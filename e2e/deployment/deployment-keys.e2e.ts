@@ -72,7 +72,7 @@ describe('G11: storePathEpochFile', () => {
         await groupWhen(admin, 'the other one is master', alone);
         await victim.start();
         await eventually(30_000, 'it logs the remedy', () =>
-          /no common epoch.*empty the store directory/.test(victim.output),
+          /no common epoch.*move its store directory aside/.test(victim.output),
         );
         await producer.send({ topic: TOPIC, body: bodyOf('without it') });
         await victim.kill();

@@ -35,3 +35,7 @@ export type HaErrorCode =
 
 /** The error type of this package. Branch on `code`. */
 export class HaError extends BatonError<HaErrorCode> {}
+
+/** The remedy for a slave that cannot follow its master. Its store may have the only copy of some messages. */
+export const SET_STORE_ASIDE =
+  'if the master has the messages that you need, stop the slave, move its store directory aside, and start it with only its identity file';

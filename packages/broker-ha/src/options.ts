@@ -98,6 +98,16 @@ export interface RoleListener {
    */
   beforeTransfer?(masterAddress: string, epoch: number): Promise<void>;
   /**
+   * A random id that the group chose when its log began, and that every replica has copied. Equal epochs prove a common
+   * history only together with it. Undefined if it is unknown, or if this master still needs data from its slaves' stores.
+   */
+  historyId?(): string | undefined;
+  /**
+   * The master has deleted all of this slave's log and more. Must stop the replication service in this tick, discard the log
+   * and the epochs, and start a new service. Without this method the slave stays out of the SyncStateSet.
+   */
+  startOver?(): void;
+  /**
    * Called with true when this master has rejected all sends for 5 s because it is cut off, and with false when that ends.
    * Meanwhile clients should not be routed to it as master.
    */

@@ -17,6 +17,13 @@ export interface ReplicaLog {
   dispatchedOffset?(): number;
   /** Lowest offset of a record with pending work, such as a timer; a new replica starts no later. Infinity if none. */
   heldOffset?(): number;
+  /**
+   * Keeps retention from deleting the log from `offset()` on, unless the disk is about to be full.
+   * @returns a function that releases the hold
+   */
+  holdForSlaves?(offset: () => number): () => void;
+  /** Like `minOffset`, but after the oldest files that are missing and await their repair. */
+  firstPresentOffset?(): number;
   /** Allows dispatch up to `offset`. */
   setConfirmOffset(offset: number): void;
   /**

@@ -36,6 +36,8 @@ type HaRemoting = ControllerRemoting & Pick<RemotingClient, 'closeIfIdle'>;
 const FIND_HA_ADDRESS_MS = 1000;
 const POLL_INTERVAL_MS = 5;
 const PRUNE_EPOCHS_MS = 10_000;
+/** So many epochs outlive their records, so that a replica that was away can still find the common one. */
+const KEPT_EPOCHS = 100;
 
 /**
  * Replication in controller mode: obtains the broker's role, replicates the log and tracks acknowledgements.
@@ -48,7 +50,7 @@ const PRUNE_EPOCHS_MS = 10_000;
  */
 export class ReplicationService implements ReplicaGroup {
   /** The replicas of this group as registered with the controllers. */
-  readonly replicas: Pick<ReplicaAddresses, 'memberAt' | 'others' | 'refresh'>;
+  readonly replicas: Pick<ReplicaAddresses, 'memberAt' | 'others' | 'refresh' | 'currentMembers'>;
   private readonly epochs: EpochFile;
   private readonly declined: DeclinedElection;
   private readonly assignments: AssignmentFile;
@@ -65,6 +67,7 @@ export class ReplicationService implements ReplicaGroup {
   private stopped = false;
   private startedMs = 0;
   private wasMember = false;
+  private mayBeMember = true;
 
   constructor(
     private readonly host: HaHost,
@@ -109,7 +112,14 @@ export class ReplicationService implements ReplicaGroup {
         if (this.logReporter.caughtUp()) this.session.heartbeat();
       },
       beforeTransfer: (address, epoch) => this.listener?.beforeTransfer?.(address, epoch),
-      onLost: () => this.session.readSoon(),
+      historyId: () => this.listener?.startOver && this.listener.historyId?.(),
+      mayBeMember: () => this.mayBeMember,
+      startOver: () => this.listener?.startOver?.(),
+      onLost: () => {
+        // The master may have added this replica since the last poll.
+        this.mayBeMember = true;
+        this.session.readSoon();
+      },
       onTruncated: (truncation) => this.truncations.add(truncation),
     });
     this.session = this.makeSession();
@@ -201,7 +211,7 @@ export class ReplicationService implements ReplicaGroup {
     await this.server.start();
     this.cancels.push(
       this.log.onAppended((written) => this.onAppended(written)),
-      this.host.timers.every(PRUNE_EPOCHS_MS, () => this.epochs.truncatePrefix(this.log.minOffset() - 1)),
+      this.host.timers.every(PRUNE_EPOCHS_MS, () => this.epochs.truncatePrefix(this.log.minOffset() - 1, KEPT_EPOCHS)),
     );
     this.logReporter.start();
     this.truncations.hasLostTail = this.log.unsyncedTailLost?.() ?? false;
@@ -376,6 +386,8 @@ export class ReplicationService implements ReplicaGroup {
       masterFlushOffset: this.log.maxOffset(),
       masterAddress: this.options.brokerAddr,
       sendsHeldLog: true,
+      logStart: this.log.minOffset(),
+      historyId: this.listener?.historyId?.(),
       commitLogFileSize: this.log.fileSize,
       sharedSettings: this.options.sharedSettings,
       commonChecksum: commonOffset === undefined ? undefined : this.log.checksumBefore?.(commonOffset),
@@ -400,7 +412,13 @@ export class ReplicationService implements ReplicaGroup {
     const { brokerClusterName: clusterName, brokerName } = this.options;
     const { brokerId: brokerControllerId } = this.session;
     const brokerId = this.roles.own.role === 'master' ? 0 : brokerControllerId;
-    const who = { clusterName, brokerName, brokerId, brokerControllerId };
+    const who = {
+      clusterName,
+      brokerName,
+      brokerId,
+      brokerControllerId,
+      firstPresentOffset: this.firstPresentOffset(),
+    };
     return epochCacheBody(who, this.epochs.entries, this.log.maxOffset(), this.log.dispatchedOffset?.());
   }
 
@@ -427,6 +445,15 @@ export class ReplicationService implements ReplicaGroup {
     return this.roles.mastership;
   }
 
+  /** A failing disk must not keep the epochs from being reported. */
+  private firstPresentOffset(): number | undefined {
+    try {
+      return this.log.firstPresentOffset?.();
+    } catch {
+      return this.log.minOffset();
+    }
+  }
+
   private requireListener(): RoleListener {
     if (this.listener !== undefined) return this.listener;
     throw new HaError('HA_NO_LISTENER', 'no role listener is set', {
@@ -448,8 +475,10 @@ export class ReplicationService implements ReplicaGroup {
       sendsHeldLog = false,
       commitLogFileSize,
       sharedSettings,
+      logStart,
+      historyId,
     } = Requests.ExchangeBrokerHaInfo.response.header.of(response);
-    return haAddress ? { haAddress, sendsHeldLog, commitLogFileSize, sharedSettings } : undefined;
+    return haAddress ? { haAddress, sendsHeldLog, commitLogFileSize, sharedSettings, logStart, historyId } : undefined;
   }
 
   /** The file is outdated if a Java broker has used the store since, or the log has a later epoch. */
@@ -482,6 +511,7 @@ export class ReplicationService implements ReplicaGroup {
       },
       unreachable: (id) => this.followLastMaster(id),
       assignment: (assignment, readSentMs) => {
+        this.mayBeMember = assignment.set?.includes(this.session.brokerId) ?? true;
         // The set may still list the previous process, so membership counts only once this one has caught up.
         if (this.client.isCurrent && assignment.set?.includes(this.session.brokerId)) this.wasMember = true;
         try {

@@ -16,6 +16,8 @@ export function epochCacheBody(
     readonly brokerId: number;
     /** BatonMQ extension: identifies the responder, since an address may move to another replica's machine. */
     readonly brokerControllerId: number;
+    /** BatonMQ extension: see `ReplicaLog.firstPresentOffset`. */
+    readonly firstPresentOffset?: number | undefined;
   },
   epochs: readonly EpochEntry[],
   maxOffset: number,

@@ -91,9 +91,22 @@ export class ReplicaLog {
     return this.hooks.confirmOffset();
   }
 
-  /** Lowest offset under a retention hold; Infinity without one. */
+  /** Lowest offset under a retention hold other than that for slaves; Infinity without one. */
   heldOffset(): number {
     return this.hooks.heldOffset();
+  }
+
+  /**
+   * Keeps the log from `offset()` on for the slaves that copy it, unless the disk is about to be full.
+   * @returns a function that releases the hold
+   */
+  holdForSlaves(offset: () => number): () => void {
+    return this.deps.cleaner.holds.hold({ name: 'replication', offset, yieldsToFullDisk: true, isForCopy: true });
+  }
+
+  /** Like `minOffset`, but after the oldest files that are missing and await their repair. @throws HostError */
+  firstPresentOffset(): number {
+    return this.deps.damage.firstPresentOffset();
   }
 
   /** End of the last record that consumers can see. */

@@ -35,3 +35,25 @@ it.each([
   await store.stop();
   expect([held, store.minOffsetInQueue('T', 0)]).toEqual([minOffset, 4]);
 });
+
+it.each([
+  { yieldsToFullDisk: true, cleanFileForciblyEnable: true, deleted: 2 },
+  { yieldsToFullDisk: false, cleanFileForciblyEnable: true, deleted: 0 },
+  { yieldsToFullDisk: true, cleanFileForciblyEnable: false, deleted: 0 },
+])('a hold yields only as far as sends need: %j', async ({ yieldsToFullDisk, cleanFileForciblyEnable, deleted }) => {
+  const [host, root] = [nodeHost(silentLog), tempRoot()];
+  const files = Object.assign(Object.create(host.files) as Files, {
+    diskUsage: (path: string) => {
+      const percent = 86 + host.files.list(`${root}/commitlog`).length;
+      return { ...host.files.diskUsage(path), usedBytes: percent * 1e9, availableBytes: (100 - percent) * 1e9 };
+    },
+  });
+  const fixture = await Fixture.open(root, { cleanFileForciblyEnable }, { ...host, files });
+  const { store } = fixture;
+  for (let i = 0; i < 5; i++) await fixture.put(message('T', 0, Buffer.alloc(40_000)));
+  store.retention.hold({ name: 'test', offset: () => 0, yieldsToFullDisk });
+  await store.deleteExpired();
+  const found = [store.writable, store.minOffsetInQueue('T', 0), store.status().heldFilesDeleted];
+  await store.stop();
+  expect(found).toEqual([deleted > 0, deleted, deleted]);
+});

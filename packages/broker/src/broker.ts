@@ -1,7 +1,9 @@
 import type { ReplicationService } from '@batonmq/broker-ha';
 import type { MessageStore } from '@batonmq/broker-store';
 import { brokerAddresses } from '@batonmq/config';
-import { startAll, type Host, type Lifecycle } from '@batonmq/host';
+import { startAll, textOf, type Host, type Lifecycle } from '@batonmq/host';
+import type { Metric } from '@batonmq/metrics';
+import { RequestRouter, ResponseCode, type Peer } from '@batonmq/remoting';
 import type { LocalServer } from '@batonmq/remoting/internals';
 import { basics } from './basics';
 import { catalogOf, checkDependencies, keysOf, type Capability, type LifecycleHooks } from './capability';
@@ -11,6 +13,15 @@ import type { BrokerRole } from './core/role';
 import { RoleSwitch } from './core/role-switch';
 import { requireAccessControl } from './core/require-access-control';
 
+const START_OVER_RETRY_MS = 5000;
+
+interface Parts {
+  readonly core: BrokerCore;
+  readonly listeners: ClientListeners;
+  /** In the order of their start. */
+  readonly components: readonly Lifecycle[];
+}
+
 /**
  * A RocketMQ-compatible broker: the core, its capabilities and the client listeners. The role is assigned by the
  * controller in controller mode, and by the configuration otherwise.
@@ -19,46 +30,74 @@ import { requireAccessControl } from './core/require-access-control';
  * await broker.start();
  */
 export class Broker implements Lifecycle {
-  /**
-   * Shared state and extension points, for BatonMQ's programs and tests.
-   * @internal
-   */
-  readonly core: BrokerCore;
-  private readonly listeners: ClientListeners;
-  private readonly components: readonly Lifecycle[];
+  private parts: Parts;
   private end = async (): Promise<void> => {};
+  /** Set while the parts are being replaced. */
+  private restart: Promise<void> | undefined;
+  private isStopping = false;
+  private readonly localPeers = new Set<Peer>();
+  private readonly rebuildListeners: (() => void)[] = [];
 
   /**
    * @param capabilities features in addition to send and pull; `@batonmq/capabilities` has the standard list
    * @throws BrokerError BAD_CONFIG; StoreError BAD_OPTION; RemotingError DUPLICATE_HANDLER if two capabilities handle the
    * same request code
    */
-  constructor(host: Host, config: BrokerSettings, capabilities: readonly Capability[]) {
+  constructor(
+    private readonly host: Host,
+    config: BrokerSettings,
+    private readonly capabilities: readonly Capability[],
+  ) {
     requireAccessControl(config, capabilities);
     checkDependencies(capabilities);
-    this.core = new BrokerCore(host, config, catalogOf(capabilities), keysOf(capabilities));
-    const lifecycleHooks = [...basics, ...capabilities].map((one) => one.build(this.core));
-    this.listeners = new ClientListeners(this.core);
-    this.components = [
-      this.core,
-      ...lifecycleHooks.map(lifecycleOf),
-      this.core.state,
-      this.core.metadataApplier,
-      this.listeners,
-      new RoleSwitch(this.core, lifecycleHooks),
-    ];
+    this.parts = this.build(config);
+  }
+
+  /**
+   * Shared state and extension points, for BatonMQ's programs and tests. Replaced when a slave starts over.
+   * @internal
+   */
+  get core(): BrokerCore {
+    return this.parts.core;
+  }
+
+  /**
+   * The metrics of whichever `core` is running.
+   * @internal
+   */
+  get metrics(): Metric[] {
+    const running = (name: string): Metric | undefined =>
+      this.restart === undefined ? [...this.core.metrics].find((one) => one.name === name) : undefined;
+    return Array.from(this.core.metrics, (one) => ({ ...one, read: () => running(one.name)?.read() ?? [] }) as Metric);
+  }
+
+  /**
+   * Calls `listener` whenever `core` has been replaced, before the new one starts.
+   * @internal
+   */
+  onRebuilt(listener: () => void): void {
+    this.rebuildListeners.push(listener);
   }
 
   /** The main port in use. */
   get port(): number {
-    return this.listeners.port;
+    return this.parts.listeners.port;
   }
 
   /** The endpoint for in-process clients. */
   get local(): LocalServer {
-    const { config, requests, clients } = this.core;
-    const { address } = brokerAddresses(config);
-    return { address, router: requests, peerClosed: (peer) => clients.connectionClosed(peer) };
+    const router = (): RequestRouter => (this.restart === undefined ? this.core.requests : unavailable());
+    return {
+      address: brokerAddresses(this.core.config).address,
+      get router() {
+        return router();
+      },
+      peerOpened: (peer) => void this.localPeers.add(peer),
+      peerClosed: (peer) => {
+        this.localPeers.delete(peer);
+        this.core.clients.connectionClosed(peer);
+      },
+    };
   }
 
   /** The broker's current role; the object is updated on each role change. */
@@ -66,7 +105,7 @@ export class Broker implements Lifecycle {
     return this.core.role;
   }
 
-  /** The broker's message store. Use it only between `start` and `stop`. */
+  /** The broker's message store. Use it only between `start` and `stop`, and do not keep it: a slave that starts over gets a new one. */
   get store(): MessageStore {
     return this.core.store;
   }
@@ -92,13 +131,65 @@ export class Broker implements Lifecycle {
    * @throws HostError ADDRESS_IN_USE; StoreError; BrokerError METADATA_UNREADABLE
    */
   async start(): Promise<void> {
-    this.end = await startAll(this.components);
+    this.end = await startAll(this.parts.components);
   }
 
   /** Stops the started components in reverse order. */
   stop(): Promise<void> {
-    return this.end();
+    this.isStopping = true;
+    return this.restart?.then(() => this.end()) ?? this.end();
   }
+
+  private build(config: BrokerSettings): Parts {
+    const { host, capabilities } = this;
+    const core = new BrokerCore(host, config, catalogOf(capabilities), keysOf(capabilities));
+    const hooks = [...basics, ...capabilities].map((one) => one.build(core));
+    const listeners = new ClientListeners(core);
+    const roleSwitch = new RoleSwitch(core, hooks, () => this.startOver());
+    const components = [core, ...hooks.map(lifecycleOf), core.state, core.metadataApplier, listeners, roleSwitch];
+    return { core, listeners, components };
+  }
+
+  /**
+   * Restarts this slave without its log (docs/replication.md, "Retention"). Every component is built anew, so that none
+   * needs a way to forget the old log, and the slave takes the same path as a new replica.
+   */
+  private startOver(): void {
+    if (this.isStopping || this.restart !== undefined) return;
+    const release = this.host.keepAlive?.();
+    const closeLocalPeers = (): void => [...this.localPeers].forEach((peer) => peer.close());
+    this.restart = this.replaceParts().finally(() => {
+      this.restart = undefined;
+      closeLocalPeers();
+      release?.();
+    });
+    closeLocalPeers();
+  }
+
+  private async replaceParts(): Promise<void> {
+    const { log, timers } = this.host;
+    const report = (error: unknown): void => log.error({ error: textOf(error) }, 'failed to start over; retrying');
+    // Replication stops first, so that this broker cannot be elected with the log that it is about to discard.
+    await this.core.group.stop().catch(report);
+    await this.end().catch(report);
+    while (!this.isStopping) {
+      try {
+        this.parts = this.build(this.core.config);
+        this.core.isLogExpired = true;
+        for (const listener of this.rebuildListeners) listener();
+        return await this.start();
+      } catch (error) {
+        report(error);
+        await new Promise<void>((resolve) => void timers.after(START_OVER_RETRY_MS, resolve));
+      }
+    }
+  }
+}
+
+function unavailable(): RequestRouter {
+  const router = new RequestRouter();
+  router.intercept(() => ({ code: ResponseCode.SERVICE_NOT_AVAILABLE, remark: 'this broker is restarting' }));
+  return router;
 }
 
 const lifecycleOf = (lifecycleHooks: LifecycleHooks): Lifecycle => ({

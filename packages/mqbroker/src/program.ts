@@ -129,7 +129,7 @@ function compose(host: Host, properties: Properties, capabilities: readonly Capa
   const nameServers = config.namesrvAddr === undefined ? '' : ` and name server is ${config.namesrvAddr}`;
   const broker = new Broker(host, config, capabilities);
   const proxy = config.enableProxy ? new LocalProxy(host, broker.local, config, machine) : undefined;
-  const { metrics } = broker.core;
+  const { metrics } = broker;
   return {
     components: proxy === undefined ? [broker] : [broker, proxy],
     monitoring: {

@@ -20,6 +20,8 @@ export interface LocalServer {
   /** `host:port`, as registered with the name servers. */
   readonly address: string;
   readonly router: RequestRouter;
+  /** Called when a local client connects. It keeps the present `router` until it is closed. */
+  peerOpened?(peer: Peer): void;
   /** Called when a local client disconnects. */
   peerClosed(peer: Peer): void;
 }
@@ -90,6 +92,7 @@ export class LocalPeer implements Peer {
     const clientEnd = new LocalPeer(host, server.address, router, onClosed);
     clientEnd.other = new LocalPeer(host, server.address, server.router, (peer) => server.peerClosed(peer), schedule);
     clientEnd.other.other = clientEnd;
+    server.peerOpened?.(clientEnd.other);
     return clientEnd;
   }
 

@@ -76,23 +76,3 @@ describe('a replica with a new disk', () => {
     await group.inSync(1);
   });
 });
-
-it('warns of a replica that is behind the retained log, and admits it once its store is emptied', async () => {
-  const group = await Group.start();
-  await group.send('Orders', 2);
-  const { slave, cluster } = group;
-  const { storePathRootDir: root } = slave.service!.store.options;
-  slave.kill();
-  await group.inSync(1);
-  await group.expireLog();
-  slave.start();
-  await cluster.world.run(3000);
-  expect(cluster.world.trace.filter((line) => line.includes('warn a slave is behind'))).toHaveLength(1);
-  slave.kill();
-  const { files } = slave.machine.boot();
-  for (const name of files.list(root)) if (name !== 'brokerIdentity') files.removeTree(`${root}/${name}`);
-  slave.kill();
-  slave.start();
-  await group.failOver();
-  expect(await group.send('Orders')).toMatchObject({ queueOffset: '2' });
-});

@@ -17,6 +17,9 @@ import { restartSite } from './site-restart';
 import { chooseNode, chooseNodes, controllerLeader } from './targets';
 import { UntrustedPeer } from './untrusted-peer';
 
+/** How long the operator waits for a replica with an expired log to start over. */
+const START_OVER_MS = 5000;
+
 const STRANGER = 'stranger';
 const CHECKSUM_LAG_MS = 1500;
 /** What the model is told about each node of a lasting fault. */
@@ -39,6 +42,8 @@ export class FaultRunner {
   private pending = 0;
   /** How often the group did not recover until the simulation acted as its operator. */
   operatorActs = 0;
+  /** When a replica was first seen with an expired log, by its name and log end. */
+  private readonly expiredSinceMs = new Map<string, number>();
 
   constructor(
     private readonly cluster: SimulatedCluster,
@@ -138,13 +143,17 @@ export class FaultRunner {
     for (const node of this.cluster.nodes) if (node.problem?.includes('(simulated)')) node.start();
   }
 
-  /** The documented remedy for a replica whose log ends before the master's begins (docs/durability.md). */
+  /** The documented remedy for a replica whose log ends before the master's begins, if it does not start over by itself. */
   emptyExpiredReplicas(): void {
     const { brokers, master, world } = this.cluster;
     const masterStart = master?.service?.store.log.minOffset() ?? 0;
     for (const node of brokers) {
       const end = node.service?.core.group.state().role === 'slave' ? node.service.store.log.maxOffset() : 0;
       if (end === 0 || end >= masterStart) continue;
+      const key = `${node.name} ${end}`;
+      const sinceMs = this.expiredSinceMs.get(key) ?? world.now();
+      this.expiredSinceMs.set(key, sinceMs);
+      if (node.service?.replication !== undefined && world.now() - sinceMs < START_OVER_MS) continue;
       this.operatorActs++;
       world.note(`operator: emptying the store of ${node.name}, whose log has expired at the master`);
       const { files } = node.machine.boot();

@@ -250,7 +250,8 @@ export const FINDING_KINDS = {
     section: 'a-replica-does-not-rejoin',
     what: 'replica {id} of {name} at {address} cannot catch up: the master has deleted the log that it needs next',
     why: 'the SyncStateSet of {name} has {count} live {count|member|members} without it',
-    remedy: 'stop it, delete everything in its store directory except brokerIdentity, and start it',
+    remedy:
+      'unless it starts over by itself, stop it, move its store directory aside, and start it with only brokerIdentity',
   },
   'replica-behind': {
     severity: 'major',

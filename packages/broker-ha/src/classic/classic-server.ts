@@ -29,6 +29,7 @@ export class ClassicServer implements Lifecycle {
   private readonly logLimiter: OncePerMinute;
   private listener: Listener | undefined;
   private cancelSweep: Cancel = () => {};
+  private releaseLog: Cancel | undefined;
   private writtenEnd = 0;
 
   constructor(
@@ -77,10 +78,12 @@ export class ClassicServer implements Lifecycle {
     const { haHousekeepingInterval, haSendHeartbeatInterval } = this.options;
     const period = Math.max(10, Math.min(haHousekeepingInterval, haSendHeartbeatInterval) / 4);
     this.cancelSweep = this.host.timers.every(period, () => this.sweep());
+    this.releaseLog = this.context.log.holdForSlaves?.(() => Math.min(...this.slaves.map(({ ack }) => ack)));
   }
 
   async stop(): Promise<void> {
     this.cancelSweep();
+    this.releaseLog?.();
     for (const slave of [...this.connections]) slave.close();
     await this.listener?.close();
   }

@@ -103,8 +103,8 @@ export class ClassicSlave {
       Math.floor(offset / 2 ** 32) === OTHER_PROTOCOL
         ? 'perhaps it runs with enableControllerMode, which has another protocol on this port'
         : offset > end
-          ? 'the slave is ahead of this master; if it was master before, start it as master, otherwise empty its store'
-          : 'empty its store directory';
+          ? 'the slave is ahead of this master; if it was master before, start it as master, otherwise move its store directory aside'
+          : 'move its store directory aside, and keep it until you know that none of its messages is needed';
     throw new HaError('HA_PROTOCOL', text, { hint });
   }
 

@@ -11,6 +11,8 @@ export class ReplicaAddresses {
   private internalAddresses: ReadonlyMap<string, string | undefined> = new Map();
   /** Rate limiter state: advances by one period per request. */
   private dueMs = -Infinity;
+  /** The SyncStateSet in the last response. Each response makes a new array. */
+  private inSync: readonly number[] = [];
   private reading: Promise<void> | undefined;
 
   constructor(
@@ -37,6 +39,13 @@ export class ReplicaAddresses {
     return [...this.addresses].filter(([id]) => id !== selfId);
   }
 
+  /** Asks a controller for the ids of the SyncStateSet; undefined if none responds. */
+  async currentMembers(): Promise<readonly number[] | undefined> {
+    const before = this.inSync;
+    await this.refresh();
+    return this.inSync === before ? undefined : this.inSync;
+  }
+
   /** Reloads the addresses unless rate limited. Never throws; a failure keeps the cached entries. */
   refresh(): Promise<void> {
     if (this.reading !== undefined) return this.reading;
@@ -58,6 +67,7 @@ export class ReplicaAddresses {
     );
     const group = body.replicasInfoTable[this.brokerName];
     if (group === undefined) return;
+    this.inSync = group.inSyncReplicas.map(({ brokerId }) => brokerId);
     const members = [...group.inSyncReplicas, ...group.notInSyncReplicas].filter((one) => one.brokerAddress !== '');
     this.addresses = new Map(members.map(({ brokerId, brokerAddress }) => [brokerId, brokerAddress]));
     // A replaced disk leaves an older id with the same address; the newest wins.

@@ -70,9 +70,10 @@ export class EpochFile {
     this.replace(this.list.filter((entry) => entry.epoch <= epoch));
   }
 
-  /** Drops entries that end at or below `offset`, after old files of the log were deleted. The last one stays. */
-  truncatePrefix(offset: number): void {
-    this.replace(this.list.filter((_, i) => (this.list[i + 1]?.startOffset ?? Infinity) > offset));
+  /** Drops entries that end at or below `offset`, after old files of the log were deleted. The last `kept` stay. */
+  truncatePrefix(offset: number, kept = 1): void {
+    const { list } = this;
+    this.replace(list.filter((_, i) => i >= list.length - kept || (list[i + 1]?.startOffset ?? Infinity) > offset));
   }
 
   private replace(list: readonly EpochEntry[]): void {

@@ -1,6 +1,6 @@
 import { findConsistency, type Consistency } from '../epochs/consistent-point';
 import type { EpochEntry } from '../epochs/epoch-entry';
-import { HaError } from '../errors';
+import { HaError, SET_STORE_ASIDE } from '../errors';
 import type { HandshakeResponse } from '../wire/ha-codec';
 
 /** The slave's state when the handshake response arrives. */
@@ -37,7 +37,7 @@ export function alignWith(master: HandshakeResponse, own: OwnHistory): Consisten
   const found = findConsistency(own.epochs, own.maxOffset, master.epochs, master.maxOffset, own.minOffset);
   if (found === undefined || (own.minOffset >= 0 && found.point < own.minOffset)) {
     const text = `no common epoch: own ${show(own.epochs)} up to ${own.maxOffset}, master's ${show(master.epochs)}`;
-    throw new HaError('HA_NO_COMMON_EPOCH', text, { hint: 'empty the store directory, keep the identity file' });
+    throw new HaError('HA_NO_COMMON_EPOCH', text, { hint: SET_STORE_ASIDE });
   }
   // This replica may hold the last copy of what it confirmed, so it gives that up only for a loss that the controller has
   // recorded. Discarding the whole log always needs the operator's permission.

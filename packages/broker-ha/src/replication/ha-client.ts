@@ -9,6 +9,7 @@ import type { HandshakeResponse } from '../wire/ha-codec';
 import { alignWith } from './alignment';
 import { Backoff } from './backoff';
 import { connectToMaster } from './connect-to-master';
+import { requireDiscardable } from './expired-log';
 import { MasterLink } from './master-link';
 import { OncePerMinute } from './once-per-minute';
 import type { LinkSecurity } from './plaintext-policy';
@@ -40,6 +41,9 @@ export interface HaInfo {
   /** Undefined for a Java master, which cannot be asked for checksums either. */
   readonly commitLogFileSize: number | undefined;
   readonly sharedSettings?: string | undefined;
+  /** Start of its log; undefined for a Java master. */
+  readonly logStart?: number | undefined;
+  readonly historyId?: string | undefined;
 }
 
 export interface HaClientPorts {
@@ -62,6 +66,12 @@ export interface HaClientPorts {
   beforeTransfer(masterAddress: string, epoch: number): Promise<void> | undefined;
   /** See `RoleListener.isComplete`. */
   isComplete(uncopiedBytes: number): boolean;
+  /** See `RoleListener.historyId`. */
+  historyId(): string | undefined;
+  /** False only if a controller has said that this replica is outside the SyncStateSet. */
+  mayBeMember(): boolean;
+  /** See `RoleListener.startOver`. */
+  startOver(): void;
 }
 
 const FIRST_RETRY_MS = 50;
@@ -214,10 +224,18 @@ export class HaClient {
       },
       heartbeatMs: this.options.haSendHeartbeatInterval,
       silenceMs: this.options.haHousekeepingInterval,
-      align: (response) => this.align(response, haInfo !== undefined),
+      align: (response) => {
+        const common = this.align(response, haInfo !== undefined);
+        // Rejects a store that must be kept before anything is truncated.
+        if (this.hasExpired(haInfo, common.point)) this.requireDiscardable(haInfo, common.point);
+        return common;
+      },
       compareContent: (point) => (haInfo?.commitLogFileSize === undefined ? undefined : this.compare(master, point)),
       isLearner: () => this.isLearner(),
-      beforeTransfer: ({ lastEpoch }) => this.ports.beforeTransfer(master.address, lastEpoch),
+      beforeTransfer: ({ lastEpoch }) =>
+        this.hasExpired(haInfo, this.log.maxOffset())
+          ? this.startOver(link, haInfo)
+          : this.ports.beforeTransfer(master.address, lastEpoch),
       onTransfer: () => this.onTransfer(master),
       onCaughtUp: () => this.ports.onCaughtUp(),
       onTruncated: (point, { epoch, end }) => {
@@ -235,6 +253,26 @@ export class HaClient {
     this.link = link;
     link.open();
     await this.untilClosed(link, scope);
+  }
+
+  /** Whether the master has deleted what follows `end` in this log. An empty log can begin anywhere. */
+  private hasExpired(master: HaInfo | undefined, end: number): master is HaInfo {
+    return this.log.minOffset() >= 0 && end < (master?.logStart ?? 0);
+  }
+
+  private requireDiscardable({ logStart: masterStart = 0, historyId: masterHistory }: HaInfo, commonEnd: number): void {
+    const [ownHistory, mayBeMember] = [this.ports.historyId(), this.ports.mayBeMember()];
+    requireDiscardable({ commonEnd, masterStart, ownHistory, masterHistory, mayBeMember });
+  }
+
+  /** Called after the truncation, which has backed up whatever was never part of the master's log. */
+  private async startOver(link: MasterLink, master: HaInfo): Promise<void> {
+    const end = this.log.maxOffset();
+    this.requireDiscardable(master, end);
+    const fields = { from: this.log.minOffset(), to: end, masterStart: master.logStart };
+    this.host.log.warn(fields, 'the whole log has expired at the master; discarding it and copying again');
+    link.close();
+    this.ports.startOver();
   }
 
   private maySkipOldFiles(master: HaInfo | undefined): boolean {
@@ -342,6 +380,6 @@ function requireSameSettings(masters: string | undefined, own: string | undefine
 function requireSameFileSize(masters: number | undefined, own: number): void {
   if (masters === undefined || masters === own) return;
   throw new HaError('HA_SETTINGS_DIFFER', `mappedFileSizeCommitLog is ${own}, but ${masters} on the master`, {
-    hint: "use the master's value, and start with an empty store directory",
+    hint: "use the master's value; if this store has log files of the other size, move its directory aside",
   });
 }

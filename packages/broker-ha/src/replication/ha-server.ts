@@ -62,6 +62,7 @@ export class HaServer implements Lifecycle {
   /** Slaves that have already truncated to `resumedAt`. */
   private readonly resumed = new Set<number>();
   private cancelSweep: Cancel = () => {};
+  private releaseLog: Cancel | undefined;
   private notifyPending = false;
 
   constructor(
@@ -107,10 +108,14 @@ export class HaServer implements Lifecycle {
     const { haHousekeepingInterval, haSendHeartbeatInterval } = this.options;
     const period = Math.max(10, Math.min(haHousekeepingInterval, haSendHeartbeatInterval) / 4);
     this.cancelSweep = this.host.timers.every(period, () => this.sweep());
+    this.releaseLog = this.log.holdForSlaves?.(() =>
+      Math.min(...this.slaves.filter((link) => link.transferring).map(({ ack }) => ack)),
+    );
   }
 
   async stop(): Promise<void> {
     this.cancelSweep();
+    this.releaseLog?.();
     this.stopServing();
     await this.listener?.close();
   }

@@ -1,7 +1,7 @@
 import type { Connection, Host } from '@batonmq/host';
 import { epochIndexAt, type EpochEntry } from '../epochs/epoch-entry';
 import { advertisedEpochs } from '../epochs/advertised-epochs';
-import { HaError } from '../errors';
+import { HaError, SET_STORE_ASIDE } from '../errors';
 import type { ReplicaLog } from '../replica-log';
 import {
   encodeHandshakeResponse,
@@ -194,7 +194,7 @@ export class SlaveLink {
     const min = this.context.log.minOffset();
     if (offset < min) {
       const text = `slave ${this.slaveId} needs the log from ${offset}, it begins at ${min}`;
-      throw new HaError('HA_LOG_EXPIRED', text, { hint: 'empty its store directory, keep its identity file' });
+      throw new HaError('HA_LOG_EXPIRED', text, { hint: SET_STORE_ASIDE });
     }
     this.next = offset;
   }

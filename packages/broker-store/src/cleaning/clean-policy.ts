@@ -24,6 +24,8 @@ export function effectiveRatio(usage: DiskUsage, sufficientBytes: number): numbe
 export interface CleanDecision {
   /** Writes are rejected. Keeps its previous value between the forced-cleaning and warning thresholds. */
   readonly diskFull: boolean;
+  /** Writes are rejected, or would be with one more percent of usage. Holds with `yieldsToFullDisk` give way. */
+  readonly nearlyFull: boolean;
   /** Delete the oldest files regardless of their age. */
   readonly immediately: boolean;
   /** Delete expired files without waiting for `deleteWhen`. */
@@ -38,6 +40,7 @@ export function decideByUse(ratio: number, limits: DiskLimits, diskFull: boolean
   const immediately = isFull || above(limits.diskSpaceCleanForciblyRatio);
   return {
     diskFull: isFull || (diskFull && immediately),
+    nearlyFull: immediately && (diskFull || above(limits.diskSpaceWarningLevelRatio - 1)),
     immediately,
     atAnyHour: ratio < 0 || above(limits.diskMaxUsedSpaceRatio),
   };

@@ -21,9 +21,12 @@ export class Cleaner {
   diskFull = false;
   /** Disk usage as a fraction; -1 if unknown. */
   usedRatio = -1;
+  /** Commit log files that were deleted despite a hold, to keep the disk from filling up. */
+  heldFilesDeleted = 0;
   readonly holds = new RetentionHolds();
   private readonly expiryClock: ExpiryClock;
   private cleanedMin = 0;
+  private emptyBelow = 0;
   /** Start of the last file that was reported as held, so that each is reported once. */
   private reportedHeld = -1;
 
@@ -45,30 +48,37 @@ export class Cleaner {
    * @returns whether any commit log file was deleted
    */
   run(neededFrom: number, atAnyHour: boolean): boolean {
-    const decision = this.checkDiskUsage();
+    const decision = this.decide();
     const nowMs = atAnyHour ? this.host.clock.wallMs() : this.expiryClock.nowMs();
     const hour = new Date(nowMs).getHours();
     const isTime = atAnyHour || isDeleteHour(this.options.deleteWhen, hour);
     const wanted = isTime || decision.atAnyHour || decision.immediately;
-    const removed = wanted
-      ? this.removeLogFiles(neededFrom, nowMs, decision.immediately && this.options.cleanFileForciblyEnable)
-      : 0;
+    const isForced = decision.immediately && this.options.cleanFileForciblyEnable;
+    const removed = this.removeLogFiles(wanted ? neededFrom : 0, nowMs, isForced);
     this.removeDependents();
+    // Writes are rejected only if the deletions have not made room.
+    this.setDiskFull((removed > 0 ? this.decide() : decision).diskFull);
     return removed > 0;
   }
 
-  private checkDiskUsage(): CleanDecision {
+  /** Makes the next passes delete the files below `offset`, whatever their age and holds, because they have no content. */
+  expireBelow(offset: number): void {
+    this.emptyBelow = offset;
+  }
+
+  private decide(): CleanDecision {
     this.usedRatio = this.measure(usedRatio);
     const ratio = this.measure((usage) => effectiveRatio(usage, this.options.diskSpaceSufficientBytes));
-    const decision = decideByUse(ratio, this.options, this.diskFull);
-    if (decision.diskFull !== this.diskFull) {
-      this.host.log.warn(
-        { used: this.usedRatio },
-        decision.diskFull ? 'the disk is full; rejecting writes' : 'disk space available; accepting writes',
-      );
-    }
-    this.diskFull = decision.diskFull;
-    return decision;
+    return decideByUse(ratio, this.options, this.diskFull);
+  }
+
+  private setDiskFull(isFull: boolean): void {
+    if (isFull === this.diskFull) return;
+    this.diskFull = isFull;
+    this.host.log.warn(
+      { used: this.usedRatio },
+      isFull ? 'the disk is full; rejecting writes' : 'disk space available; accepting writes',
+    );
   }
 
   /**
@@ -94,11 +104,13 @@ export class Cleaner {
     try {
       while (count < options.deleteFileBatchMax && log.series.starts.length > 1) {
         const first = log.series.first as number;
-        if (first + log.fileSize > neededFrom) break;
         const path = log.series.path(first);
-        const modifiedMs = this.host.files.stat(path)?.modifiedMs ?? 0;
-        if (!immediately && modifiedMs > expiry) break;
-        if (this.isHeld(first, immediately)) break;
+        if (first >= this.emptyBelow) {
+          if (first + log.fileSize > neededFrom) break;
+          const modifiedMs = this.host.files.stat(path)?.modifiedMs ?? 0;
+          if (!immediately && modifiedMs > expiry) break;
+          if (this.isHeld(first, immediately)) break;
+        }
         this.recordExpiry(first + log.fileSize);
         log.removeOldestFile();
         this.host.log.info({ path, immediately }, 'commit log file removed');
@@ -119,13 +131,16 @@ export class Cleaner {
     }
   }
 
-  /** Whether a retention hold keeps the file that begins at `start`. */
+  /** Whether a retention hold keeps the file that begins at `start`. The disk is measured anew for each held file. */
   private isHeld(start: number, isForced: boolean): boolean {
     const holds = this.holds.below(start + this.log.fileSize, isForced);
     if (holds.length === 0) return false;
     const fields = { path: this.log.series.path(start), heldBy: holds.map(({ name }) => name) };
-    if (isForced && this.diskFull && holds.every((hold) => hold.yieldsToFullDisk)) {
-      this.host.log.error(fields, 'disk full; deleting a commit log file with pending messages');
+    if (isForced && holds.every((hold) => hold.yieldsToFullDisk) && this.decide().nearlyFull) {
+      this.heldFilesDeleted++;
+      if (holds.every((hold) => hold.isForCopy))
+        this.host.log.warn(fields, 'disk full; deleting a commit log file that a replica has not copied yet');
+      else this.host.log.error(fields, 'disk full; deleting a commit log file with pending messages');
       return false;
     }
     if (this.reportedHeld !== start) this.host.log.info(fields, 'commit log file is still needed; deletion postponed');

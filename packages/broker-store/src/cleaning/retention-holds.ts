@@ -5,10 +5,12 @@ export interface RetentionHold {
   /** Lowest commit log offset that is still needed; Infinity if none is. Called on every replica. Must not throw. */
   offset(): number;
   /**
-   * Whether forced cleaning overrides the hold once the disk is full. Set it if releasing the hold takes a write to the
-   * log: a full disk rejects that write, so the broker could never recover. Default: false.
+   * Whether forced cleaning overrides the hold just before a full disk would reject writes. Set it if releasing the hold
+   * takes a write to the log: a full disk rejects that write, so the broker could never recover. Default: false.
    */
   readonly yieldsToFullDisk?: boolean;
+  /** Whether overriding the hold costs only a repeated copy, and no message. Default: false. */
+  readonly isForCopy?: boolean;
   /** Whether the hold applies only to `fileReservedTime`, so that any forced cleaning overrides it. Default: false. */
   readonly yieldsToForcedCleaning?: boolean;
 }
@@ -23,9 +25,9 @@ export class RetentionHolds {
     return () => this.holds.delete(hold);
   }
 
-  /** Lowest commit log offset that any hold needs; Infinity if none does. */
+  /** Lowest commit log offset that is held for pending work; Infinity if none is. */
   lowestOffset(): number {
-    return Math.min(...[...this.holds].map((hold) => hold.offset()));
+    return Math.min(...[...this.holds].filter((hold) => !hold.isForCopy).map((hold) => hold.offset()));
   }
 
   /** The holds that need records below a commit log offset. */

@@ -78,6 +78,21 @@ export class LogDamage {
     return undefined;
   }
 
+  /**
+   * Start of the oldest file that is not missing; -1 if the log is empty. A missing file has been replaced by zeros, so
+   * it is recognized after a restart too. The newest file never counts as missing.
+   * @throws HostError
+   */
+  firstPresentOffset(): number {
+    const { log } = this;
+    const head = Buffer.alloc(8);
+    const isMissing = (start: number): boolean =>
+      log.readInto(head, 0, head.length, start) === head.length &&
+      head.every((byte) => byte === 0) &&
+      this.checkRecord(start)?.to === start + log.fileSize;
+    return log.series.starts.find((start) => start === log.series.last || !isMissing(start)) ?? -1;
+  }
+
   /** The range is valid again. @returns whether it was known */
   remove(valid: DamagedRange): boolean {
     const count = this.ranges.length;

@@ -29,6 +29,8 @@ export class StoreDamage {
     private readonly tickScheduler: TickScheduler,
     private readonly reads: ReadService,
     private readonly log: ReplicaLog,
+    /** Runs a cleaning pass. */
+    private readonly clean: () => Promise<void>,
   ) {
     this.rangeRepair = new RangeRepair(deps, {
       mayWrite: () => this.mayWrite,
@@ -101,6 +103,25 @@ export class StoreDamage {
     host.log.warn({ ...range, path }, 'gave up a corrupt range of the commit log');
   }
 
+  /**
+   * Treats the missing oldest files below `offset` as expired. Files with content are not affected.
+   * @returns whether the log starts later now
+   * @throws HostError
+   */
+  async expireMissing(offset: number): Promise<boolean> {
+    const { host, commitLog, cleaner, damage, dispatcher } = this.deps;
+    const from = commitLog.min;
+    const to = commitLog.series.startOf(Math.min(offset, damage.firstPresentOffset()));
+    if (!this.mayWrite || to <= from) return false;
+    host.log.warn({ from, to }, 'the oldest commit log files are missing on all members; treating them as expired');
+    cleaner.expireBelow(to);
+    await this.clean();
+    if (!this.mayWrite) return false;
+    dispatcher.position = Math.max(dispatcher.position, commitLog.min);
+    this.resume();
+    return commitLog.min > from;
+  }
+
   private placesIn(range: DamagedRange): Map<number, SizedPlace> {
     const { table, commitLog } = this.deps;
     const view = table.unitView;
@@ -133,12 +154,17 @@ export class StoreDamage {
 
   /** @returns whether the range was known, and is no longer */
   private resolve(range: DamagedRange): boolean {
+    if (!this.mayWrite || !this.deps.damage.remove(range)) return false;
+    this.resume();
+    return true;
+  }
+
+  /** Lets reads and dispatch continue where they waited at damage. */
+  private resume(): void {
     const { damage, dispatcher } = this.deps;
-    if (!this.mayWrite || !damage.remove(range)) return false;
     this.reads.invalidateReadCache();
     dispatcher.resetCursor();
     if (damage.hidesQueueOffsets) this.log.rebuildQueueOffsets();
     this.tickScheduler.schedule();
-    return true;
   }
 }

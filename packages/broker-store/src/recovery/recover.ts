@@ -22,6 +22,8 @@ const HEAD_BYTES = 64 << 10;
 const CLEAN_START_SCAN_BYTES = 64 << 20;
 /** Maximum missing segments to restore from other replicas. */
 const MAX_MISSING = 8;
+/** The same for the oldest segments, which operators delete to free the disk. Each becomes one damaged range. */
+const MAX_MISSING_OLDEST = 512;
 
 export interface RecoveryDeps {
   readonly log: CommitLog;
@@ -112,6 +114,7 @@ export async function recover(
   const { log, queues, dispatcher, checkpoint } = deps;
   queues.recover(clean || mark >= 0);
   if (log.series.first !== undefined || queues.lastDispatched().end >= 0) closeGaps(deps, controllerMode);
+  replaceOldest(deps, controllerMode);
   if (log.series.first === undefined) return recoverNothing(deps);
   const limit = (log.series.last as number) + log.fileSize;
   log.openAt(limit);
@@ -331,8 +334,7 @@ function readLog(
 
 /**
  * Recreates missing segments as holes to be repaired from another replica. Normal operation never leaves a gap, even
- * after a crash, so a missing segment means data loss. The checkpoint tells whether the last or the first one is missing.
- * Several missing first segments are taken for an operator's way to free the disk.
+ * after a crash, so a missing segment means data loss. The checkpoint tells whether the last one is missing.
  * @throws StoreError STORE_CORRUPT if there are no replicas, or so many segments are missing that a disk is probably
  *   absent
  */
@@ -340,8 +342,7 @@ function closeGaps({ log: { series }, checkpoint, logger }: RecoveryDeps, hasRep
   const { fileSize, directory, starts } = series;
   const { logStart, durableEnd: markedEnd } = checkpoint;
   const hasMarks = hasReplicas && markedEnd > logStart;
-  const lacksFirst = hasMarks && (series.first === undefined || series.first === logStart + fileSize);
-  const from = lacksFirst ? logStart : (series.first ?? 0);
+  const from = series.first ?? (hasMarks ? logStart : 0);
   const to = Math.max(series.last ?? 0, hasMarks ? markedEnd : 0);
   const present = new Set(starts);
   const missing: number[] = [];
@@ -360,6 +361,23 @@ function closeGaps({ log: { series }, checkpoint, logger }: RecoveryDeps, hasRep
     });
   logger.error({ missing }, 'commit log segments are missing and must be restored from another replica');
   series.fillGaps(missing);
+}
+
+/**
+ * Handles oldest segments that retention has not deleted, but that are missing. They become holes, which are repaired from
+ * another replica, or expire if the others lack them too. Without replicas they are expired at once, as in RocketMQ.
+ */
+function replaceOldest({ log: { series }, checkpoint, logger }: RecoveryDeps, hasReplicas: boolean): void {
+  const { fileSize, first: to = 0 } = series;
+  const { logStart: from, durableEnd: markedEnd } = checkpoint;
+  if (markedEnd <= from || to <= from) return;
+  const count = Math.floor((to - from) / fileSize);
+  if (!hasReplicas || count > MAX_MISSING_OLDEST)
+    return logger.warn({ from, to }, 'the oldest commit log files are missing; treating them as expired');
+  logger.warn({ from, to }, 'the oldest commit log files are missing; asking the other replicas for them');
+  // Newest first, so that an interruption leaves no gap.
+  series.fillGaps(Array.from({ length: count }, (_, i) => to - (i + 1) * fileSize));
+  series.holes.sort((a, b) => a.from - b.from);
 }
 
 /** Truncates the log and queues to `end`, and syncs recovered log data that may exist only in the page cache. */

@@ -21,6 +21,8 @@ export interface StoreStatus {
   readonly lastTimestamp: number;
   /** Fraction from 0 to 1; -1 if unknown. */
   readonly diskUsedRatio: number;
+  /** Commit log files that a full disk has deleted although a retention hold needed them. */
+  readonly heldFilesDeleted: number;
   /** The error message while the commit log is unwritable. */
   readonly failed: string | undefined;
   /** Corrupt ranges that are known and not repaired. */
@@ -56,6 +58,7 @@ export function statusOf(
     writtenOffset: commitLog.writtenEnd,
     lastTimestamp: lastTimestamp(deps),
     diskUsedRatio: cleaner.usedRatio,
+    heldFilesDeleted: cleaner.heldFilesDeleted,
     failed: commitLog.failed?.message,
     damagedRanges: deps.damage.ranges.length,
     repairedRanges: deps.damage.repairedCount,

@@ -30,6 +30,7 @@ import { MetadataApplier } from './metadata/metadata-applier';
 import { MetadataLog } from './metadata/metadata-log';
 import { SealedFile, unseal } from './metadata/sealed-file';
 import { SnapshotServer } from './metadata/snapshot-server';
+import { LostOffsets } from './offsets/lost-offsets';
 import { OffsetChanges } from './offsets/offset-changes';
 import { SlaveCommits } from './offsets/slave-commits';
 import { Tables } from './metadata/tables';
@@ -48,6 +49,7 @@ import { storeOptions } from './engine-options';
 import { PutHooks } from './put-hooks';
 import { Checkpointer } from './checkpointer';
 import type { DamagedQueue } from './damaged-queue';
+import { discardLogIfDue } from './discard-log';
 import { Queues } from './queues';
 import { replicaGroupOf } from './replica-group';
 import { TableLimits } from './table-limits';
@@ -90,6 +92,7 @@ export class BrokerCore implements Lifecycle {
   readonly offsets: ConsumerOffsets;
   readonly offsetChanges: OffsetChanges;
   readonly slaveCommits: SlaveCommits;
+  readonly lostOffsets: LostOffsets;
   /** Attributes what is kept for clients to their users, and budgets its memory. */
   readonly tenants: Tenants;
   /** Charges users for the topics, groups, offsets and LMQs that they create. */
@@ -142,6 +145,9 @@ export class BrokerCore implements Lifecycle {
   readonly metrics = new MetricRegistry();
   /** The entries of the GET_BROKER_RUNTIME_INFO response. */
   readonly runtimeInfo = new RuntimeInfo();
+
+  /** Set before `start` to discard the commit log, all of which has expired at the master. */
+  isLogExpired = false;
 
   private isLoaded = false;
   private cancelStoreHost: Cancel = () => {};
@@ -239,6 +245,7 @@ export class BrokerCore implements Lifecycle {
     this.metadataSync = new MetadataSync(this);
     this.checkpointer = new Checkpointer(host, this.store);
     this.slaveCommits = new SlaveCommits(this, this.file('slaveCommits.json'));
+    this.lostOffsets = new LostOffsets(this);
   }
 
   /** Returns a live view of a capability's keys, with defaults for those not configured. */
@@ -267,6 +274,20 @@ export class BrokerCore implements Lifecycle {
     this.replication?.checkIdentity();
     await this.store.takeLock();
     const paths = storePaths(this.config);
+    if (this.replication !== undefined && this.host.files.stat(paths.epochFile)?.kind === 'directory')
+      throw new BrokerError(
+        'BAD_CONFIG',
+        `expected storePathEpochFile to name a file, found the directory ${paths.epochFile}`,
+        {
+          hint: `set storePathEpochFile=${paths.epochFile}/epochFileCheckpoint`,
+        },
+      );
+    if ((this.config.storePathEpochFile ?? paths.epochFile) !== paths.epochFile)
+      this.host.log.warn(
+        { path: paths.epochFile },
+        'storePathEpochFile names a directory of the store; using the default',
+      );
+    await discardLogIfDue(this.host, paths, { isExpired: this.isLogExpired, wasJavas: this.store.wasJavas });
     // A classic slave can receive records before it has any table.
     const mayLead = this.config.enableControllerMode || this.config.brokerRole !== 'SLAVE';
     if (mayLead && this.store.wasOurs && hasLostTables(this.host.files, paths))
@@ -275,6 +296,7 @@ export class BrokerCore implements Lifecycle {
       });
     const sealed = [this.tables.directory, paths.compaction];
     if (!this.store.wasOurs) for (const directory of sealed) unseal(this.host, directory, this.store.wasJavas);
+    this.lostOffsets.detect();
     this.tables.open();
     // Topics come first: store recovery needs their queue types.
     this.metadata.load();

@@ -29,11 +29,20 @@ export class InSyncPeers {
     const { role } = this;
     if (!role.isMaster) return role.masterAddress === '' ? [] : [role.masterAddress];
     const ids = role.inSync.filter((id) => id !== role.replicaId);
-    if (ids.length === 0) return [];
+    return ids.length === 0 ? [] : this.lookUp((id) => ids.includes(id));
+  }
+
+  /** All slaves that a name server knows, in sync or not. */
+  registeredSlaves(): Promise<string[]> {
+    return this.lookUp((id) => id !== 0);
+  }
+
+  private async lookUp(isWanted: (id: number) => boolean): Promise<string[]> {
     for (const nameServer of splitAddresses(this.options.namesrvAddr ?? '')) {
       try {
         const members = await this.membersAt(nameServer);
-        const found = ids.map((id) => members[String(id)]).filter((address) => typeof address === 'string');
+        const ids = Object.keys(members).filter((id) => isWanted(Number(id)));
+        const found = ids.map((id) => members[id]).filter((address) => typeof address === 'string');
         if (found.length > 0) return found;
       } catch (error) {
         this.host.log.debug({ nameServer, error: textOf(error) }, 'failed to fetch group members from name server');

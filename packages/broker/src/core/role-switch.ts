@@ -23,6 +23,7 @@ export class RoleSwitch implements RoleListener, Lifecycle {
   constructor(
     private readonly core: BrokerCore,
     private readonly lifecycleHooks: readonly LifecycleHooks[],
+    readonly startOver: () => void,
   ) {
     this.offsetClamp = new OffsetClamp(core);
     core.group.setRoleListener(this);
@@ -54,6 +55,12 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     return this.core.admission.isComplete(uncopiedBytes);
   }
 
+  historyId(): string | undefined {
+    const { role, metadata } = this.core;
+    // A slave may have the only intact copy of a compacted queue.
+    return role.isMaster && this.core.damagedQueues().length > 0 ? undefined : metadata.historyId;
+  }
+
   identified(id: number): void {
     this.core.role.replicaId = id;
   }
@@ -70,6 +77,8 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     await this.prepareMetadata(change);
     change.throwIfEnded();
     await change.wait(this.offsetClamp.beforeLeading());
+    change.throwIfEnded();
+    if (this.core.lostOffsets.areLost) await change.wait(this.core.lostOffsets.recover(mastership));
     change.throwIfEnded();
     metadataSync.hasProgress = true;
     Object.assign(role, { current: 'master', brokerId: 0, epoch, masterAddress: '' });
@@ -132,6 +141,9 @@ export class RoleSwitch implements RoleListener, Lifecycle {
     metadata.limitTo(store.log.maxOffset());
     if (metadata.key?.isRestricted === isRestricted) return;
     metadata.dropKey();
+    // An empty log begins a new history, even if the tables were copied from another group.
+    if (metadata.historyId === undefined || store.log.maxOffset() === 0)
+      metadata.historyId = host.random.bytes(8).toString('hex');
     metadata.apply(topics.updates(recoverTopics(store, topics, metadata.position)), store.log.maxOffset());
     await change.wait(metadata.flush());
     change.throwIfEnded();

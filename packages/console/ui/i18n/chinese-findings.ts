@@ -170,7 +170,7 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
   'replica-expired': [
     '{name} 的副本 {id}（{address}）无法追平：主节点已删除它接下来需要的日志',
     '不计该副本，{name} 的 SyncStateSet 中有 {count} 个存活的成员',
-    '停止它，删除其存储目录中除 brokerIdentity 外的所有内容，再启动它',
+    '如果它没有自动重新复制，请停止它，将其存储目录移到别处，只放回 brokerIdentity，再启动它',
   ],
   'replica-behind': [
     '{name} 的副本 {id}（{address}）在线，但未同步',

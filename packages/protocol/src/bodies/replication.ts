@@ -55,6 +55,8 @@ export const epochCache = object({
   maxOffset: or(number, -1),
   /** BatonMQ only: end of the last message that the replica knows to be acknowledged. */
   acknowledgedOffset: maybe(number),
+  /** BatonMQ only: start of the oldest commit log file that is not missing; -1 if the log is empty. */
+  firstPresentOffset: maybe(number),
   epochList: list(object({ epoch: number, startOffset: count, endOffset: count })),
 });
 /** The master epochs in a broker's commit log, oldest first. @source EpochEntryCache */

@@ -28,6 +28,10 @@ const exchangeHaInfoFields = {
   commonOffset: optional(int64()),
   /** BatonMQ extension, in the response: CRC-32 of the last record before `commonOffset`, if the master has it intact. */
   commonChecksum: optional(int64()),
+  /** BatonMQ extension, in the response: the start of the master's log; -1 if it is empty. */
+  logStart: optional(int64()),
+  /** BatonMQ extension, in the response: the random id that the group chose when its log began. */
+  historyId: optional(text()),
 };
 
 export const NotifyBrokerRoleChanged = defineRequest({

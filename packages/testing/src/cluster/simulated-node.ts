@@ -1,3 +1,4 @@
+import { Broker } from '@batonmq/broker';
 import { textOf, type Host, type Lifecycle } from '@batonmq/host';
 import type { SimMachine, World } from '@batonmq/simulator';
 
@@ -46,7 +47,9 @@ export class SimulatedNode<Service extends Lifecycle = Lifecycle> {
     this.problem = undefined;
     const service = this.create(host);
     this.running = service;
-    for (const observe of this.observers) observe(service, host);
+    const notify = (): void => this.observers.forEach((observe) => observe(service, host));
+    notify();
+    if (service instanceof Broker) service.onRebuilt(notify);
     service.start().catch((error: unknown) => {
       if (start !== this.starts) return;
       this.problem = textOf(error);

@@ -1,17 +1,26 @@
 import { brokerConfig, part } from '@batonmq/config';
 import { standardCapability } from '../../capability';
 import type { BrokerCore } from '../../core/core';
+import { MissingFiles } from './missing-files';
 import { ReplicaRepair } from './replica-repair';
 
 const keys = part(brokerConfig, 'repair', []);
 
-type Core = Pick<BrokerCore, 'host' | 'store' | 'role' | 'remoting' | 'replication'>;
+type Core = Pick<BrokerCore, 'host' | 'config' | 'store' | 'role' | 'remoting' | 'replication'>;
 
 /** Repairs corrupt commit log ranges from other replicas. Without a controller, only a slave can, from its master. */
-export const repair = standardCapability(keys, ({ host, remoting, store, replication, role }: Core) => {
+export const repair = standardCapability(keys, (core: Core) => {
+  const { host, remoting, store, replication, role } = core;
+  const missing = new MissingFiles(core);
   const peers = (end: number): Promise<string[]> =>
     replication?.replicasWith(end) ??
     Promise.resolve(role.isMaster || role.masterAddress === '' ? [] : [role.masterAddress]);
-  const service = new ReplicaRepair({ host, client: remoting, damage: store.damage, peers });
+  const service = new ReplicaRepair({
+    host,
+    client: remoting,
+    damage: store.damage,
+    peers,
+    expireMissing: () => missing.expire(),
+  });
   return { start: () => service.start(), stop: () => service.stop() };
 });

@@ -14,6 +14,8 @@ export interface ReplicaRepairDeps {
   readonly damage: Pick<StoreDamage, 'ranges' | 'subscribe' | 'repair'>;
   /** Addresses of brokers that have the same log up to `end`. */
   readonly peers: (end: number) => Promise<readonly string[]>;
+  /** See `MissingFiles.expire`. */
+  readonly expireMissing?: () => Promise<boolean>;
 }
 
 /**
@@ -65,7 +67,9 @@ export class ReplicaRepair {
 
   private async repair(range: DamagedRange): Promise<void> {
     const { host, damage, peers } = this.deps;
+    const isLowest = damage.ranges.every(({ from }) => from >= range.from);
     try {
+      if (isLowest && (await this.deps.expireMissing?.()) === true) return;
       // Partial repairs are kept, so several peers can contribute.
       for (const peer of await peers(range.to)) {
         const end = await damage.repair(range, (offset) => this.recordOf(peer, offset));

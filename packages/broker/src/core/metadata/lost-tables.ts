@@ -2,7 +2,7 @@ import type { Files } from '@batonmq/host';
 import { METADATA_TOPIC } from './metadata-record';
 
 export const LOST_TABLES_HINT =
-  'mount or restore the directory, or copy it from a stopped replica; on a slave, you can empty the store directory instead';
+  'mount or restore the directory, or copy it from a stopped replica; if another replica is master, you can move the store directory aside instead';
 
 /**
  * Whether a store of ours has had metadata records, but nothing is left of its topic table. As master, it would make the

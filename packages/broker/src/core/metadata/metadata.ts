@@ -17,6 +17,7 @@ const ROWS_PER_STEP = 250;
 interface SnapshotMark {
   readonly position: number;
   readonly revision: string;
+  readonly historyId?: string | undefined;
   /** A hash of all tables, to detect edits. */
   readonly digest: string;
 }
@@ -33,6 +34,8 @@ export class Metadata {
   position = 0;
   /** Changes when edited files are imported, so that other replicas notice although the log has no record of it. */
   revision = '';
+  /** See `RoleListener.historyId`. Unlike the key, it survives a truncation. Slaves get it with each snapshot. */
+  historyId: string | undefined;
   /** Authenticates the records that the tables follow. Only `setKey` and `dropKey` change it. */
   key: MetadataKey | undefined;
   /** In registration order, which is also the order in which snapshots are installed. */
@@ -119,6 +122,7 @@ export class Metadata {
     this.savedMark = mark;
     this.position = mark.position;
     this.revision = mark.revision;
+    this.historyId = mark.historyId;
     this.key = this.keyFile.read();
     if (mark.digest === this.digest) return;
     this.revision = this.digest;
@@ -166,7 +170,8 @@ export class Metadata {
   /** Journals all unsaved changes atomically. @throws HostError; the changes then remain unsaved */
   save(): void {
     for (const prepare of this.preparations) prepare();
-    const mark: SnapshotMark = { position: this.position, revision: this.revision, digest: this.digest };
+    const { position, revision, historyId, digest } = this;
+    const mark: SnapshotMark = { position, revision, ...(historyId !== undefined && { historyId }), digest };
     let afterSave: (() => void)[] = [];
     this.files.atomically(() => {
       for (const table of this.tables.values()) table.save();

@@ -108,7 +108,7 @@ export class SealedFile {
     if (found !== undefined) return versions[fingerprints.indexOf(found)];
     if (file !== undefined && copy?.equals(file) === true && isJson(file)) return file;
     throw new BrokerError('METADATA_UNREADABLE', `neither ${this.path} nor its .bak is as this broker wrote it`, {
-      hint: `empty the store directory so that it is copied from the master, or restore it; ${IMPORT_HINT}`,
+      hint: `restore it or, if another replica is master, move the store directory aside; ${IMPORT_HINT}`,
     });
   }
 

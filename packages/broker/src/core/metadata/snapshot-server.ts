@@ -10,6 +10,7 @@ import type { MetadataChange } from './metadata-table';
 export interface SnapshotPage {
   readonly key: MetadataKey;
   readonly revision: string;
+  readonly historyId?: string | undefined;
   readonly position: number;
   readonly tables: readonly string[];
   readonly rows: readonly MetadataChange[];
@@ -79,7 +80,7 @@ export class SnapshotServer {
   }
 
   private *pages(): Transfer['pages'] {
-    const { key, revision, position, tables } = this.metadata;
+    const { key, revision, historyId, position, tables } = this.metadata;
     if (key === undefined) return;
     // Rows are immutable, so copying the references is enough for a consistent view.
     const copies = [...tables.values()].map((table) => ({
@@ -93,6 +94,14 @@ export class SnapshotServer {
     }
     let left = copies.reduce((sum, { keys }) => sum + keys.length, 0);
     for (const rows of batchesOf(changes(), PAGE_BYTES))
-      yield { key, revision, position, tables: [...tables.keys()], rows, isLast: (left -= rows.length) === 0 };
+      yield {
+        key,
+        revision,
+        historyId,
+        position,
+        tables: [...tables.keys()],
+        rows,
+        isLast: (left -= rows.length) === 0,
+      };
   }
 }

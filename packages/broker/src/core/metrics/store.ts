@@ -47,6 +47,11 @@ export function storeMetrics(core: BrokerCore): Metric[] {
         return [{ labels: LOCAL, value: repairedRanges + rebuiltUnits }];
       },
     },
+    {
+      ...{ name: 'batonmq_storage_held_files_deleted_total', kind: 'counter' },
+      help: 'commit log files that a full disk deleted although pending messages or a copying replica needed them',
+      read: () => [{ labels: LOCAL, value: store.status().heldFilesDeleted }],
+    },
     one('rocketmq_storage_dispatch_behind_bytes', 'bytes not yet dispatched to consume queues', () =>
       Math.max(0, store.log.confirmOffset() - store.dispatchedOffset()),
     ),

@@ -57,13 +57,14 @@ export class TableSync {
     const { host, metadata, metadataApplier, offsets } = this.deps;
     metadataApplier.pause();
     try {
-      const { key, revision, position, contents } = await download(session);
+      const { key, revision, historyId, position, contents } = await download(session);
       if (metadata.key?.secret !== key.secret) metadata.dropKey();
       // Deletions and resets in the snapshot overwrite offsets that may be newer.
       offsets.share.restart();
       await session.run(metadata.replace(contents, position));
       metadata.position = position;
       metadata.revision = revision;
+      metadata.historyId = historyId;
       await metadata.flush();
       session.checkOpen();
       metadata.setKey(key);
@@ -84,7 +85,8 @@ async function download(session: SyncSession) {
   const contents = new Map(page.tables.map((name) => [name, new Map<string, unknown>()]));
   for (; ; page = await fetch(page.next)) {
     for (const [table, row, value] of page.rows) contents.get(table)?.set(row, value);
-    if (page.next === undefined) return { key, revision: page.revision, position: page.position, contents };
+    if (page.next === undefined)
+      return { key, revision: page.revision, historyId: page.historyId, position: page.position, contents };
   }
 }
 

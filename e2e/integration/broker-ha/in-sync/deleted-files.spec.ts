@@ -1,0 +1,139 @@
+import { RequestCode } from '@batonmq/remoting';
+import { allowErrorLogs } from '../../support/error-logs';
+import { settle } from '../../support/raw-client';
+import { Group, type BrokerNode } from '../../support/replica-group';
+import { Pair } from '../classic/pair';
+
+const logged = ({ cluster }: Group, text: string): boolean => cluster.world.trace.some((line) => line.includes(text));
+
+/** A stopped group with 24 messages, of which a consumer group has read 5. The master has stopped last. */
+async function stopped() {
+  const group = await Group.start({ fileReservedTime: '72' });
+  const { cluster, master, slave } = group;
+  for (let i = 0; i < 2; i++) await group.fill();
+  await group.invoke(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, {}, '{"groupName":"billing"}');
+  master.service!.core.offsets.commit('Filler', 'billing', 0, 5);
+  await cluster.world.run(3000);
+  for (const node of [slave, master]) await settle(cluster, node.stop());
+  return { group, cluster, master, slave };
+}
+
+function remove(node: BrokerNode, directory: string, matches: (name: string, index: number) => boolean): void {
+  const { files } = node.machine.boot();
+  for (const name of files.list(directory).filter(matches)) files.removeTree(`${directory}/${name}`);
+  node.kill();
+}
+
+describe('missing oldest log files', () => {
+  beforeEach(() => allowErrorLogs(/corrupt range/));
+  const removeOldest = (node: BrokerNode, count: number): void => remove(node, '/store/commitlog', (_, i) => i < count);
+
+  it.each([
+    [1, 1, ''],
+    [3, 1, ''],
+    [2, 0, ''],
+    [2, 2, 'consumequeue'],
+  ])('expire as far as all lack them: %i on the master, %i on the slave %s', async (ofMaster, ofSlave, also) => {
+    const { group, cluster, master, slave } = await stopped();
+    removeOldest(master, ofMaster);
+    removeOldest(slave, ofSlave);
+    remove(master, '/store', (name) => name === also);
+    master.start();
+    await cluster.world.run(3000);
+    slave.start();
+    await group.inSync(2);
+    const stores = [master, slave].map((node) => node.service!.store);
+    await cluster.until('no damage', 20_000, () => stores.every(({ damage }) => damage.ranges.length === 0));
+    expect(stores.map(({ log }) => log.minOffset() / log.fileSize)).toEqual([ofSlave, ofSlave]);
+    expect(logged(group, 'treating them as expired')).toBe(ofSlave > 0);
+    const left = 24 - slave.service!.store.minOffsetInQueue('Filler', 0);
+    expect(group.count('Filler')).toBe(left);
+    await group.replaceDisk();
+    await group.failOver();
+    expect(group.count('Filler')).toBe(left);
+  });
+
+  it('do not expire while a member is silent', async () => {
+    const { cluster, slave } = await stopped();
+    removeOldest(slave, 1);
+    slave.start();
+    await cluster.world.run(30_000);
+    expect(slave.service!.store.log.minOffset()).toBe(0);
+  });
+
+  it('expire without a replica that has left the SyncStateSet, also after a restart', async () => {
+    const { group, cluster, master } = await stopped();
+    removeOldest(master, 1);
+    master.start();
+    await group.inSync(1);
+    await settle(cluster, master.stop());
+    master.start();
+    await group.inSync(1);
+    expect(group.count('Filler')).toBe(0);
+    await cluster.until('the file expires', 30_000, () => group.store.log.minOffset() > 0);
+    expect(group.count('Filler')).toBeGreaterThan(15);
+  });
+});
+
+describe.each([/^consumerOffset.json(.bak)?$/, /^consumerOffset/])('deleted offset files %s', (pattern) => {
+  const removeOffsets = (node: BrokerNode): void => remove(node, '/store/config', (name) => pattern.test(name));
+  const offsetAt = (node: BrokerNode) => node.service!.core.offsets.query('Filler', 'billing', 0);
+
+  it('are recovered before the master serves', async () => {
+    const { cluster, master, slave } = await stopped();
+    removeOffsets(master);
+    for (const node of [master, slave]) node.start();
+    await cluster.until('it serves', 20_000, () => master.service!.role.isMaster);
+    expect([master, slave].map(offsetAt)).toEqual([5, 5]);
+    expect([master, slave].map((node) => node.service!.core.lostOffsets.areLost)).toEqual([false, false]);
+  });
+
+  it('are recovered by a classic master', async () => {
+    const pair = new Pair(1);
+    await pair.start();
+    const { cluster } = pair;
+    pair.master.core.offsets.commit('Filler', 'billing', 0, 0);
+    await cluster.world.run(3000);
+    await settle(cluster, pair.node('master').stop());
+    removeOffsets(pair.node('master'));
+    pair.boot('master');
+    await cluster.until('it serves', 20_000, () => pair.master.role.isMaster);
+    expect(cluster.brokers.map(offsetAt)).toEqual([0, 0]);
+  });
+
+  it('are recovered from a replica that returns after a restart of the master', async () => {
+    const { group, cluster, master, slave } = await stopped();
+    removeOffsets(master);
+    master.start();
+    await group.inSync(1);
+    await settle(cluster, master.stop());
+    master.start();
+    await group.inSync(1);
+    slave.start();
+    await cluster.world.run(4000);
+    expect([master, slave].map(offsetAt)).toEqual([5, 5]);
+  });
+
+  it('cause only a warning if no replica has them', async () => {
+    const { group, cluster } = await stopped();
+    for (const node of cluster.brokers) removeOffsets(node);
+    for (const node of cluster.brokers) node.start();
+    await group.inSync(2);
+    await cluster.until('the search ends', 5000, () =>
+      cluster.brokers.every((one) => !one.service!.core.lostOffsets.areLost),
+    );
+    expect(logged(group, 'no replica has the deleted consumer offsets')).toBe(true);
+  });
+});
+
+it('a group that has never had consumer offsets does not take them for deleted', async () => {
+  const group = await Group.start();
+  await group.send('Orders');
+  const { cluster, master, slave } = group;
+  await cluster.world.run(6000);
+  slave.kill();
+  await settle(cluster, master.stop());
+  for (const node of [master, slave]) node.start();
+  await group.inSync(2);
+  expect(logged(group, 'may skip messages')).toBe(false);
+});

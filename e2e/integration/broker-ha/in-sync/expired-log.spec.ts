@@ -1,0 +1,100 @@
+import { RemotingClient, RequestCode } from '@batonmq/remoting';
+import { settle } from '../../support/raw-client';
+import { COMPACTED, Group } from '../../support/replica-group';
+
+const logged = ({ cluster }: Group, text: string): boolean => cluster.world.trace.some((line) => line.includes(text));
+
+/** Expires the log while one replica is down. */
+async function withAbsent(role: 'master' | 'slave', keys: Record<string, string> = {}) {
+  const group = await Group.start(keys);
+  await group.createTopic('Prices', COMPACTED);
+  for (const topic of ['Orders', 'Prices']) await group.send(topic, 2);
+  await group.send('Later', 1, { TIMER_DELAY_SEC: '8' });
+  await group.cluster.world.run(6000);
+  const absent = group[role];
+  absent.kill();
+  await group.inSync(1);
+  for (const topic of ['Orders', 'Prices']) await group.send(topic);
+  await group.cluster.world.run(4000);
+  await group.expireLog();
+  return { group, absent };
+}
+
+async function expectToTakeOver(group: Group): Promise<void> {
+  await group.send('Timed', 1, { TIMER_DELAY_SEC: '4' });
+  await group.failOver();
+  await group.cluster.world.run(6000);
+  expect(['Prices', 'Timed', 'Later'].map((topic) => group.count(topic))).toEqual([3, 1, 0]);
+  expect(await group.send('Orders')).toMatchObject({ queueOffset: '3' });
+}
+
+describe('a replica that was away for longer than the retention', () => {
+  it.each(['slave', 'master'] as const)('starts over by itself as a former %s', async (role) => {
+    const { group, absent } = await withAbsent(role);
+    // Long enough for the master to prune its epochs.
+    await group.cluster.world.run(11_000);
+    absent.start();
+    const { local, metrics, core } = absent.service!;
+    const client = new RemotingClient(core.host, { local });
+    const maxOffset = { code: RequestCode.GET_MAX_OFFSET, header: { topic: 'Orders', queueId: '0' } };
+    await settle(
+      group.cluster,
+      client.invoke(local.address, maxOffset, 5000).catch(() => {}),
+    );
+    await expectToTakeOver(group);
+    await group.cluster.world.run(100);
+    // The proxy and the metrics exporter of the same process reach the new store.
+    const { extFields } = await settle(group.cluster, client.invoke(local.address, maxOffset, 5000));
+    expect(Number(extFields['offset'])).toBe(4);
+    const series = metrics.find(({ name }) => name === 'rocketmq_messages_in_total')!.read() as Iterable<unknown>;
+    expect([...series]).not.toEqual([]);
+  });
+
+  it.each(['commitlog/0', 'checkpoint', 'discarding'])(
+    'finishes after a power loss while it removes %s',
+    async (name) => {
+      const { group, absent } = await withAbsent('slave');
+      let hasCrashed = false;
+      absent.onCreated(({ core }) => {
+        const { files } = core.host;
+        const remove = files.remove.bind(files);
+        if (!core.isLogExpired) return;
+        files.remove = (path) => {
+          remove(path);
+          if (hasCrashed || !path.includes(`/store/${name}`)) return;
+          hasCrashed = true;
+          core.host.timers.endOfTick(() => absent.crash());
+        };
+      });
+      absent.start();
+      await group.cluster.until('the power loss', 20_000, () => !absent.machine.running);
+      absent.start();
+      await expectToTakeOver(group);
+    },
+  );
+
+  it("keeps its log if the master's is from another installation with equal epochs", async () => {
+    const { group, absent } = await withAbsent('slave');
+    group.master.service!.core.metadata.historyId = 'other';
+    absent.start();
+    await group.cluster.world.run(5000);
+    expect(logged(group, 'move its store directory aside')).toBe(true);
+    expect(absent.service!.store.getMessages('Orders', 0, 0, 32, 1 << 20).count).toBe(2);
+  });
+});
+
+it.each([false, true])('a copying replica joins although the log expires; full disk: %s', async (isFull) => {
+  const group = await Group.start({ haFlowControlEnable: 'true', maxHaTransferByteInSecond: '20000' });
+  const { cluster, slave, store } = group;
+  for (let i = 0; i < 4; i++) await group.fill();
+  await cluster.world.run(6000);
+  await group.replaceDisk();
+  await cluster.until('the copy begins', 10_000, () => slave.service!.store.log.maxOffset() > 0);
+  const { files } = group.master.service!.core.host;
+  const usage = files.diskUsage('/store');
+  if (isFull) files.diskUsage = () => ({ ...usage, usedBytes: 90e9, availableBytes: 10e9 });
+  await settle(cluster, store.deleteExpired());
+  await group.send('Orders');
+  await group.inSync(2);
+  expect([store.status().heldFilesDeleted > 0, logged(group, 'copying again')]).toEqual([isFull, isFull]);
+});

@@ -1,0 +1,51 @@
+import { Requests } from '@batonmq/protocol';
+import { call } from '@batonmq/remoting';
+import type { BrokerCore } from '../../core/core';
+
+const TIMEOUT_MS = 2000;
+/** After a restart of the group, its master is the only member at first. The other replicas get this long to return. */
+const RETURN_MS = 10_000;
+
+type Deps = Pick<BrokerCore, 'host' | 'config' | 'store' | 'remoting' | 'replication'>;
+
+/** Lets missing oldest log files expire once every member of the SyncStateSet has reported that it lacks them too. */
+export class MissingFiles {
+  private firstAskedMs: number | undefined;
+
+  constructor(private readonly deps: Deps) {}
+
+  /** @returns whether files have expired @throws HostError */
+  async expire(): Promise<boolean> {
+    const { host, store, replication } = this.deps;
+    const { log } = store;
+    if (replication === undefined || log.firstPresentOffset() <= log.minOffset()) return false;
+    const members = await replication.replicas.currentMembers();
+    const selfId = replication.state().brokerControllerId;
+    if (members === undefined || selfId < 0) return false;
+    const others = replication.replicas.others(selfId);
+    if (members.some((id) => id !== selfId && !others.some(([other]) => other === id))) return false;
+    const nowMs = host.clock.monotonicMs();
+    const mayReturn = nowMs - (this.firstAskedMs ??= nowMs) < RETURN_MS;
+    // A replica outside the set counts too if the files can be repaired from it.
+    const sources = await replication.replicasWith(log.minOffset() + log.fileSize);
+    const starts = others
+      .filter(([id, address]) => mayReturn || members.includes(id) || sources.includes(address))
+      .map(([id, address]) => this.logStartOf(id, address, members.includes(id)).catch(() => 0));
+    return store.damage.expireMissing(Math.min(...(await Promise.all(starts))));
+  }
+
+  /** The offset below which a replica has no log; 0 if that is unknown. @throws RemotingError, RequestRejected */
+  private async logStartOf(id: number, address: string, isMember: boolean): Promise<number> {
+    const { remoting, config } = this.deps;
+    const { body } = await call(remoting, address, Requests.GetBrokerEpochCache, {}, undefined, TIMEOUT_MS);
+    // Another broker may have taken over the address.
+    if (body.brokerName !== config.brokerName || (isMember && (body.brokerControllerId ?? id) !== id)) return 0;
+    const start = body.firstPresentOffset ?? (await this.javaLogStart(address));
+    return start < 0 ? Infinity : start;
+  }
+
+  private async javaLogStart(address: string): Promise<number> {
+    const { body } = await call(this.deps.remoting, address, Requests.GetBrokerRuntimeInfo, {}, undefined, TIMEOUT_MS);
+    return Number(body.table['commitLogMinOffset']) || 0;
+  }
+}

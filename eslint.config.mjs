@@ -5,6 +5,7 @@ import tseslint from 'typescript-eslint';
 import prettier from 'eslint-config-prettier';
 import regexp from 'eslint-plugin-regexp';
 import * as jsonc from 'jsonc-eslint-parser';
+import { noBlockingSync } from './tools/blocking-syncs.mjs';
 
 const nodeBuiltins = [
   { group: ['node:*'], message: 'Only host and the apps may use Node.js built-ins; use the Host.' },
@@ -246,6 +247,12 @@ export default [
     ],
     plugins: { batonmq: { rules: { 'no-turns': noTurns } } },
     rules: { 'batonmq/no-turns': 'error' },
+  },
+  {
+    files: ['packages/*/src/**/*.ts'],
+    ignores: ['packages/{host,simulator,testing}/**', '**/*.spec.ts'],
+    plugins: { disk: { rules: { 'no-blocking-sync': noBlockingSync } } },
+    rules: { 'disk/no-blocking-sync': 'error' },
   },
   {
     // With text from a client, such a pattern can stop a server for minutes.

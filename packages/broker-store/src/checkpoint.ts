@@ -33,6 +33,8 @@ export class Checkpoint {
   durableEnd = 0;
   /** Start of the oldest log file that retention has not deleted. */
   logStart = 0;
+  /** Set during `raiseLogStart`, so that a periodic save does not write the old value again. */
+  private nextLogStart: number | undefined;
   /** Upper bound of the confirm offset on disk. Unknown after `load`, which may have read only the page cache. */
   private confirmHigh = Infinity;
   private file: OpenFile | undefined;
@@ -133,18 +135,23 @@ export class Checkpoint {
     this.file.writeSync(bytes, 0, 8, 32);
   }
 
-  /** Call before the log files below `offset` are deleted. Durable on return. @throws HostError */
-  raiseLogStart(offset: number): void {
-    this.logStart = offset;
-    this.encodeOurs(this.saved);
-    this.unsynced = true;
-    this.file ??= this.openFile();
-    this.file.writeSync(this.saved, OURS_AT, USED_BYTES - OURS_AT, OURS_AT);
-    this.file.datasyncSync();
+  /** Call and await before the log files below `offset` are deleted. Calls must not overlap. @throws HostError */
+  async raiseLogStart(offset: number): Promise<void> {
+    this.nextLogStart = offset;
+    try {
+      this.encodeOurs(this.saved);
+      this.unsynced = true;
+      this.file ??= this.openFile();
+      this.file.writeSync(this.saved, OURS_AT, USED_BYTES - OURS_AT, OURS_AT);
+      await this.file.datasync();
+    } finally {
+      this.logStart = offset;
+      this.nextLogStart = undefined;
+    }
   }
 
   private encodeOurs(content: Buffer): void {
-    writeInt64(content, this.logStart, OURS_AT);
+    writeInt64(content, this.nextLogStart ?? this.logStart, OURS_AT);
     writeInt64(content, this.durableEnd, OURS_AT + 8);
     content.writeInt32BE(this.crcOf(content), CRC_AT);
   }

@@ -117,11 +117,15 @@ export class FileSeries {
 
   /** Syncs an empty directory, so that a power loss cannot restore deleted files. */
   private syncEmptied(): void {
-    if (this.files.stat(this.directory)?.kind === 'directory') this.syncDirectories();
+    if (this.files.stat(this.directory)?.kind === 'directory') this.syncDirectoriesBlocking();
   }
 
   /** Makes file creations and deletions durable in all directories. @throws HostError */
-  syncDirectories(): void {
+  syncDirectories(): Promise<void> {
+    return this.files.syncDirs([this.directory, ...this.others]);
+  }
+
+  syncDirectoriesBlocking(): void {
     this.files.syncDir(this.directory);
     for (const other of this.others) if (this.files.stat(other) !== undefined) this.files.syncDir(other);
   }
@@ -280,7 +284,7 @@ export class FileSeries {
     for (let last = this.last; last !== undefined; last = this.last) {
       if (last < position || (keepEmpty && last === position)) break;
       this.removeAt(this.starts.length - 1);
-      if (inOrder) this.syncDirectories();
+      if (inOrder) this.syncDirectoriesBlocking();
     }
     const last = this.last;
     if (last === undefined || last + this.fileSize <= position) return;
@@ -309,10 +313,14 @@ export class FileSeries {
     }
   }
 
-  /** Deletes the oldest file durably: a power loss that undid only some deletions would leave a gap. @throws HostError */
-  removeFirst(): void {
+  /**
+   * Deletes the oldest file at once, and resolves when that is durable. Wait for it before deleting the next one: a power
+   * loss that undid only some deletions would leave a gap.
+   * @throws HostError
+   */
+  removeFirst(): Promise<void> {
     this.removeAt(0);
-    this.syncDirectories();
+    return this.syncDirectories();
   }
 
   /** Moves the newest file out of the series, durably. @throws HostError */
@@ -324,7 +332,7 @@ export class FileSeries {
     moveFile(this.files, this.path(start), path);
     this.starts.pop();
     this.files.syncDir(parentDirectory(path));
-    this.syncDirectories();
+    this.syncDirectoriesBlocking();
   }
 
   private removeAt(index: number): void {
@@ -340,7 +348,7 @@ export class FileSeries {
   /** Syncs the last file, through a separate handle, and the directories. @throws HostError */
   async sync(): Promise<void> {
     if (this.last !== undefined) await this.syncFile(this.last);
-    if (this.files.stat(this.directory) !== undefined) this.syncDirectories();
+    await this.syncDirectories();
   }
 
   /**

@@ -15,9 +15,10 @@ it('makes the deletion of each expired file durable before it deletes the next',
       const stat = host.files.stat(path);
       return stat && { ...stat, modifiedMs: 0 };
     },
-    syncDir: (path: string) => {
-      host.files.syncDir(path);
-      unsynced.delete(path);
+    syncDirs: async (paths: Iterable<string>) => {
+      const all = [...paths];
+      await host.files.syncDirs(all);
+      for (const path of all) unsynced.delete(path);
     },
     remove: (path: string) => {
       host.files.remove(path);

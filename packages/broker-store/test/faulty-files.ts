@@ -66,6 +66,10 @@ export class FaultyFiles {
         changing(path);
         real.replace(path, content);
       },
+      stage: (path: string, content: Buffer | string) => {
+        changing(path);
+        real.stage(path, content);
+      },
       syncDir: (path: string) => {
         this.syncing(path);
         real.syncDir(path);

@@ -115,6 +115,22 @@ describe('metadata tables', () => {
       .filter((name) => name.endsWith('.journal'))
       .reduce((sum, name) => sum + (files.stat(`${DIRECTORY}/${name}`)?.bytes ?? 0), 0);
 
+  it.each([false, true])('reach the disk only after their prerequisites; saved: %s', async (isSaved) => {
+    const world = new World({ seed: 4 });
+    const machine = world.machine('broker');
+    const words = started(machine.boot());
+    let finish = (): void => {};
+    const flushed = new Promise<void>((resolve) => (finish = resolve));
+    words.tables.prerequisites.push({ isSaved: false, flush: () => flushed });
+    words.set([['a', 1]]);
+    words.set([['a', 2]]);
+    void words.tables.checkpoint();
+    await world.run(1000);
+    if (isSaved) finish();
+    await world.run(1000);
+    expect(started(machine.boot()).rows.get('a')).toBe(isSaved ? 2 : undefined);
+  });
+
   it('are checkpointed when the journal outgrows the files', async () => {
     const world = new World({ seed: 4 });
     const on = world.machine('broker').boot();
@@ -175,6 +191,8 @@ describe('metadata tables', () => {
     void words.tables.synced().then(() => (done = true));
     expect(await world.run(60_000, () => done)).toBe(true);
     machine.crash();
+    // The power loss may have restored the deleted segment.
+    machine.disk.heal();
     expect(Object.fromEntries(started(machine.boot()).rows)).toEqual({ a: 1 });
   });
 

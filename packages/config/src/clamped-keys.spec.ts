@@ -17,8 +17,8 @@ it.each([
   expect(warnings).toEqual(given === used ? [] : [expect.stringContaining(`${given} is read as ${used}`)]);
 });
 
-it('tells the operator that an updated value is clamped', () => {
+it('tells the operator that an updated value is clamped', async () => {
   const options = { schemas: [brokerConfig], values: defaultsOf(brokerConfig), file: undefined, blackList: [] };
   const config = new LiveConfig(nodeHost(silentLog), { ...options, live: ['diskMaxUsedSpaceRatio'] });
-  expect(config.update('diskMaxUsedSpaceRatio=99').remark).toContain('diskMaxUsedSpaceRatio: 99 is read as 95');
+  expect((await config.update('diskMaxUsedSpaceRatio=99')).remark).toContain('diskMaxUsedSpaceRatio: 99 is read as 95');
 });

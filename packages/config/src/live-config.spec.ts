@@ -1,4 +1,6 @@
-import { silentLog, type Files } from '@batonmq/host';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { HostError, nodeHost, silentLog } from '@batonmq/host';
 import { LiveConfig } from './live-config';
 import { int, text } from './key-spec';
 import { schema } from './schema';
@@ -10,52 +12,76 @@ const keys = schema('test', {
   directory: text('/data', { fileOnly: true, doc: 'x' }),
 });
 
+let directory: string;
+beforeEach(() => (directory = mkdtempSync(`${tmpdir()}/live-config-`)));
+afterEach(() => rmSync(directory, { recursive: true }));
+
 function setUp(content?: string) {
-  const disk = new Map<string, string>(content === undefined ? [] : [['/etc/x.conf', content]]);
-  const files = {
-    makeDirs: () => {},
-    readAll: (path: string) => (disk.has(path) ? Buffer.from(disk.get(path) as string) : undefined),
-    replace: (path: string, bytes: string) => void disk.set(path, String(bytes)),
-  } as unknown as Files;
+  const { files } = nodeHost(silentLog);
+  const path = `${directory}/x.conf`;
+  if (content !== undefined) writeFileSync(path, content);
   const config = new LiveConfig(
     { files, log: silentLog },
     {
       schemas: [keys],
       values: { timeout: 5, port: 1, password: 'secret', directory: '/data' },
-      file: '/etc/x.conf',
+      file: path,
       live: ['timeout'],
       blackList: ['home'],
     },
   );
-  return { config, disk, file: () => disk.get('/etc/x.conf') };
+  return { config, files, file: (suffix = '') => files.readAll(path + suffix)?.toString() };
 }
 
 describe('LiveConfig', () => {
-  it('applies live keys immediately to the shared values object', () => {
-    const { config, file, disk } = setUp('# ours\ntimeout = 5\nother=1\n');
+  it('applies live keys immediately to the shared values object', async () => {
+    const { config, file } = setUp('# ours\ntimeout = 5\nother=1\n');
     const { values } = config;
-    expect(config.update('timeout=7')).toMatchObject({ changed: ['timeout'], remark: undefined });
+    expect(await config.update('timeout=7')).toMatchObject({ changed: ['timeout'], remark: undefined });
     expect(values.timeout).toBe(7);
     expect(file()).toBe('# ours\ntimeout=7\nother=1\n');
-    expect(disk.get('/etc/x.conf.bak')).toContain('timeout = 5');
+    expect(file('.bak')).toContain('timeout = 5');
   });
 
-  it('reports keys that need a restart and keeps their old values until then', () => {
+  it('reports keys that need a restart and keeps their old values until then', async () => {
     const { config, file } = setUp();
-    const update = config.update('port=2\ntimeout=6\ntimeou=1');
+    const update = await config.update('port=2\ntimeout=6\ntimeou=1');
     expect(update).toMatchObject({ changed: ['timeout'], afterRestart: ['port'], unknown: ['timeou'] });
     expect(update.remark).toBe('in effect after a restart: port; unknown key timeou is ignored; did you mean timeout?');
     expect(file()).toBe('port=2\ntimeout=6\n');
     expect(config.text()).toBe('directory=/data\nport=1\ntimeout=6\n');
-    expect(config.update('port=1').afterRestart).toEqual([]);
+    expect((await config.update('port=1')).afterRestart).toEqual([]);
   });
 
-  it('rejects an oversized update and lists at most ten unknown keys', () => {
+  it('applies concurrent updates in order', async () => {
+    const { config, file } = setUp();
+    await Promise.all(['timeout=6', 'port=2', 'timeout=7'].map((line) => config.update(line)));
+    expect([config.values.timeout, file()]).toEqual([7, 'timeout=7\nport=2\n']);
+  });
+
+  it.each([
+    ['is mounted singly', 'rename', 'EBUSY', true],
+    ['is in a read-only directory', 'stage', 'EROFS', true],
+    ['is on a full disk', 'stage', 'ENOSPC', false],
+  ] as const)('overwrites a file only if it can never be replaced: it %s', async (_what, call, code, isUpdated) => {
+    const { config, files, file } = setUp('timeout = 5\n');
+    jest.spyOn(files, call).mockImplementation(() => {
+      throw new HostError('FILE_IO', code, { cause: { code } });
+    });
+    for (const timeout of [7, 1234567]) {
+      const [{ status }] = await Promise.allSettled([config.update(`timeout=${timeout}`)]);
+      expect([status, config.values.timeout, file()]).toEqual(
+        isUpdated ? ['fulfilled', timeout, `timeout=${timeout}\n`] : ['rejected', 5, 'timeout = 5\n'],
+      );
+    }
+  });
+
+  it('rejects an oversized update and lists at most ten unknown keys', async () => {
     const { config } = setUp();
     const lines = Array.from({ length: 5000 }, (_, at) => `key${at}=1`);
     const error = expect.objectContaining({ code: 'CONFIG_UNREADABLE' });
-    expect(() => config.update([...lines, 'x='.padEnd(64 * 1024)].join('\n'))).toThrow(error);
-    const { remark } = config.update(lines.join('\n'));
+    await expect(config.update([...lines, 'x='.padEnd(64 * 1024)].join('\n'))).rejects.toThrow(error);
+    const { remark } = await config.update(lines.join('\n'));
     expect(remark).toMatch(/key9 is ignored; 4990 more unknown keys are ignored$/);
   });
 
@@ -63,9 +89,9 @@ describe('LiveConfig', () => {
     ['home=x', 'CONFIG_FORBIDDEN'],
     ['directory=/tmp', 'CONFIG_FORBIDDEN'],
     ['port=none', 'CONFIG_BAD_VALUE'],
-  ])('applies an update atomically: %s', (line, code) => {
+  ])('applies an update atomically: %s', async (line, code) => {
     const { config, file } = setUp('timeout=5\n');
-    expect(() => config.update(`timeout=9\n${line}`)).toThrow(expect.objectContaining({ code }));
+    await expect(config.update(`timeout=9\n${line}`)).rejects.toThrow(expect.objectContaining({ code }));
     expect([config.values.timeout, file()]).toEqual([5, 'timeout=5\n']);
   });
 });

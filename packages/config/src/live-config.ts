@@ -1,5 +1,5 @@
 import type { Host } from '@batonmq/host';
-import { parentDirectory } from '@batonmq/host/internals';
+import { SyncQueue, type SyncSteps } from '@batonmq/host/internals';
 import { ConfigError } from './config-error';
 import { type KeySpec } from './key-spec';
 import { nearestKey } from './nearest-key';
@@ -7,6 +7,7 @@ import { formatProperties, parseProperties } from './properties';
 import { readValue } from './read-config';
 import { replaceProperties } from './replace-properties';
 import { type AnySchema } from './schema';
+import { updatingFile } from './update-file';
 
 /** Options of {@link LiveConfig}. */
 export interface LiveConfigOptions<T> {
@@ -50,12 +51,14 @@ export class LiveConfig<T extends object> {
   private readonly keys: Readonly<Record<string, KeySpec<unknown>>>;
   private readonly blackList: ReadonlySet<string>;
   private readonly live: ReadonlySet<string>;
+  private readonly updates: SyncQueue;
 
   constructor(
     private readonly host: Pick<Host, 'files' | 'log'>,
     private readonly options: LiveConfigOptions<T>,
   ) {
     this.keys = Object.assign({}, ...[...options.schemas].reverse().map(({ keys }) => keys)) as typeof this.keys;
+    this.updates = new SyncQueue(host.files);
     this.blackList = new Set(options.blackList);
     this.live = new Set(options.live as readonly string[]);
   }
@@ -75,11 +78,16 @@ export class LiveConfig<T extends object> {
 
   /**
    * Applies an update in properties format atomically. The file is written before the values take effect; its comments
-   * and key order are preserved, and the previous content is saved to `<file>.bak`.
+   * and key order are preserved, and the previous content is saved to `<file>.bak`. Updates take effect in the order
+   * of the calls. A file that cannot be replaced, such as one that is mounted singly, is overwritten.
    * @param text at most 65,536 characters
    * @throws ConfigError CONFIG_FORBIDDEN, CONFIG_BAD_VALUE, CONFIG_UNREADABLE; HostError if the file cannot be written
    */
-  update(text: string): LiveUpdate {
+  update(text: string): Promise<LiveUpdate> {
+    return this.updates.run(this.updating(text));
+  }
+
+  private *updating(text: string): SyncSteps<LiveUpdate> {
     if (text.length > MAX_TEXT) {
       const found = `${text.length} characters`;
       throw new ConfigError('CONFIG_UNREADABLE', `configuration update too large: ${found}, at most ${MAX_TEXT}`, {
@@ -110,23 +118,13 @@ export class LiveConfig<T extends object> {
     const isChanged = (key: string): boolean => values[key] !== (this.values as Record<string, unknown>)[key];
     const changed = [...texts.keys()].filter((key) => this.live.has(key));
     const afterRestart = [...texts.keys()].filter((key) => !this.live.has(key) && isChanged(key));
-    if (texts.size > 0) this.store(texts);
+    const { file } = this.options;
+    if (texts.size > 0 && file !== undefined)
+      yield* updatingFile(this.host, file, (old) => replaceProperties(old, texts));
     for (const key of changed) (this.options.values as Record<string, unknown>)[key] = values[key];
     this.host.log.info({ changed, afterRestart, unknown }, 'configuration updated by request');
     if (warnings.length > 0) this.host.log.warn({ warnings }, 'updated values are probably not what was intended');
     return { changed, afterRestart, unknown, remark: this.remarkOf(afterRestart, unknown, warnings) };
-  }
-
-  private store(changes: ReadonlyMap<string, string>): void {
-    const { files } = this.host;
-    const { file } = this.options;
-    if (file === undefined) return;
-    const directory = parentDirectory(file);
-    files.makeDirs(directory);
-    const old = files.readAll(file);
-    // The file may contain credentials.
-    if (old !== undefined) files.replace(`${file}.bak`, old, { secret: true });
-    files.replace(file, replaceProperties(old?.toString('utf8') ?? '', changes), { secret: old === undefined });
   }
 
   private remarkOf(

@@ -167,6 +167,21 @@ describe('a master that hangs', () => {
     expect(await replacedWithin({}, vanish)).toBeLessThan(1500);
   });
 
+  test.each<[string, () => void, boolean]>([
+    ['stays while it waits for it again', () => b2().stall(5000), false],
+    ['is still replaced when it is stopped', () => b2().freeze(1e6), true],
+    ['is still replaced when the disk dies', deadDisk, true],
+  ])('one whose disk has proved slow %s', async (_what, trouble, isReplaced) => {
+    const slowOnAll = (): void => {
+      for (const name of ['b1', 'b2', 'b3']) {
+        cluster.world.machine(name).disk.slow(1500);
+        cluster.world.machine(name).stall(800);
+      }
+      cluster.world.after(3000, trouble);
+    };
+    expect((await replacedWithin({}, slowOnAll, 9000)) !== undefined).toBe(isReplaced);
+  });
+
   test('hungMasterTimeoutMills=0: it is replaced when its heartbeat expires', async () => {
     expect(await replacedWithin({ hungMasterTimeoutMills: 0 }, cutOff)).toBeGreaterThan(9000);
   });

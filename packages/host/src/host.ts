@@ -161,7 +161,7 @@ export interface Files {
   /** Removes a directory recursively if it exists. */
   removeTree(path: string): void;
   rename(from: string, to: string): void;
-  /** Makes creations, renames and removals in this directory durable. */
+  /** Makes creations, renames and removals in this directory durable. Blocks until the disk responds. */
   syncDir(path: string): void;
   /** Asynchronous `syncDir` for many directories. Skips those that do not exist. */
   syncDirs(paths: Iterable<string>): Promise<void>;
@@ -169,9 +169,11 @@ export interface Files {
   readAll(path: string): Buffer | undefined;
   /**
    * Replaces a file atomically and durably: writes a temporary file, syncs, renames, and syncs the directory. Preserves
-   * the read permissions of group and others; `secret` restricts access to the owner.
+   * the read permissions of group and others; `secret` restricts access to the owner. Blocks until the disk responds.
    */
   replace(path: string, content: Buffer | string, options?: { readonly secret?: boolean }): void;
+  /** The first step of `replace`, which does not wait for the disk: writes `<path>.new`, without syncing it. */
+  stage(path: string, content: Buffer | string, options?: { readonly secret?: boolean }): void;
   /**
    * Acquires an exclusive POSIX record lock, compatible with Java's FileChannel.tryLock, creating the file if needed.
    * The lock is released when the process exits. On Windows, it excludes only other callers of this method.
@@ -223,6 +225,7 @@ export interface OpenFile {
    * pages, so a later successful sync does not cover them.
    */
   datasync(): Promise<void>;
+  /** Like `datasync`, but blocks until the disk responds. */
   datasyncSync(): void;
   close(): void;
 }

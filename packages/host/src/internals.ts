@@ -42,6 +42,8 @@ export { parentDirectory } from './path';
 export { repeating } from './repeating';
 export { resolveServers } from './resolve';
 export { isScopeEnded } from './scope';
+export { SharedTask } from './shared-task';
+export { SyncQueue, replaceFile, replacing, type SyncSteps } from './sync-queue';
 export { TaskScheduler, runToCompletion, yieldToEventLoop, type Steps } from './task-scheduler';
 export { diskProbe } from './watchdog/disk-probe';
 export { WatchdogLoop, TICK_MS } from './watchdog/watchdog-loop';

@@ -83,7 +83,7 @@ export function containerRouter(
     }),
   );
   router.handle(Requests.UpdateBrokerConfig, ({ body, peer }) =>
-    audited('updateBrokerConfig', {}, peer, async () => live.update(body).remark),
+    audited('updateBrokerConfig', {}, peer, async () => (await live.update(body)).remark),
   );
   router.handle(Requests.GetBrokerConfig, ({ reply }) =>
     reply({ version: String(writeJson(dataVersion)) }, live.text()),

@@ -19,24 +19,24 @@ describe('kvConfig.json (18.21)', () => {
     return kv;
   };
 
-  it('persists values, including unusual ones, in the RocketMQ format', () => {
+  it('persists values, including unusual ones, in the RocketMQ format', async () => {
     const kv = opened();
-    kv.put('ORDER_TOPIC_CONFIG', 'TopicOrder', 'broker-a:4;broker-b:4');
-    kv.put('ns:1', 'schlüssel;', 'wert "ü" \\ ☃');
-    kv.put('ns:1', 'gone', 'x');
-    kv.delete('ns:1', 'gone');
-    kv.delete('ns:1', 'never there');
+    await kv.put('ORDER_TOPIC_CONFIG', 'TopicOrder', 'broker-a:4;broker-b:4');
+    await kv.put('ns:1', 'schlüssel;', 'wert "ü" \\ ☃');
+    await kv.put('ns:1', 'gone', 'x');
+    await kv.delete('ns:1', 'gone');
+    await kv.delete('ns:1', 'never there');
     expect(readFileSync(path, 'utf8')).toBe(
       '{"configTable":{"ORDER_TOPIC_CONFIG":{"TopicOrder":"broker-a:4;broker-b:4"},"ns:1":{"schlüssel;":"wert \\"ü\\" \\\\ ☃"}}}',
     );
     expect(opened().get('ns:1', 'schlüssel;')).toBe('wert "ü" \\ ☃');
   });
 
-  it('keeps a namespace whose last key was deleted, and one whose value was absent', () => {
+  it('keeps a namespace whose last key was deleted, and one whose value was absent', async () => {
     const kv = opened();
-    kv.put('ns', 'k', 'v');
-    kv.delete('ns', 'k');
-    kv.put('empty', 'k', undefined);
+    await kv.put('ns', 'k', 'v');
+    await kv.delete('ns', 'k');
+    await kv.put('empty', 'k', undefined);
     expect([...(opened().namespace('ns') ?? ['missing'])]).toEqual([]);
     expect([...(opened().namespace('empty') ?? ['missing'])]).toEqual([]);
     expect(opened().namespace('other')).toBeUndefined();
@@ -62,22 +62,22 @@ describe('kvConfig.json (18.21)', () => {
     expect(opened().namespace('a')).toBeUndefined();
   });
 
-  it('rolls back a change that it cannot write', () => {
+  it('rolls back a change that it cannot write', async () => {
     const kv = opened();
-    kv.put('ns', 'k', 'v');
+    await kv.put('ns', 'k', 'v');
     const broken = new KvConfig(
       {
         ...methods(files),
-        replace: () => {
+        stage: () => {
           throw new Error('disk full');
         },
       },
       path,
     );
     broken.load();
-    expect(() => broken.put('ns', 'k', 'w')).toThrow('disk full');
-    expect(() => broken.put('new', 'k', 'w')).toThrow('disk full');
-    expect(() => broken.delete('ns', 'k')).toThrow('disk full');
+    await expect(broken.put('ns', 'k', 'w')).rejects.toThrow('disk full');
+    await expect(broken.put('new', 'k', 'w')).rejects.toThrow('disk full');
+    await expect(broken.delete('ns', 'k')).rejects.toThrow('disk full');
     expect(broken.get('ns', 'k')).toBe('v');
     expect(broken.namespace('new')).toBeUndefined();
   });

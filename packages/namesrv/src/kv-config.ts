@@ -1,5 +1,5 @@
 import type { Files } from '@batonmq/host';
-import { parentDirectory } from '@batonmq/host/internals';
+import { SyncQueue, parentDirectory, replacing, type SyncSteps } from '@batonmq/host/internals';
 import { readJson, writeJson } from '@batonmq/remoting';
 import { NamesrvError } from './errors';
 
@@ -10,17 +10,20 @@ export const ORDER_TOPIC_CONFIG = 'ORDER_TOPIC_CONFIG';
 const MAX_BYTES = 4 * 1024 * 1024;
 
 /**
- * namespace -> key -> value, persisted in kvConfig.json. Each change is written atomically before the method returns,
- * and rolled back if the write fails.
+ * namespace -> key -> value, persisted in kvConfig.json. Each change is written atomically and in the order of the
+ * calls, and takes effect once it is durable.
  * @source KVConfigManager, KVConfigSerializeWrapper
  */
 export class KvConfig {
   private table = new Map<string, Map<string, string>>();
+  private readonly changes: SyncQueue;
 
   constructor(
     private readonly files: Files,
     private readonly path: string,
-  ) {}
+  ) {
+    this.changes = new SyncQueue(files);
+  }
 
   /** @throws NamesrvError KV_CONFIG_UNREADABLE */
   load(): void {
@@ -41,41 +44,34 @@ export class KvConfig {
    * Sets a value. An undefined value removes the key but keeps the namespace.
    * @throws NamesrvError KV_CONFIG_FULL; HostError when the file cannot be written
    */
-  put(namespace: string, key: string, value: string | undefined): void {
+  put(namespace: string, key: string, value: string | undefined): Promise<void> {
+    return this.changes.run(this.putting(namespace, key, value));
+  }
+
+  /** @throws HostError when the file cannot be written */
+  delete(namespace: string, key: string): Promise<void> {
+    return this.changes.run(this.deleting(namespace, key));
+  }
+
+  private *deleting(namespace: string, key: string): SyncSteps {
+    if (this.get(namespace, key) !== undefined) yield* this.putting(namespace, key, undefined);
+  }
+
+  private *putting(namespace: string, key: string, value: string | undefined): SyncSteps {
     const before = this.table.get(namespace);
     const after = new Map(before);
     if (value === undefined) after.delete(key);
     else after.set(key, value);
-    this.change(namespace, before, after);
-  }
-
-  /** @throws HostError when the file cannot be written */
-  delete(namespace: string, key: string): void {
-    const before = this.table.get(namespace);
-    if (before?.has(key) !== true) return;
-    const after = new Map(before);
-    after.delete(key);
-    this.change(namespace, before, after);
-  }
-
-  private change(namespace: string, before: Map<string, string> | undefined, after: Map<string, string>): void {
-    this.table.set(namespace, after);
-    try {
-      const text = writeJson({ configTable: this.table });
-      if (text.length > MAX_BYTES && after.size > (before?.size ?? 0)) {
-        throw new NamesrvError(
-          'KV_CONFIG_FULL',
-          `the KV configuration would have ${text.length} B, limit ${MAX_BYTES} B`,
-        );
-      }
-      const directory = parentDirectory(this.path);
-      this.files.makeDirs(directory);
-      this.files.replace(this.path, text);
-    } catch (error) {
-      if (before === undefined) this.table.delete(namespace);
-      else this.table.set(namespace, before);
-      throw error;
-    }
+    const configTable = new Map(this.table).set(namespace, after);
+    const text = writeJson({ configTable });
+    if (text.length > MAX_BYTES && after.size > (before?.size ?? 0))
+      throw new NamesrvError(
+        'KV_CONFIG_FULL',
+        `the KV configuration would have ${text.length} B, limit ${MAX_BYTES} B`,
+      );
+    this.files.makeDirs(parentDirectory(this.path));
+    yield* replacing(this.files, this.path, text);
+    this.table = configTable;
   }
 
   private parse(bytes: Buffer): Map<string, Map<string, string>> {

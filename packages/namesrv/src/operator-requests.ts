@@ -23,9 +23,9 @@ export function handleOperatorRequests(
   router: RequestRouter,
   { kv, config, cache, extraConfig }: OperatorRequestDeps,
 ): void {
-  router.handle(Requests.PutKvConfig, ({ header }) => {
+  router.handle(Requests.PutKvConfig, async ({ header }) => {
     const { namespace, key } = namespaceAndKey(header);
-    kv.put(namespace, key, header.value);
+    await kv.put(namespace, key, header.value);
     if (namespace === ORDER_TOPIC_CONFIG) cache.drop(key);
     return OK;
   });
@@ -35,9 +35,9 @@ export function handleOperatorRequests(
     if (value !== undefined) return reply({ value });
     return { code: ResponseCode.QUERY_NOT_FOUND, remark: `No config item, Namespace: ${namespace} Key: ${key}` };
   });
-  router.handle(Requests.DeleteKvConfig, ({ header }) => {
+  router.handle(Requests.DeleteKvConfig, async ({ header }) => {
     const { namespace, key } = namespaceAndKey(header);
-    kv.delete(namespace, key);
+    await kv.delete(namespace, key);
     if (namespace === ORDER_TOPIC_CONFIG) cache.drop(key);
     return OK;
   });
@@ -46,9 +46,9 @@ export function handleOperatorRequests(
     if (table !== undefined) return reply({}, { table: Object.fromEntries(table) });
     return { code: ResponseCode.QUERY_NOT_FOUND, remark: `No config item, Namespace: ${namespace ?? 'null'}` };
   });
-  router.handle(Requests.UpdateNamesrvConfig, ({ body }) => {
+  router.handle(Requests.UpdateNamesrvConfig, async ({ body }) => {
     if (body === '') return OK;
-    const { remark } = updateConfig(config, body);
+    const { remark } = await updateConfig(config, body);
     cache.clear();
     return remark === undefined ? OK : { ...OK, remark };
   });
@@ -58,9 +58,9 @@ export function handleOperatorRequests(
   });
 }
 
-function updateConfig(config: RuntimeConfig, text: string): LiveUpdate {
+async function updateConfig(config: RuntimeConfig, text: string): Promise<LiveUpdate> {
   try {
-    return config.update(text);
+    return await config.update(text);
   } catch (error) {
     if (codeOf(error) === 'CONFIG_FORBIDDEN') throw new RequestRejected(ResponseCode.NO_PERMISSION, textOf(error));
     throw new RequestRejected(ResponseCode.SYSTEM_ERROR, `${codeOf(error) ?? 'error'}: ${textOf(error)}`);

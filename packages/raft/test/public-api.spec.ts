@@ -84,9 +84,9 @@ it.each([
 ])('saving a snapshot as %s syncs %s', async (path, directory) => {
   const node = await start((await optionsOf(1))[0]);
   const file = { writeSync() {}, datasync() {}, close() {} };
-  const files = { remove() {}, rename() {}, open: () => file, syncDir: jest.fn() };
+  const files = { remove() {}, rename() {}, open: () => file, syncDirs: jest.fn() };
   await writeSnapshotFile(files as never, path, node.image());
-  expect(files.syncDir).toHaveBeenCalledWith(directory);
+  expect(files.syncDirs).toHaveBeenCalledWith([directory]);
 });
 
 describe('start', () => {

@@ -154,14 +154,14 @@ export class SimMachine implements NetworkNode {
   freeze(ms: number): void {
     if (this.process === undefined) return;
     this.stall(ms);
-    for (const thread of this.process.threads) thread.frozenUntil = this.process.frozenUntil;
+    for (const thread of this.process.threads) thread.frozenUntil = this.world.loop.now() + ms;
   }
 
   /** Blocks the event loop for `ms`, like a long garbage collection. Other threads and clocks keep running. */
   stall(ms: number): void {
     if (this.process === undefined) return;
     this.world.trace.add(this.name, `freeze ms=${ms}`);
-    this.process.frozenUntil = this.world.loop.now() + ms;
+    this.process.frozenUntil = Math.max(this.process.blockedUntil, this.world.loop.now() + ms);
   }
 
   /** Steps the wall clock forward, or back if `ms` is negative. */

@@ -11,6 +11,8 @@ export class SimProcess {
   alive = true;
   /** Virtual time until which the process is suspended. */
   frozenUntil = 0;
+  /** Virtual time at which its last blocking call returns. */
+  blockedUntil = 0;
   /** Resources to release on exit, in acquisition order. */
   readonly resources = new Set<ProcessResource>();
   /** Worker threads, which run independently of the event loop. */
@@ -20,6 +22,13 @@ export class SimProcess {
     readonly machineName: string,
     readonly pid: number,
   ) {}
+
+  /** Accounts for a blocking call. The caller continues at once, but its output and all other events wait. */
+  block(nowMs: number, forMs: number): void {
+    if (forMs === 0) return;
+    this.blockedUntil = Math.max(this.blockedUntil, nowMs) + forMs;
+    this.frozenUntil = Math.max(this.frozenUntil, this.blockedUntil);
+  }
 
   die(how: ExitKind): void {
     if (!this.alive) return;

@@ -205,6 +205,18 @@ describe('disk faults', () => {
     expect(after.subarray(0, 4096).every((byte) => byte === 1)).toBe(false);
   });
 
+  it('stall a process for each blocking sync', async () => {
+    const { world, boot } = machineOf(1);
+    const { files, timers } = boot();
+    const times: number[] = [];
+    world.machine('m').disk.slow(500);
+    timers.after(1, () => times.push(world.now()));
+    timers.endOfTick(() => times.push(world.now()));
+    files.replace('/f', 'a file and its directory');
+    await world.run(2000);
+    expect(times).toEqual([1000, 1000]);
+  });
+
   it('slow syncs down', async () => {
     const { world, boot } = machineOf(1);
     const { files } = boot();

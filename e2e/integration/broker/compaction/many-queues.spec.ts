@@ -16,8 +16,8 @@ async function filled(body: string) {
   }
   await group.cluster.world.run(20_000);
   const { files } = group.cluster.client('observer');
-  const replace = jest.spyOn(Object.getPrototypeOf(files) as typeof files, 'replace');
-  const writes = (): number => replace.mock.calls.filter(([path]) => path.endsWith('/position-checkpoint')).length;
+  const stage = jest.spyOn(Object.getPrototypeOf(files) as typeof files, 'stage');
+  const writes = (): number => stage.mock.calls.filter(([path]) => path.endsWith('/position-checkpoint')).length;
   return { group, writes };
 }
 

@@ -72,7 +72,8 @@ export class EpochFile {
 
   /** Drops entries that end at or below `offset`, after old files of the log were deleted. The last one stays. */
   truncatePrefix(offset: number): void {
-    this.replace(this.list.filter((_, i) => (this.list[i + 1]?.startOffset ?? Infinity) > offset));
+    // The broker is serving, and old entries do no harm, so the file keeps them until the next epoch is written.
+    this.list = this.list.filter((_, i) => (this.list[i + 1]?.startOffset ?? Infinity) > offset);
   }
 
   private replace(list: readonly EpochEntry[]): void {

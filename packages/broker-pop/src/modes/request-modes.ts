@@ -31,11 +31,12 @@ export class RequestModes {
     private readonly core: Pick<BrokerCore, 'sealedFile' | 'metadata' | 'metadataLog' | 'topics' | 'tenants'>,
   ) {
     const file = core.sealedFile('messageRequestMode.json');
+    core.metadata.saveAfter(file);
     this.table = core.metadata.table({
       name: 'messageRequestModes',
       parse: (value) => value as RequestMode,
       load: () => readModes(file.read()),
-      save: () => file.write(this.toJson()),
+      save: () => file.update(this.toJson()),
       poll: { code: RequestCode.GET_ALL_MESSAGE_REQUEST_MODE, rows: readModes },
     });
     this.shares = core.tenants.share({

@@ -1,5 +1,5 @@
 import { type Host, textOf } from '@batonmq/host';
-import type { DiskUsage } from '@batonmq/host/internals';
+import { SharedTask, type DiskUsage } from '@batonmq/host/internals';
 import type { Checkpoint } from '../checkpoint';
 import type { IndexService } from '../index-file/index-service';
 import type { CommitLog } from '../log/commit-log';
@@ -10,6 +10,14 @@ import { ExpiryClock } from './expiry-clock';
 import { RetentionHolds } from './retention-holds';
 
 const HOUR_MS = 3_600_000;
+
+/** The store keeps running while a pass waits for the disk, so the pass asks again after each wait. */
+export interface CleaningPorts {
+  /** The log is retained from this offset: it is the only durable record of the queue offsets there. */
+  neededFrom(): number;
+  /** Called in the same tick as the deletion of a log file. */
+  removed(): void;
+}
 
 /**
  * Enforces retention by age and disk usage. Deletes commit log files first, then the queue and index files that refer
@@ -24,6 +32,13 @@ export class Cleaner {
   readonly holds = new RetentionHolds();
   private readonly expiryClock: ExpiryClock;
   private cleanedMin = 0;
+  /** The start of the log after the last pass. `log.min` moves before a deletion is durable. */
+  private durableMin = 0;
+  private isStopped = false;
+  /** The deletion of log files that is in progress. */
+  private removing: Promise<number> | undefined;
+  /** Apart from `removing`, so that the files of many queues do not delay the next log file. */
+  private readonly dependents = new SharedTask(() => this.removeDependents());
   /** Start of the last file that was reported as held, so that each is reported once. */
   private reportedHeld = -1;
 
@@ -40,21 +55,29 @@ export class Cleaner {
 
   /**
    * Runs one cleaning pass.
-   * @param neededFrom the log is retained from this offset: it is the only durable record of the queue offsets there
    * @param atAnyHour for an operator's request: ignore `deleteWhen`, and trust the wall clock
-   * @returns whether any commit log file was deleted
    */
-  run(neededFrom: number, atAnyHour: boolean): boolean {
+  async run(ports: CleaningPorts, atAnyHour: boolean): Promise<void> {
+    while (atAnyHour && this.removing !== undefined) await this.removing;
     const decision = this.checkDiskUsage();
+    if (this.removing !== undefined || this.isStopped) return;
     const nowMs = atAnyHour ? this.host.clock.wallMs() : this.expiryClock.nowMs();
     const hour = new Date(nowMs).getHours();
     const isTime = atAnyHour || isDeleteHour(this.options.deleteWhen, hour);
     const wanted = isTime || decision.atAnyHour || decision.immediately;
-    const removed = wanted
-      ? this.removeLogFiles(neededFrom, nowMs, decision.immediately && this.options.cleanFileForciblyEnable)
-      : 0;
-    this.removeDependents();
-    return removed > 0;
+    if (wanted) {
+      const isForced = decision.immediately && this.options.cleanFileForciblyEnable;
+      await (this.removing = this.removeLogFiles(ports, nowMs, isForced).finally(() => (this.removing = undefined)));
+    }
+    this.durableMin = this.log.min;
+    await this.dependents.run();
+  }
+
+  /** Ends the pass in progress as soon as its last deletion is durable. */
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    await this.removing;
+    await this.dependents.whenIdle();
   }
 
   private checkDiskUsage(): CleanDecision {
@@ -87,20 +110,19 @@ export class Cleaner {
   }
 
   /** Deletes files oldest first, stopping at the first one to retain. The newest file is always retained. */
-  private removeLogFiles(neededFrom: number, nowMs: number, immediately: boolean): number {
+  private async removeLogFiles(ports: CleaningPorts, nowMs: number, immediately: boolean): Promise<number> {
     const { log, options } = this;
     const expiry = nowMs - options.fileReservedTime * HOUR_MS;
     let count = 0;
     try {
       while (count < options.deleteFileBatchMax && log.series.starts.length > 1) {
         const first = log.series.first as number;
-        if (first + log.fileSize > neededFrom) break;
+        if (first + log.fileSize > ports.neededFrom() || this.isStopped) break;
         const path = log.series.path(first);
         const modifiedMs = this.host.files.stat(path)?.modifiedMs ?? 0;
         if (!immediately && modifiedMs > expiry) break;
         if (this.isHeld(first, immediately)) break;
-        this.recordExpiry(first + log.fileSize);
-        log.removeOldestFile();
+        if (!(await this.removeOldest(ports, immediately))) break;
         this.host.log.info({ path, immediately }, 'commit log file removed');
         count++;
       }
@@ -110,10 +132,29 @@ export class Cleaner {
     return count;
   }
 
-  /** Tells the next start that the file is not missing. A failure must not keep a full disk from being cleaned. */
-  private recordExpiry(logStart: number): void {
+  /** @returns false if the file became needed again while the checkpoint was synced @throws HostError */
+  private async removeOldest(ports: CleaningPorts, isForced: boolean): Promise<boolean> {
+    const { log, holds } = this;
+    const end = log.min + log.fileSize;
+    const overridden = holds.below(end, isForced).length;
+    // The next file must be durable first, or a power loss could leave no log at all.
+    await Promise.all([this.recordExpiry(end), log.series.syncDirectories().catch(() => {})]);
+    if (log.min + log.fileSize !== end || log.series.starts.length < 2 || end > ports.neededFrom()) return false;
+    if (holds.below(end, isForced).length > overridden) return false;
+    const durable = log.removeOldestFile();
     try {
-      this.checkpoint.raiseLogStart(logStart);
+      ports.removed();
+      this.queues.correctMin(log.min);
+    } finally {
+      await durable;
+    }
+    return true;
+  }
+
+  /** Tells the next start that the file is not missing. A failure must not keep a full disk from being cleaned. */
+  private async recordExpiry(logStart: number): Promise<void> {
+    try {
+      await this.checkpoint.raiseLogStart(logStart);
     } catch (error) {
       this.host.log.warn({ error: textOf(error) }, 'writing the checkpoint failed');
     }
@@ -133,11 +174,17 @@ export class Cleaner {
     return true;
   }
 
-  private removeDependents(): void {
-    const min = this.log.min;
-    if (min <= this.cleanedMin) return;
+  private async removeDependents(): Promise<void> {
+    const min = Math.min(this.durableMin, this.log.min);
+    if (min <= this.cleanedMin || this.isStopped) return;
     this.cleanedMin = min;
-    this.queues.removeExpired(min);
-    this.index?.removeExpired(min);
+    try {
+      this.queues.correctMin(this.log.min);
+      this.index?.removeExpired(min);
+      for (const queue of [...this.queues.all()])
+        if (queue.series.starts.length > 1 && !this.isStopped) await this.queues.removeExpired(queue, min);
+    } catch (error) {
+      this.host.log.error({ error: textOf(error) }, 'removing expired queue and index files failed');
+    }
   }
 }

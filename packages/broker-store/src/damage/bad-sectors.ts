@@ -41,6 +41,7 @@ export function maskBadSectors(files: Files, log: Logger): Files {
     syncDir: (path) => files.syncDir(path),
     syncDirs: (paths) => files.syncDirs(paths),
     replace: (path, content, options) => files.replace(path, content, options),
+    stage: (path, content, options) => files.stage(path, content, options),
     lock: (path) => files.lock(path),
     diskUsage: (path) => files.diskUsage(path),
   };

@@ -102,8 +102,7 @@ export class RangeRepair {
     this.ports.changed();
     if (!this.ports.mayWrite()) return false;
     // Recovery may have created the file.
-    series.syncDirectories();
-    await (this.syncing = series.syncFile(series.startOf(offset)));
+    await (this.syncing = series.syncFile(series.startOf(offset)).then(() => series.syncDirectories()));
     return true;
   }
 

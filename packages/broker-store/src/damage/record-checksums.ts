@@ -111,12 +111,11 @@ export class RecordChecksums extends RecordCheck {
     if (files.stat(this.directory) === undefined) return;
     const start = offset - (offset % this.logFileSize);
     this.removeFiles((each) => each > start);
-    files.syncDir(this.directory);
-    if (files.stat(this.pathOf(start)) === undefined) return;
+    if (files.stat(this.pathOf(start)) === undefined) return files.syncDirs([this.directory]);
     const file = files.open(this.pathOf(start), 'write');
     try {
       file.truncateSync(this.filePosition(offset));
-      await file.datasync();
+      await Promise.all([file.datasync(), files.syncDirs([this.directory])]);
     } finally {
       file.close();
       // A read during the sync may have loaded pages, but only records below `offset` can have been added to them.

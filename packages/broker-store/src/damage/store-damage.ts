@@ -89,7 +89,12 @@ export class StoreDamage {
    */
   async giveUp(range: DamagedRange): Promise<void> {
     const { host, options, commitLog, damage } = this.deps;
-    const path = backUpRange(host.files, options.storePathRootDir, commitLog, range);
+    const { removals } = commitLog.series;
+    const path = await backUpRange(host.files, options.storePathRootDir, commitLog, range);
+    if (removals !== commitLog.series.removals)
+      throw new StoreError('STORE_FAILED', `the log changed while the range ${range.from} to ${range.to} was copied`, {
+        hint: 'try again',
+      });
     const before = damage.finder.recordBefore(range.from);
     const timestamp = before === undefined ? 0 : decodeMessage(before).storeTimestamp;
     if (!(await this.rangeRepair.fill(range, timestamp, this.placesIn(range))) || !this.mayWrite)

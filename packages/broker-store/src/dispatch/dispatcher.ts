@@ -187,7 +187,9 @@ export class Dispatcher {
     if (!this.isQueueable(topic, header)) return;
     const tagsCode = this.tagsCode(topic, bytes, header);
     this.checksums.setTagsCode(physicalOffset, tagsCode);
-    if (this.queues.isBatch(topic, isInnerBatch(header))) {
+    const isBatch = this.queues.isBatch(topic, isInnerBatch(header));
+    this.queues.beforeAppend(topic, isBatch);
+    if (isBatch) {
       this.addBatchUnit(topic, bytes, header, tagsCode);
       return;
     }

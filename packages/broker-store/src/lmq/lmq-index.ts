@@ -102,7 +102,7 @@ export class LmqIndex implements LmqCatalog {
     const { table } = this;
     if (!this.isLoaded) this.firstSkipped = Math.min(this.firstSkipped, record.physicalOffset);
     if (!this.isLoaded || record.physicalOffset < table.journal.logEnd) return 'present';
-    table.marker.lowerTo(record.physicalOffset);
+    table.marker.cover(record.physicalOffset);
     if (table.journal.isFull) table.journal.flush();
     const recordEnd = record.physicalOffset + record.size;
     if ((this.assigned.get(name)?.recordEnd ?? Infinity) <= recordEnd) this.assigned.delete(name);
@@ -183,7 +183,7 @@ export class LmqIndex implements LmqCatalog {
     const id = table.heads.idOf(name);
     const head = id === undefined ? undefined : table.heads.get(id);
     if (head !== undefined && (head.maxOffset >= maxOffset || head.lastPhy >= logStart)) return;
-    table.marker.lowerTo(logStart);
+    table.marker.cover(logStart);
     if (id === undefined) table.create(name, emptyHead(maxOffset, lastStoreTimestamp));
     else table.replace(id, emptyHead(maxOffset, lastStoreTimestamp));
   }
@@ -202,7 +202,9 @@ export class LmqIndex implements LmqCatalog {
 
   /** @throws HostError */
   async sync(): Promise<void> {
-    if (this.isInUse) await this.table.journal.sync(this.logStart);
+    if (!this.isInUse) return;
+    await this.table.marker.sync();
+    await this.table.journal.sync(this.logStart);
   }
 
   /** See {@link LmqTable.snapshotSome}. */

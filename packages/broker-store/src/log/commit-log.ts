@@ -44,6 +44,8 @@ export class CommitLog {
   private failure: StoreError | undefined;
   /** Directories with unsynced entries. */
   private readonly unsyncedDirs = new Set<string>();
+  /** The log was empty, and the directory entry of its first file is not durable yet. */
+  private isFirstFileUnsynced = false;
 
   constructor(
     private readonly files: Files,
@@ -131,20 +133,32 @@ export class CommitLog {
   }
 
   private ensureFile(): void {
-    if (this.series.last !== this.endOffset) {
-      this.writePending();
-      this.series.create(this.endOffset);
-    }
-    this.syncPendingDirs();
+    if (this.series.last === this.endOffset) return;
+    this.writePending();
+    this.createFile(this.endOffset);
   }
 
-  /** A directory whose sync fails stays pending and is retried on the next call. */
-  private syncPendingDirs(): void {
-    this.series.takeUnsyncedDirs(1, this.unsyncedDirs);
-    for (const directory of this.unsyncedDirs) {
-      this.files.syncDir(directory);
-      this.unsyncedDirs.delete(directory);
-    }
+  /**
+   * `sync` makes the directory entry durable, and recovery notices a file that a power loss took before that. It could not
+   * notice the loss of the very first file, because a log can begin anywhere. So if a new log fills that file before its
+   * first sync has finished, the second file waits for the disk.
+   */
+  private createFile(start: number): void {
+    const isFirst = this.series.first === undefined;
+    if (!isFirst && this.isFirstFileUnsynced) this.series.syncDirectoriesBlocking();
+    this.series.create(start);
+    this.isFirstFileUnsynced = isFirst;
+  }
+
+  /** Directories whose sync fails stay pending and are retried on the next call. */
+  private async syncPendingDirs(): Promise<void> {
+    const { series, unsyncedDirs } = this;
+    const { first } = series;
+    series.takeUnsyncedDirs(1, unsyncedDirs);
+    if (unsyncedDirs.size === 0) return;
+    await this.files.syncDirs(unsyncedDirs);
+    unsyncedDirs.clear();
+    if (first === series.first) this.isFirstFileUnsynced = false;
   }
 
   private roll(left: number): void {
@@ -169,9 +183,8 @@ export class CommitLog {
     this.writePending();
     if (this.series.first === undefined) {
       this.openAt(offset);
-      this.series.create(this.series.startOf(offset));
+      this.createFile(this.series.startOf(offset));
     }
-    this.syncPendingDirs();
     if (offset !== this.endOffset) {
       throw new StoreError('OFFSET_MISMATCH', `replica bytes at ${offset}, the log ends at ${this.endOffset}`);
     }
@@ -218,8 +231,16 @@ export class CommitLog {
     this.cache.shrink(this.written);
   }
 
-  /** Syncs all dirty files, oldest first. @throws HostError; retrying does not make the affected data durable */
+  /**
+   * Syncs all dirty files and their directory entries. Calls must not overlap.
+   * @throws HostError; retrying does not make the affected data durable
+   */
   async sync(): Promise<void> {
+    for (const result of await Promise.allSettled([this.syncFiles(), this.syncPendingDirs()]))
+      if (result.status === 'rejected') throw result.reason;
+  }
+
+  private async syncFiles(): Promise<void> {
     for (const start of [...this.unsynced].sort((a, b) => a - b)) {
       this.unsynced.delete(start);
       await this.series.syncFile(start);
@@ -292,11 +313,12 @@ export class CommitLog {
     this.openAt(offset);
   }
 
-  removeOldestFile(): void {
+  /** See `FileSeries.removeFirst`. */
+  async removeOldestFile(): Promise<void> {
     const start = this.series.first;
     if (start === undefined) return;
     this.unsynced.delete(start);
-    this.series.removeFirst();
+    await this.series.removeFirst();
   }
 
   close(): void {

@@ -43,7 +43,7 @@ export class LogRepair {
     for (let at = from - (from % PAGE_BYTES); at < end;) at += this.rewrite(Math.max(at, series.first), end, touched);
     this.zeroTail(end, touched);
     for (const start of touched) await series.syncFile(start);
-    if (this.files.stat(series.directory) !== undefined) series.syncDirectories();
+    if (this.files.stat(series.directory) !== undefined) await series.syncDirectories();
   }
 
   /** Verifies that the data no longer in the tail cache consists of valid records. */

@@ -256,13 +256,13 @@ export class BatchQueue {
   }
 
   /** Removes oldest files (never the newest) whose last record is below the log's beginning. @returns files removed */
-  removeExpired(minPhy: number): number {
+  async removeExpired(minPhy: number): Promise<number> {
     let count = 0;
     while (this.series.starts.length > 1) {
       const last = this.at(this.first + this.series.fileSize - BATCH_UNIT_BYTES);
       if (last !== undefined && last.phy >= minPhy) break;
-      this.series.removeFirst();
       this.firstPhy = -1;
+      await this.series.removeFirst();
       count++;
     }
     return count;

@@ -89,15 +89,6 @@ export class BatchTable {
     for (const queue of this) queue.correctMin(minPhy);
   }
 
-  removeExpired(minPhy: number): number {
-    let count = 0;
-    for (const queue of this) {
-      count += queue.removeExpired(minPhy);
-      queue.correctMin(minPhy);
-    }
-    return count;
-  }
-
   truncateAbove(phy: number): void {
     for (const queue of this) queue.truncateAbove(phy);
   }
@@ -115,11 +106,6 @@ export class BatchTable {
   deleteQueue({ topic, queueId, series }: BatchQueue): void {
     series.removeAll();
     this.topics.get(topic)?.delete(queueId);
-  }
-
-  /** Makes topic deletions durable. @throws HostError */
-  syncRemovals(): void {
-    if (this.files.stat(this.directory) !== undefined) this.files.syncDir(this.directory);
   }
 
   deleteAll(): void {

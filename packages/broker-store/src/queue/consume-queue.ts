@@ -289,16 +289,18 @@ export class ConsumeQueue implements ReadableQueue {
   }
 
   /** Removes oldest files (never the newest) whose last record is below the log's beginning. @returns files removed */
-  removeExpired(minPhy: number, view: UnitView): number {
+  async removeExpired(minPhy: number, view: UnitView): Promise<number> {
     let count = 0;
     while (this.series.starts.length > 1) {
       const last = ((this.series.first as number) + this.series.fileSize) / UNIT_BYTES - 1;
       if (this.view(last, 1, view) === 1 && isUnit(view.units, view.at) && !this.isBelow(view, minPhy)) break;
-      this.series.removeFirst();
+      await this.series.removeFirst();
       count++;
     }
+    // The topic may have been deleted meanwhile.
+    if (this.series.first === undefined) return count;
     if (count > 0 && this.ext !== undefined && this.view(this.firstStored, 1, view) === 1)
-      this.ext.removeBelow(unitExtPosition(view.units, view.at));
+      await this.ext.removeBelow(unitExtPosition(view.units, view.at));
     return count;
   }
 

@@ -109,12 +109,12 @@ export class ExtQueue {
   }
 
   /** Deletes files entirely below `position`, the lowest referenced position. */
-  removeBelow(position: number): void {
+  async removeBelow(position: number): Promise<void> {
     if (!this.isOpen()) return;
     const { starts } = this.series;
     while (starts.length > 1 && (starts[1] as number) <= position) {
       this.unsynced.delete(starts[0] as number);
-      this.series.removeFirst();
+      await this.series.removeFirst();
     }
   }
 

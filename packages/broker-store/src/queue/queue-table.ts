@@ -13,6 +13,7 @@ import { syncQueueFiles } from './sync-queues';
 import { isUsableTopic } from './topic-name';
 import { UnitView } from './unit-view';
 import type { Trash } from '../store/trash';
+import { UnsyncedDeletions } from './unsynced-deletions';
 
 const MAX_OPEN_FILES = 512;
 /** Maximum queues written per event-loop tick by the periodic flush. */
@@ -64,6 +65,7 @@ export class QueueTable {
   syncFailures = 0;
   /** A topic deletion has not been synced. A power loss could restore its units, even for truncated records. */
   private removalsUnsynced = false;
+  private readonly unsyncedDeletions: UnsyncedDeletions;
   private readonly fileSize: number;
 
   /** @param fileSize rounded up to whole units */
@@ -82,6 +84,7 @@ export class QueueTable {
     readonly lmq: LmqIndex,
   ) {
     this.open = new OpenFiles(files, MAX_OPEN_FILES);
+    this.unsyncedDeletions = new UnsyncedDeletions(files, log, [directory, batch.directory]);
     this.fileSize = Math.ceil(fileSize / 20) * 20;
   }
 
@@ -149,6 +152,11 @@ export class QueueTable {
       topic.queues.set(queueId, queue);
     }
     return queue;
+  }
+
+  /** Call before a unit is added to a queue of this topic. @throws HostError */
+  beforeAppend(topic: Topic, isBatch: boolean): void {
+    this.unsyncedDeletions.beforeAppend(topic.name, isBatch);
   }
 
   /** Marks a queue as dirty after an append. */
@@ -295,13 +303,9 @@ export class QueueTable {
     this.batch.correctMin(minPhy);
   }
 
-  removeExpired(minPhy: number): number {
-    let count = this.batch.removeExpired(minPhy);
-    for (const queue of this) {
-      if (queue.series.starts.length > 1) count += queue.removeExpired(minPhy, this.unitView);
-      queue.correctMin(minPhy, this.unitView);
-    }
-    return count;
+  /** Deletes the files of a queue that refer only to the log below `minPhy`. Call `correctMin` first. @throws HostError */
+  async removeExpired(queue: ConsumeQueue | BatchQueue, minPhy: number): Promise<void> {
+    await queue.removeExpired(minPhy, this.unitView);
   }
 
   /** Called when the log ends at `logEnd` again: the records that follow belong to no deleted topic. */
@@ -388,9 +392,7 @@ export class QueueTable {
     if (batch.every(isOld) && plain.every(isOld)) {
       this.deleteTopic(name, logEnd);
       this.extUnits.deleteTopic(name);
-      // Old files that a power loss restored would fix the queue type of a new topic, or conflict with its files.
-      if (plain.length > 0 && this.files.stat(this.directory) !== undefined) this.files.syncDir(this.directory);
-      if (batch.length > 0) this.batch.syncRemovals();
+      if (plain.length + batch.length > 0) this.unsyncedDeletions.add(name, batch.length > 0);
       return;
     }
     for (const queue of batch.filter(isOld)) this.batch.deleteQueue(queue);

@@ -42,6 +42,7 @@ export class TopicDirectories {
       syncDirs: (paths) => files.syncDirs(Array.from(paths, real)),
       readAll: (path) => files.readAll(real(path)),
       replace: (path, content, options) => files.replace(real(path), content, options),
+      stage: (path, content, options) => files.stage(real(path), content, options),
       lock: (path) => files.lock(path),
       diskUsage: (path) => files.diskUsage(real(path)),
     };

@@ -78,7 +78,7 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   table.correctMin(Math.max(0, log.min));
   services.log.rebuildQueueOffsets();
   const isListed = listed !== undefined && listed.position <= dispatcher.position;
-  if (listed !== undefined && !isListed) deps.manifest.discardDurably();
+  if (listed !== undefined && !isListed) await deps.manifest.discardDurably();
   index?.compareWith(isListed ? listed.index : [], log.min, recovered.reindexedFrom);
   index?.tick();
   // Retention takes the index for synced as far as the queues are.

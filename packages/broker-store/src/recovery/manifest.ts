@@ -64,9 +64,9 @@ export class Manifest {
   }
 
   /** Call before the log is replaced where the manifest describes it. */
-  discardDurably(): void {
+  async discardDurably(): Promise<void> {
     this.discard();
-    this.host.files.syncDir(this.root);
+    await this.host.files.syncDirs([this.root]);
   }
 }
 

@@ -14,6 +14,7 @@ import { ProgressLogger } from './progress-logger';
 import { rebuildQueues } from './rebuild-queues';
 import { LogScanner } from './scan-log';
 import { chooseStartFile } from './start-file';
+import { restoreUnsyncedFiles } from './unsynced-files';
 import { verifyWrittenMark } from './verify-written-mark';
 
 /** Initial read size for the first record of each log file. */
@@ -110,6 +111,7 @@ export async function recover(
   mark: number,
 ): Promise<Recovered> {
   const { log, queues, dispatcher, checkpoint } = deps;
+  if (!clean && mark < 0) restoreUnsyncedFiles(deps);
   queues.recover(clean || mark >= 0);
   if (log.series.first !== undefined || queues.lastDispatched().end >= 0) closeGaps(deps, controllerMode);
   if (log.series.first === undefined) return recoverNothing(deps);
@@ -373,7 +375,7 @@ async function truncateAfterRecovery(deps: RecoveryDeps, { way, from }: Start, e
   }
   if (way !== 'stopped') for (const start of log.series.starts) if (start >= from) await log.series.syncFile(start);
   // The previous process may not have synced the directory entry of its newest file.
-  log.series.syncDirectories();
+  await log.series.syncDirectories();
   queues.truncateAbove(end);
 }
 

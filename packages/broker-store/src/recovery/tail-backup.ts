@@ -62,7 +62,12 @@ export function backUpTail(
 }
 
 /** Durably copies a range to `<root>/cut-tail/damaged/<offset>`, where it is never deleted. @returns that path */
-export function backUpRange(files: Files, root: string, log: CommitLog, { from, to }: DamagedRange): string {
+export async function backUpRange(
+  files: Files,
+  root: string,
+  log: CommitLog,
+  { from, to }: DamagedRange,
+): Promise<string> {
   const directory = `${root}/cut-tail/${DAMAGED}`;
   const path = freshPath(files, `${directory}/${fileName(from)}`);
   const chunk = Buffer.allocUnsafeSlow(Math.min(CHUNK_BYTES, to - from));
@@ -71,11 +76,11 @@ export function backUpRange(files: Files, root: string, log: CommitLog, { from, 
   try {
     for (let at = from; at < to; at += chunk.length)
       file.writeSync(chunk, 0, log.readInto(chunk, 0, Math.min(chunk.length, to - at), at), at - from);
-    file.datasyncSync();
+    await file.datasync();
   } finally {
     file.close();
   }
-  for (const each of [directory, `${root}/cut-tail`, root]) files.syncDir(each);
+  await files.syncDirs([directory, `${root}/cut-tail`, root]);
   return path;
 }
 

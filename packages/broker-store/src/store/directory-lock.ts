@@ -98,18 +98,32 @@ export class DirectoryLock {
     this.writeAbort('', '');
   }
 
-  /** Clears the lost-tail flag once the log is known to be complete again. */
+  /**
+   * Clears the lost-tail flag once the log is known to be complete again. The broker may be serving, so the file is
+   * overwritten in place and synced in the background. If that is lost or torn, the flag is merely set again.
+   */
   clearLostTail(): void {
     if (!this.lostTail) return;
     this.lostTail = false;
-    this.writeAbort(this.host.machine.bootId ?? '', this.flushDiskType);
+    const file = this.host.files.open(this.abortPath, 'create');
+    try {
+      const bytes = Buffer.from(this.abortText(this.host.machine.bootId ?? '', this.flushDiskType));
+      file.writeSync(bytes, 0, bytes.length, 0);
+      file.truncateSync(bytes.length);
+      file.datasync().catch(() => {});
+    } finally {
+      file.close();
+    }
+  }
+
+  private writeAbort(bootId: string, flushDiskType: string): void {
+    this.host.files.replace(this.abortPath, this.abortText(bootId, flushDiskType));
   }
 
   /** The Java broker writes its pid and only checks that the file exists, so extra lines are compatible. */
-  private writeAbort(bootId: string, flushDiskType: string): void {
-    const { files, machine } = this.host;
-    const head = `${machine.pid}\n${bootId}\n${flushDiskType}\n`;
-    files.replace(this.abortPath, head + this.mark.follow(head));
+  private abortText(bootId: string, flushDiskType: string): string {
+    const head = `${this.host.machine.pid}\n${bootId}\n${flushDiskType}\n`;
+    return head + this.mark.follow(head);
   }
 
   /** Log offset up to which queues and index are written, synced or not; -1 if unknown. */

@@ -238,11 +238,15 @@ export class Housekeeping {
    * @param atAnyHour ignore `deleteWhen`
    */
   async clean(atAnyHour = false): Promise<void> {
-    const { cleaner, commitLog, checksums, damage, host } = this.deps;
+    const { cleaner, commitLog } = this.deps;
     const { starts } = commitLog.series;
     if (starts.length > 1 && (starts[0] as number) + commitLog.fileSize > this.neededFrom()) await this.syncAllQueues();
     if (this.state.phase !== 'started') return;
-    if (!cleaner.run(this.neededFrom(), atAnyHour)) return;
+    await cleaner.run({ neededFrom: () => this.neededFrom(), removed: () => this.logFileRemoved() }, atAnyHour);
+  }
+
+  private logFileRemoved(): void {
+    const { commitLog, checksums, damage, host } = this.deps;
     this.readService.invalidateReadCache();
     this.deps.manifest.isDue = true;
     damage.limitToLog();

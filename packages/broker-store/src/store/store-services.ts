@@ -103,7 +103,7 @@ export class StoreServices {
     this.stopScrubber();
     const { commitLog, table, index, dispatcher } = this.deps;
     try {
-      await Promise.all([this.scrubber.whenIdle(), this.indexRepair?.stop()]);
+      await Promise.all([this.scrubber.whenIdle(), this.indexRepair?.stop(), this.deps.cleaner.stop()]);
       await this.damage.whenIdle();
       await this.failureRecovery.whenIdle();
       await putService.flusher.stop();
@@ -164,7 +164,7 @@ export class StoreServices {
       this.directoryLock.setWrittenMark(-1);
       this.housekeeping.truncateTo(offset);
       if (offset <= Math.max(this.deps.dispatcher.position - 1, this.deps.index?.lastPhyOffset ?? 0))
-        this.deps.manifest.discardDurably();
+        await this.deps.manifest.discardDurably();
       await work(this.isRemovingUnits);
       this.isRemovingUnits = false;
       this.damage.truncated();

@@ -68,7 +68,7 @@ const bugs: readonly Bug[] = [
   {
     name: 'the directory entry of a new log file is not synced',
     file: 'log/commit-log.ts',
-    find: '      this.files.syncDir(directory);',
+    find: '    await this.files.syncDirs(unsyncedDirs);',
     replace: '',
     caughtBy: /acknowledged messages survive|consumed messages survive/,
   },

@@ -59,6 +59,7 @@ import { BrokerProperties } from './broker-properties';
 import { InternalProducer } from './internal-producer';
 import { InternalAddresses } from './network/internal-addresses';
 import { trackStoreHost } from './network/store-host';
+import { waitForFlush } from './wait-for-flush';
 
 const EXPIRE_CLIENTS_MS = 10_000;
 
@@ -199,12 +200,7 @@ export class BrokerCore implements Lifecycle {
     this.acks = new AckWaiter({
       canAccept: () => group.canAccept(),
       cutOffReason: () => group.cutOffReason?.(),
-      whenDurable: (endOffset, done) => {
-        this.store.whenDurable(endOffset).then(
-          () => done('ok'),
-          () => done('failed'),
-        );
-      },
+      whenDurable: (endOffset, done) => waitForFlush(this, endOffset, done),
       whenReplicated: (endOffset, done) => group.onReplicated(endOffset, done),
     });
     this.brokerProperties = new BrokerProperties(this.config, host);

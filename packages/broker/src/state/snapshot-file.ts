@@ -51,9 +51,9 @@ export class SnapshotFile<Progress, Snapshot> {
 
   /**
    * Writes and syncs a new version, without replacing the file yet. Calls must not overlap.
-   * @returns a function that durably replaces the file, without yielding
+   * @returns a function that replaces the file at once, and resolves when that is durable
    */
-  async stage(state: SavedState<Progress, Snapshot>): Promise<() => void> {
+  async stage(state: SavedState<Progress, Snapshot>): Promise<() => Promise<void>> {
     const { files } = this.host;
     const json = Buffer.from(JSON.stringify(state));
     const bytes = Buffer.concat([Buffer.from(this.prefixOf(json)), json]);
@@ -71,7 +71,7 @@ export class SnapshotFile<Progress, Snapshot> {
     }
     return () => {
       files.rename(staged, this.path);
-      files.syncDir(directory);
+      return files.syncDirs([directory]);
     };
   }
 

@@ -121,8 +121,8 @@ export class Snapshots<Progress, Snapshot> {
     if (generation !== this.generation) return;
     // Until the rename is known to be durable, the file can be either version.
     this.savedUpTo = Math.max(this.savedUpTo, dependsOn);
-    replace();
-    await exportToJava?.();
+    await replace();
+    if (generation === this.generation) await exportToJava?.();
   }
 
   /** A snapshot ahead of the log would be rejected after a power loss, when retention has already relied on it. */

@@ -1,5 +1,5 @@
 import { textOf, type Host } from '@batonmq/host';
-import { parentDirectory } from '@batonmq/host/internals';
+import { SharedTask, parentDirectory, replaceFile } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, readJson, writeJson } from '@batonmq/remoting';
 import * as v from 'valibot';
@@ -46,6 +46,7 @@ const savedOffsets = v.record(v.string(), v.pipe(v.number(), v.safeInteger(), v.
 /** Stores offsets in memory and optionally in a file (broadcast mode). */
 export class LocalOffsetStore implements OffsetStore {
   private readonly offsets: Map<string, number>;
+  private readonly writing = new SharedTask(() => this.write());
 
   constructor(
     private readonly files: Host['files'],
@@ -69,6 +70,10 @@ export class LocalOffsetStore implements OffsetStore {
 
   async save(queue: MessageQueue, offset: number): Promise<void> {
     this.offsets.set(keyOf(queue), offset);
-    if (this.file !== undefined) this.files.replace(this.file, writeJson(Object.fromEntries(this.offsets)));
+    await this.writing.run();
+  }
+
+  private async write(): Promise<void> {
+    if (this.file !== undefined) await replaceFile(this.files, this.file, writeJson(Object.fromEntries(this.offsets)));
   }
 }

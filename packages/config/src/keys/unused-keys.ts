@@ -65,7 +65,6 @@ export const UNUSED: Readonly<Record<string, readonly string[]>> = {
     'registerBrokerTimeoutMills',
     'sendHeartbeatTimeoutMillis',
     'subscriptionExpiredTimeout',
-    'syncFlushTimeout',
     'timerEnableRetryUntilSuccess',
     'timerSkipUnknownError',
     'useServerSideResetOffset',

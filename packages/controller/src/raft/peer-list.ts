@@ -1,5 +1,6 @@
 import type { ControllerPeers } from '@batonmq/config/internals';
 import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { replaceFile } from '@batonmq/host/internals';
 import type { RaftStatus } from '@batonmq/raft';
 import { ControllerError } from '../controller-error';
 
@@ -52,7 +53,7 @@ export class PeerList {
         { ids: dropped },
         'voters are no longer listed; they count until mqadmin removeControllerPeer',
       );
-    if (before.join() !== listed.join()) this.remember(listed);
+    if (before.join() !== listed.join()) await this.remember(listed);
   }
 
   /** Calls `found` if the other group appears after the start. A member of a complete group with a leader asks nobody. */
@@ -117,9 +118,9 @@ export class PeerList {
     }
   }
 
-  private remember(ids: readonly string[]): void {
+  private async remember(ids: readonly string[]): Promise<void> {
     try {
-      this.host.files.replace(`${this.deps.storePath}.peers`, ids.join('\n'));
+      await replaceFile(this.host.files, `${this.deps.storePath}.peers`, ids.join('\n'));
     } catch (error) {
       this.host.log.warn({ error: textOf(error) }, 'failed to record the list of controllers');
     }

@@ -241,8 +241,9 @@ export class RaftConsensus implements Consensus {
     await this.node.stop();
     await this.readmission.awaitLeader();
     if (this.stopped) return;
-    this.readmission.markJoining();
-    log.warn({ keptIn: setAsideStore(files, path, clock.wallMs()) }, 'set the damaged Raft store aside');
+    await this.readmission.markJoining();
+    if (this.stopped) return;
+    log.warn({ keptIn: await setAsideStore(files, path, clock.wallMs()) }, 'set the damaged Raft store aside');
     this.damage.finding = undefined;
     this.damage.replacements += 1;
     await this.restart();

@@ -1,5 +1,6 @@
 import type { ControllerPeers, Peer } from '@batonmq/config/internals';
 import { parseAddress, textOf, type Cancel, type Host } from '@batonmq/host';
+import { replaceFile } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
 import { ResponseCode, type RemotingClient } from '@batonmq/remoting';
 import type { RequestHeader } from '@batonmq/remoting/internals';
@@ -82,7 +83,7 @@ export class Readmission {
   /** Resolves when Raft may start: a majority is bootstrapping, or the leader has readmitted this node. */
   async awaitAdmission(): Promise<void> {
     if (!this.joining && (await this.isBootstrapping())) return;
-    if (!this.joining) this.markJoining();
+    if (!this.joining) await this.markJoining();
     if (!this.deps.isBlank()) return;
     for (let response: Verdict; !this.stopped; await this.pause(RETRY_MS)) {
       response = await this.requestAdmission(true);
@@ -93,8 +94,8 @@ export class Readmission {
   }
 
   /** From now on this controller cannot bootstrap a group, also after a restart. @throws HostError */
-  markJoining(): void {
-    this.host.files.replace(this.deps.markerPath, 'this controller is rejoining its group\n');
+  async markJoining(): Promise<void> {
+    await replaceFile(this.host.files, this.deps.markerPath, 'this controller is rejoining its group\n');
     this.joining = true;
   }
 

@@ -46,10 +46,10 @@ export class ControllerConfiguration {
   }
 
   /** Applies properties text, all of it or nothing (1009). */
-  update(body: Buffer | undefined): Response {
+  async update(body: Buffer | undefined): Promise<Response> {
     if (body === undefined) return { code: ResponseCode.SUCCESS };
     try {
-      const { remark } = this.live.update(body.toString('utf8'));
+      const { remark } = await this.live.update(body.toString('utf8'));
       return { code: ResponseCode.SUCCESS, ...(remark === undefined ? {} : { remark }) };
     } catch (error) {
       const isForbidden = codeOf(error) === 'CONFIG_FORBIDDEN';

@@ -1,6 +1,7 @@
 import type { FileHandle } from 'node:fs/promises';
 import { HostError, codeOf, textOf } from '../errors';
 import type { DiskUsage, FileLock, FileStat, Files, OpenFile, OpenMode } from '../host';
+import { SyncQueue, replacing } from '../sync-queue';
 import { FileRemover, STAT_BLOCK_BYTES } from './file-remover';
 import { lockFile } from './lock';
 import { retryWhileBusy } from './retry-while-busy';
@@ -225,20 +226,16 @@ export class NodeFiles implements Files {
   }
 
   replace(path: string, content: Buffer | string, options?: { readonly secret?: boolean }): void {
+    new SyncQueue(this).runBlocking(replacing(this, path, content, options));
+  }
+
+  stage(path: string, content: Buffer | string, options?: { readonly secret?: boolean }): void {
     const temporary = `${path}.new`;
     const bytes = typeof content === 'string' ? Buffer.from(content, 'utf8') : content;
     const mode = options?.secret ? 0o600 : modeInPlaceOf(path);
     // A temporary file left by a crash would keep its old permissions.
     this.remove(temporary);
-    const fd = attempt('open', temporary, () => fs.openSync(temporary, 'w', mode));
-    try {
-      attempt('write', temporary, () => fs.writeFileSync(fd, bytes));
-      attempt('sync', temporary, () => fs.fdatasyncSync(fd));
-    } finally {
-      fs.closeSync(fd);
-    }
-    this.rename(temporary, path);
-    this.syncDir(dirname(path));
+    attempt('write', temporary, () => fs.writeFileSync(temporary, bytes, { mode }));
   }
 
   async lock(path: string): Promise<FileLock> {

@@ -1,4 +1,5 @@
 import { parseAddress } from '../address';
+import { DecayingBackoff } from '../decaying-backoff';
 import type { Cancel, Connection, Host, WatchdogOptions } from '../host';
 
 /** Interval at which the main event loop increments the watchdog's tick counter. */
@@ -7,6 +8,11 @@ export const TICK_MS = 50;
 const STALL_MS = 200;
 /** How long a successful disk probe remains valid. */
 const PROBE_VALID_MS = 400;
+/**
+ * A probe that succeeds late shows a disk that is slow, not dead. The silence may have cost this broker its role, and if
+ * it is master again soon, the other replicas were no better. So the following probes get twice the time that it took.
+ */
+const PATIENCE_MS = { min: PROBE_VALID_MS, max: 12_800, halfLifeMs: 600_000 };
 const CONNECT_MS = 1000;
 /** A connection with more unsent heartbeats than this is closed and reopened. */
 const MAX_WAITING_BEATS = 20;
@@ -26,6 +32,10 @@ export class WatchdogLoop {
   private lastTicks = -1;
   private lastTickMs: number;
   private probing = false;
+  private readonly patienceMs = new DecayingBackoff(PATIENCE_MS);
+  /** Monotonic time until which heartbeats continue while a probe is in progress. */
+  private excusedUntilMs = Number.NEGATIVE_INFINITY;
+  private hasProbeFailed = false;
   /** Monotonic time of the last successful disk probe. */
   private probedMs = Number.NEGATIVE_INFINITY;
 
@@ -77,17 +87,25 @@ export class WatchdogLoop {
     const nowMs = this.host.clock.monotonicMs();
     if (nowMs - this.lastTickMs <= STALL_MS) return true;
     if (!this.probing) void this.probeDisk();
-    return nowMs - this.probedMs < PROBE_VALID_MS;
+    return nowMs - this.probedMs < PROBE_VALID_MS || nowMs < this.excusedUntilMs;
   }
 
   private async probeDisk(): Promise<void> {
     this.probing = true;
+    const { patienceMs } = this;
+    const startMs = this.host.clock.monotonicMs();
+    if (!this.hasProbeFailed) this.excusedUntilMs = startMs + patienceMs.valueAt(startMs) - PATIENCE_MS.min;
     try {
       await this.ports.probeDisk();
-      this.probedMs = this.host.clock.monotonicMs();
+      const nowMs = (this.probedMs = this.host.clock.monotonicMs());
+      this.hasProbeFailed = false;
+      const neededMs = nowMs - startMs < PROBE_VALID_MS ? 0 : Math.min(2 * (nowMs - startMs), PATIENCE_MS.max);
+      while (patienceMs.valueAt(nowMs) < neededMs) patienceMs.raise(nowMs);
     } catch {
       // A failed probe lets heartbeats lapse. The broker reports the error once its event loop resumes.
+      this.hasProbeFailed = true;
     } finally {
+      this.excusedUntilMs = Number.NEGATIVE_INFINITY;
       this.probing = false;
     }
   }

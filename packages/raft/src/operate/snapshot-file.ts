@@ -58,7 +58,7 @@ export async function writeSnapshotFile(
     file.close();
   }
   files.rename(temporary, path);
-  files.syncDir(parentDirectory(path));
+  await files.syncDirs([parentDirectory(path)]);
 }
 
 /**

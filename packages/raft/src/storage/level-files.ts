@@ -1,4 +1,5 @@
 import { codeOf, textOf, type Files } from '@batonmq/host';
+import { replaceFile } from '@batonmq/host/internals';
 import { corrupt } from './corrupt';
 import { hasDamagedBlock } from './level-table';
 
@@ -52,7 +53,7 @@ export function isDamage(error: unknown): boolean {
  * @returns where the files are now
  * @throws HostError; the store then still counts as damaged
  */
-export function setAsideStore(files: Files, directory: string, wallMs: number): string {
+export async function setAsideStore(files: Files, directory: string, wallMs: number): Promise<string> {
   const copies = `${directory}.damaged`;
   const target = `${copies}/${Math.floor(wallMs)}`;
   const isResumed = files.stat(`${directory}/${SETTING_ASIDE}`) !== undefined;
@@ -60,22 +61,22 @@ export function setAsideStore(files: Files, directory: string, wallMs: number): 
   if (!isResumed) for (const old of files.list(copies).slice(0, 1 - KEPT_COPIES)) files.removeTree(`${copies}/${old}`);
   const copy = (isResumed ? files.list(copies).map((name) => `${copies}/${name}`) : []).at(-1) ?? target;
   files.makeDirs(copy);
-  files.replace(`${directory}/${SETTING_ASIDE}`, '');
+  await replaceFile(files, `${directory}/${SETTING_ASIDE}`, '');
   for (const name of storeFilesIn(files, directory))
-    if (name !== SETTING_ASIDE) move(files, `${directory}/${name}`, `${copy}/${name}`);
-  for (const changed of [copy, copies, directory]) files.syncDir(changed);
+    if (name !== SETTING_ASIDE) await move(files, `${directory}/${name}`, `${copy}/${name}`);
+  for (const changed of [copy, copies, directory]) await files.syncDirs([changed]);
   files.remove(`${directory}/${SETTING_ASIDE}`);
-  files.syncDir(directory);
+  await files.syncDirs([directory]);
   return copy;
 }
 
-function move(files: Files, from: string, to: string): void {
+async function move(files: Files, from: string, to: string): Promise<void> {
   try {
     files.rename(from, to);
   } catch {
     // Another file system.
     try {
-      files.replace(to, files.readAll(from) ?? '');
+      await replaceFile(files, to, files.readAll(from) ?? '');
     } catch (error) {
       if (!isDamage(error)) throw error;
     }

@@ -47,6 +47,11 @@ export class CrashingFiles implements Files {
     this.files.replace(path, content);
   }
 
+  stage(path: string, content: Buffer | string): void {
+    this.strike();
+    this.files.stage(path, content);
+  }
+
   stat: Files['stat'] = (path) => this.files.stat(path);
   list: Files['list'] = (path) => this.files.list(path);
   readAll: Files['readAll'] = (path) => this.files.readAll(path);

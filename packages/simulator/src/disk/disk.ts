@@ -27,7 +27,8 @@ export class SimDisk {
   writeBackRate = 1 / 64;
   private writeFault: { code: 'DISK_FULL' | 'FILE_IO'; matchesPath: PathFilter } | undefined;
   private syncFault: PathFilter | undefined;
-  private slowMs = 0;
+  /** The latency that `slow` has added. @internal */
+  slowMs = 0;
 
   constructor(readonly prng: Prng) {}
 
@@ -47,7 +48,7 @@ export class SimDisk {
     if (node instanceof FileNode) node.badPage = position - (position % BAD_PAGE_BYTES);
   }
 
-  /** Adds latency to syncs and asynchronous reads. */
+  /** Adds latency to syncs and asynchronous reads. A blocking sync stalls its process for that long. */
   slow(ms: number): void {
     this.slowMs = ms;
   }

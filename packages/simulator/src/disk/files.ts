@@ -1,5 +1,12 @@
 import { HostError, type Files, type OpenFile } from '@batonmq/host';
-import type { DiskUsage, FileLock, FileStat, OpenMode } from '@batonmq/host/internals';
+import {
+  SyncQueue,
+  replacing,
+  type DiskUsage,
+  type FileLock,
+  type FileStat,
+  type OpenMode,
+} from '@batonmq/host/internals';
 import { DirectoryNode, FileNode, split } from './directory';
 import { SimOpenFile, syncError, type DiskUser } from './open-file';
 
@@ -74,6 +81,11 @@ export class SimFiles implements Files {
   }
 
   syncDir(path: string): void {
+    this.user.process.block(this.user.loop.now(), this.user.disk.slowMs);
+    this.syncEntries(path);
+  }
+
+  private syncEntries(path: string): void {
     this.check('sync', path);
     if (!(this.tree.find(path) instanceof DirectoryNode)) throw missing('open', path);
     if (this.user.disk.syncFails(path)) throw syncError(path);
@@ -83,7 +95,7 @@ export class SimFiles implements Files {
   async syncDirs(paths: Iterable<string>): Promise<void> {
     const { loop, process, disk } = this.user;
     await new Promise<void>((resolve) => loop.after(disk.delay(), process, resolve));
-    for (const path of paths) if (this.tree.find(path) !== undefined) this.syncDir(path);
+    for (const path of paths) if (this.tree.find(path) !== undefined) this.syncEntries(path);
   }
 
   readAll(path: string): Buffer | undefined {
@@ -95,15 +107,15 @@ export class SimFiles implements Files {
   }
 
   replace(path: string, content: Buffer | string): void {
+    new SyncQueue(this).runBlocking(replacing(this, path, content));
+  }
+
+  stage(path: string, content: Buffer | string): void {
     const bytes = typeof content === 'string' ? Buffer.from(content, 'utf8') : content;
-    const temporary = `${path}.new`;
-    const file = this.open(temporary, 'create');
+    const file = this.open(`${path}.new`, 'create');
     file.truncateSync(0);
     if (bytes.length > 0) file.writeSync(bytes, 0, bytes.length, 0);
-    file.datasyncSync();
     file.close();
-    this.rename(temporary, path);
-    this.syncDir(path.slice(0, path.lastIndexOf('/')) || '/');
   }
 
   lock(path: string): Promise<FileLock> {

@@ -218,6 +218,11 @@ export class MemoryDisk {
         return file === undefined ? undefined : Buffer.from(file.now);
       },
       replace: (path, bytes) => this.set(path, Buffer.from(bytes as string)),
+      stage: (path, content) => {
+        const [file, bytes] = [open(`${path}.new`, 'create'), Buffer.from(content as string)];
+        file.truncateSync(0);
+        file.writeSync(bytes, 0, bytes.length, 0);
+      },
       lock: async (path): Promise<FileLock> => {
         if (this.locks.has(path)) throw new HostError('FILE_LOCKED', `${path} is locked`);
         this.locks.add(path);

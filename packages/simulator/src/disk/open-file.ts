@@ -98,6 +98,7 @@ export class SimOpenFile implements OpenFile {
 
   datasyncSync(): void {
     this.check('sync');
+    this.user.process.block(this.user.loop.now(), this.user.disk.slowMs);
     const { content } = this.node;
     const sync = content.beginSync();
     if (!content.completeSync(sync, this.user.disk.syncFails(this.path))) throw syncError(this.path);

@@ -105,7 +105,8 @@ export class EventLoop {
     for (let at = 0; at < tasks.length; at++) {
       const { owner, task } = tasks[at] as TickTask;
       if (owner !== undefined && !owner.alive) continue;
-      task();
+      if (owner !== undefined && owner.blockedUntil > this.time) this.at(owner.blockedUntil, owner, task);
+      else task();
     }
   }
 

@@ -15,12 +15,13 @@ export class UserTable {
 
   constructor({ host, config, metadata }: Pick<BrokerCore, 'host' | 'config' | 'metadata'>) {
     const file = new SealedFile(host, usersPath(config), { secret: true });
+    metadata.saveAfter(file);
     const table = (this.table = metadata.table({
       name: 'users',
       parse: readAccount,
       toJson: accountJson,
       load: () => rowsOf(file.read() ?? {}),
-      save: () => file.write(this.directory.toJson()),
+      save: () => file.update(this.directory.toJson()),
       poll: { code: RequestCode.AUTH_GET_TABLE, rows: rowsOf },
     }));
     this.directory = new Directory({

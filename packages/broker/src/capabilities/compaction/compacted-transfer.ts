@@ -30,10 +30,11 @@ export async function transferCompacted(
   master: TransferSource,
 ): Promise<void> {
   const startOf = ({ topic, queueId }: QueueCopy): number => store.minOffsetInQueue(topic, queueId);
-  const incomplete = copies.filter((copy) => !copy.queue.isDamaged && (marks.syncedOf(copy.name) ?? 0) < startOf(copy));
+  const incomplete = copies.filter((copy) => !copy.queue.isDamaged && marks.savedOf(copy.name) < startOf(copy));
   if (incomplete.length === 0) return;
   // Without a checkpoint on disk, a restart would trust a partial copy.
-  marks.write();
+  await marks.write();
+  master.scope.throwIfEnded();
   const copied = new Map<QueueCopy, number>();
   for (const copy of incomplete) {
     const start = startOf(copy);
@@ -48,7 +49,7 @@ export async function transferCompacted(
   }
   master.scope.throwIfEnded();
   const remaining = [...copied].filter(([copy]) => copier.isOpen(copy));
-  marks.write(Object.fromEntries(remaining.map(([{ name }, offset]) => [name, offset])));
+  await marks.write(Object.fromEntries(remaining.map(([{ name }, offset]) => [name, offset])));
 }
 
 type Core = Pick<BrokerCore, 'role' | 'topics' | 'queues' | 'snapshots' | 'store' | 'admission'>;

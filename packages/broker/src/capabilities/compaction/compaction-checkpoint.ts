@@ -28,6 +28,9 @@ export class CompactionCheckpoint {
   isForeign = false;
   private compacted: Offsets = {};
   private synced: Offsets = {};
+  /** `synced` as the file has it durably, and the number of the write that it is from. */
+  private saved = { offsets: {} as Offsets, write: 0 };
+  private writes = 0;
   /** Each queue has at least this many messages below its synced offset. With fewer, it is damaged. */
   private counts: Offsets = {};
   /** The commit log offset of the last message that may have superseded a removed one. */
@@ -48,6 +51,7 @@ export class CompactionCheckpoint {
     this.isForeign = saved !== undefined && !(SYNCED in saved);
     this.compacted = { ...(saved?.['queueOffsetMap'] as Offsets | undefined) };
     this.synced = { ...(saved?.[SYNCED] as Offsets | undefined) };
+    this.saved.offsets = { ...this.synced };
     this.counts = { ...(saved?.[COUNTS] as Offsets | undefined) };
     this.superseding = { ...(saved?.[SUPERSEDING] as Offsets | undefined) };
     this.damaged = new Set(saved?.[DAMAGED] as string[] | undefined);
@@ -62,12 +66,12 @@ export class CompactionCheckpoint {
     return (this.superseding[name] ?? -1) >= logEnd;
   }
 
-  /** Call before messages are removed from a queue, because of those up to a commit log offset. Synced immediately. */
-  reduceCount(name: string, by: number, supersedingAt: number): void {
+  /** Call and await before messages are removed from a queue, because of those up to a commit log offset. */
+  reduceCount(name: string, by: number, supersedingAt: number): Promise<void> {
     if (by > 0) this.superseding[name] = Math.max(supersedingAt, this.superseding[name] ?? -1);
     for (const counts of [this.counts, this.next?.counts ?? {}])
       if (name in counts) counts[name] = Math.max(0, (counts[name] ?? 0) - by);
-    this.write();
+    return this.write();
   }
 
   isDamaged(name: string): boolean {
@@ -88,7 +92,7 @@ export class CompactionCheckpoint {
     this.synced[name] = offset;
     this.counts[name] = count;
     this.damaged.delete(name);
-    this.write();
+    this.writeBlocking();
   }
 
   private forgetPending(name: string): void {
@@ -100,6 +104,11 @@ export class CompactionCheckpoint {
     return this.synced[name];
   }
 
+  /** The queue offset from which a restart would copy the log again. It lags `syncedOf` while the file is written. */
+  savedOf(name: string): number {
+    return Math.min(this.synced[name] ?? 0, this.saved.offsets[name] ?? 0);
+  }
+
   compactedOf(name: string): number {
     return this.compacted[name] ?? -1;
   }
@@ -109,16 +118,15 @@ export class CompactionCheckpoint {
     this.isChanged = true;
   }
 
-  /** Synced immediately: new topics of these names must not inherit the offsets. */
-  removeTopics(topics: ReadonlySet<string>): void {
+  /** @returns the topics that had entries. Call `write` before their files are removed or their names used again. */
+  removeTopics(topics: ReadonlySet<string>): Set<string> {
     const names = [...Object.keys(this.synced), ...this.damaged].filter((name) => topics.has(topicOf(name)));
-    if (names.length === 0) return;
     for (const name of names) {
       for (const offsets of [this.compacted, this.synced, this.counts, this.superseding]) delete offsets[name];
       this.damaged.delete(name);
       this.forgetPending(name);
     }
-    this.write();
+    return new Set(names.map(topicOf));
   }
 
   /** Stops trusting a queue's files from `offset` on. If the file claims more, synced immediately or with its batch. */
@@ -138,40 +146,53 @@ export class CompactionCheckpoint {
       change();
     } finally {
       this.batched = undefined;
-      if (batched.needsWrite) this.write();
+      if (batched.needsWrite) this.writeBlocking();
     }
   }
 
   private writeUnlessBatched(): void {
-    if (this.batched === undefined) this.write();
+    if (this.batched === undefined) this.writeBlocking();
     else this.batched.needsWrite = true;
   }
 
   /** Writes the checkpoint. @param raised offsets up to which queues have been synced since */
-  write(raised: Offsets = {}, counted: Offsets = {}): void {
-    const counts = { ...this.counts, ...counted };
-    const synced = { ...this.synced };
-    for (const [name, offset] of Object.entries(raised)) synced[name] = Math.max(offset, synced[name] ?? 0);
-    this.isChanged = true;
-    this.file.write({
+  async write(raised: Offsets = {}, counted: Offsets = {}): Promise<void> {
+    Object.assign(this.counts, counted);
+    for (const [name, offset] of Object.entries(raised)) this.synced[name] = Math.max(offset, this.synced[name] ?? 0);
+    const saved = { offsets: { ...this.synced }, write: ++this.writes };
+    this.file.update(this.toJson());
+    this.isChanged = false;
+    await this.file.flush();
+    if (saved.write > this.saved.write) this.saved = saved;
+  }
+
+  /** Like `write`, for a truncation or damage, where the files change in the same tick. */
+  writeBlocking(): void {
+    this.file.writeBlocking(this.toJson());
+    this.saved = { offsets: { ...this.synced }, write: ++this.writes };
+    this.isChanged = false;
+  }
+
+  private toJson(): unknown {
+    return {
       queueOffsetMap: this.compacted,
-      [SYNCED]: synced,
-      [COUNTS]: counts,
+      [SYNCED]: this.synced,
+      [COUNTS]: this.counts,
       [SUPERSEDING]: this.superseding,
       [DAMAGED]: [...this.damaged],
-    });
-    this.counts = counts;
-    this.synced = synced;
-    this.isChanged = false;
+    };
   }
 
   /** Writes the pending checkpoint if the log is durable up to its end, and prepares the next one. */
   async save(safeEnd: number, logEnd: number, queues: readonly CopiedQueue[]): Promise<void> {
-    if (this.next?.isSynced === true && this.next.logEnd <= safeEnd) {
-      this.write(this.next.offsets, this.next.counts);
-      this.next = undefined;
-    } else if (this.isChanged) this.write();
-    if (this.next === undefined) await this.prepare(logEnd, queues);
+    const ready = this.next?.isSynced === true && this.next.logEnd <= safeEnd ? this.next : undefined;
+    if (ready !== undefined) this.next = undefined;
+    const isDue = ready !== undefined || this.isChanged || !this.file.isSaved;
+    // Both begin in this tick, in which `logEnd` is true of the queues.
+    await Promise.all([
+      isDue ? this.write(ready?.offsets, ready?.counts) : undefined,
+      this.next === undefined ? this.prepare(logEnd, queues) : undefined,
+    ]);
   }
 
   /** Syncs the queues for the next checkpoint. @param logEnd all their messages lie below this log offset */

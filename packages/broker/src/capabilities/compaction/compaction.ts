@@ -84,11 +84,14 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   );
   topics.onDeleted((topic) => copier.forget(topic));
   core.metadata.beforeSave(() => copier.removeDeleted());
+  core.metadata.saveAfter(copier.removals);
   /** An opened queue stays in memory and in the checkpoint, and a request can name any id. */
   const hasQueue = (topic: string, queueId: number): boolean =>
     queueId >= 0 && (queueId < compactedQueueCount(topics.get(topic)) || store.maxOffsetInQueue(topic, queueId) > 0);
   queues.add((topic, queueId) =>
-    isCompacted(topic) && hasQueue(topic, queueId) ? copier.caughtUpQueue(topic, queueId) : undefined,
+    isCompacted(topic) && hasQueue(topic, queueId) && !copier.isRemoving(topic)
+      ? copier.caughtUpQueue(topic, queueId)
+      : undefined,
   );
   putHooks.addValidator((message, isBatch) =>
     isCompacted(message.topic) && !hasKeys(message, isBatch)
@@ -104,7 +107,7 @@ export const compaction = standardCapability(keys, (core: Core, settings) => {
   });
 
   const neededFrom = ([topic, id]: readonly [string, number]): number =>
-    store.logOffsetOf(topic, id, marks.syncedOf(`${topic}_${id}`) ?? 0);
+    store.logOffsetOf(topic, id, marks.savedOf(`${topic}_${id}`));
   core.requests.intercept((request) => serveCompacted(core, copier, request));
   core.admission.addTransfer('compacted messages', (master) => {
     const copies = queueIds().map((id) => copier.open(...id));

@@ -7,6 +7,7 @@ import type { Admission } from '../../core/admission/admission';
 import type { QueueSource } from '../../core/queues';
 import { TimeSlices } from '../../core/time-slices';
 import type { CompactionCheckpoint, CopiedQueue } from './compaction-checkpoint';
+import { TopicRemovals } from './topic-removals';
 
 const READ_BYTES = 1 << 20;
 const READ_MESSAGES = 800;
@@ -41,9 +42,11 @@ export class QueueCopier {
   /** Deleted topics that still have files and checkpoint entries. */
   private deleted = new Set<string>();
   private readonly slices: TimeSlices;
+  readonly removals: TopicRemovals;
 
   constructor(private readonly deps: QueueCopierDeps) {
     this.slices = new TimeSlices(deps.host);
+    this.removals = new TopicRemovals(deps);
   }
 
   get openCount(): number {
@@ -69,12 +72,18 @@ export class QueueCopier {
     return this.copies.get(copy.name) === copy;
   }
 
+  /** Whether a deleted topic of this name still has files. Until they are gone, read the new one from the log. */
+  isRemoving(topic: string): boolean {
+    if (this.deleted.has(topic)) this.removeDeleted();
+    return this.removals.has(topic);
+  }
+
   /** Loads the queue on first use. @throws HostError */
   open(topic: string, queueId: number): QueueCopy {
     const name = `${topic}_${queueId}`;
     const known = this.copies.get(name);
     if (known !== undefined) return known;
-    if (this.deleted.has(topic)) this.removeDeleted();
+    if (this.isRemoving(topic)) this.removals.finishBlocking();
     const { files, marks, onDamage } = this.deps;
     const synced = marks.syncedOf(name);
     const trusted = this.trustedEnd(topic, queueId, synced);
@@ -104,7 +113,7 @@ export class QueueCopier {
       syncLog: () => store.log.sync(),
       onRemoving: (count, last) => {
         const isInLog = last >= store.minOffsetInQueue(topic, queueId) && last < store.maxOffsetInQueue(topic, queueId);
-        marks.reduceCount(name, count, isInLog ? store.logOffsetOf(topic, queueId, last) : -1);
+        return marks.reduceCount(name, count, isInLog ? store.logOffsetOf(topic, queueId, last) : -1);
       },
       onDamage: (reason) => {
         host.log.error(
@@ -165,7 +174,7 @@ export class QueueCopier {
   /** Copies new messages to a queue. Logs failures. @returns whether another call can copy more right away */
   catchUp(topic: string, queueId: number, maxReads = MAX_READS): boolean {
     try {
-      return this.copy(this.open(topic, queueId), maxReads);
+      return !this.isRemoving(topic) && this.copy(this.open(topic, queueId), maxReads);
     } catch (error) {
       this.deps.host.log.error({ topic, queueId, error: textOf(error) }, 'failed to copy messages to compacted queue');
       return false;
@@ -242,15 +251,14 @@ export class QueueCopier {
     this.deleted.add(topic);
   }
 
-  /** Removes the forgotten topics, with one write of the checkpoint. Logs failures. */
+  /** Passes the forgotten topics to `removals`. Logs failures. */
   removeDeleted(): void {
-    const { host, marks, files, trash } = this.deps;
+    const { host } = this.deps;
     const { deleted } = this;
     if (deleted.size === 0) return;
     this.deleted = new Set();
     try {
-      marks.removeTopics(deleted);
-      files.removeTopics(deleted, trash);
+      this.removals.add(deleted);
     } catch (error) {
       host.log.error({ error: textOf(error) }, 'failed to remove the compacted queues of deleted topics');
     }

@@ -28,6 +28,7 @@ export class MappingTable {
   ) {
     const { host, metadata, topics } = core;
     const file = core.sealedFile('topicQueueMapping.json');
+    metadata.saveAfter(file);
     this.table = metadata.table({
       name: 'topicQueueMappings',
       parse: toMapping,
@@ -37,7 +38,7 @@ export class MappingTable {
         return Object.entries(saved?.['topicQueueMappingInfoMap'] ?? {});
       },
       save: () =>
-        file.write({ topicQueueMappingInfoMap: Object.fromEntries(this.mappings), dataVersion: this.version }),
+        file.update({ topicQueueMappingInfoMap: Object.fromEntries(this.mappings), dataVersion: this.version }),
       poll: {
         code: RequestCode.GET_ALL_TOPIC_CONFIG,
         rows: (body) => Object.entries(body['topicQueueMappingDetailMap'] ?? {}),

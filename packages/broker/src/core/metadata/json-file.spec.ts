@@ -10,7 +10,15 @@ describe('JsonFile', () => {
     const files = {
       makeDirs: () => {},
       readAll: (path: string) => (disk.has(path) ? Buffer.from(disk.get(path) as string) : undefined),
-      replace: (path: string, content: Buffer | string) => void disk.set(path, String(content)),
+      stat: (path: string) => disk.get(path),
+      open: (path: string) => ({
+        truncateSync() {},
+        writeSync: (bytes: Buffer) => disk.set(path, String(bytes)),
+        datasync() {},
+        close() {},
+      }),
+      rename: (from: string, to: string) => disk.set(to, disk.get(from) as string).delete(from),
+      syncDirs() {},
     };
     return new JsonFile({ files: files as unknown as Files, log: silentLog }, '/t.json');
   };
@@ -32,25 +40,25 @@ describe('JsonFile', () => {
     expect(() => make().read()).toThrow(expect.objectContaining({ code: 'METADATA_UNREADABLE' }) as Error);
   });
 
-  it('keeps the former content as .bak', () => {
+  it('keeps the former content as .bak', async () => {
     disk = new Map();
     const file = make();
-    file.write({ a: 1 });
+    await file.save({ a: 1 });
     expect([...disk.keys()]).toEqual(['/t.json']);
-    file.write({ a: 2 });
+    await file.save({ a: 2 });
     expect(Object.fromEntries(disk)).toEqual({ '/t.json': '{"a":2}', '/t.json.bak': '{"a":1}' });
   });
 
-  it('does not overwrite a valid .bak with a corrupt file', () => {
+  it('does not overwrite a valid .bak with a corrupt file', async () => {
     disk = new Map([
       ['/t.json', '{"a":'],
       ['/t.json.bak', '{"a":0}'],
     ]);
     const file = make();
     file.read();
-    file.write({ a: 1 });
+    await file.save({ a: 1 });
     expect(Object.fromEntries(disk)).toEqual({ '/t.json': '{"a":1}', '/t.json.bak': '{"a":0}' });
-    file.write({ a: 2 });
+    await file.save({ a: 2 });
     expect(disk.get('/t.json.bak')).toBe('{"a":1}');
   });
 

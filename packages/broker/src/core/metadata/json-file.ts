@@ -48,20 +48,7 @@ export class JsonFile {
   }
 
   /**
-   * Writes synchronously, blocking the event loop. For infrequent changes.
-   * @throws HostError
-   */
-  write(value: unknown): void {
-    const { files } = this.host;
-    const previous = this.damaged ? undefined : files.readAll(this.path);
-    if (previous !== undefined && previous.length > 0) files.replace(`${this.path}.bak`, previous);
-    if (previous === undefined) files.makeDirs(this.directory);
-    files.replace(this.path, writeJson(value));
-    this.damaged = false;
-  }
-
-  /**
-   * Like `write`, but flushes the data asynchronously. Calls are serialized. Do not mix with `write` on one file.
+   * Resolves when the value is durable. Calls are serialized.
    * @throws HostError
    */
   async save(value: unknown): Promise<void> {
@@ -91,6 +78,6 @@ export class JsonFile {
     files.rename(written, this.path);
     this.damaged = false;
     // Otherwise a power loss could lose both the file and its `.bak`.
-    this.host.files.syncDir(this.directory);
+    await files.syncDirs([this.directory]);
   }
 }

@@ -39,10 +39,10 @@ export class KeyFile {
   }
 
   write(key: MetadataKey): void {
-    this.file.write(key);
+    this.file.writeBlocking(key);
   }
 
   remove(): void {
-    if (this.read() !== undefined) this.file.write({});
+    if (this.read() !== undefined) this.file.writeBlocking({});
   }
 }

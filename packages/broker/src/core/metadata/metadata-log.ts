@@ -9,6 +9,8 @@ import type { MetadataChange } from './metadata-table';
 
 /** Below the 5 s that RocketMQ's tools wait for a response. */
 const COMMIT_TIMEOUT_MS = 4000;
+/** A change is safe without the snapshot, so on a slow disk the response does not wait for it longer than this. */
+const SNAPSHOT_WAIT_MS = 500;
 /** Larger lists of changes are split, and then are not atomic. */
 const RECORD_BYTES = 256 * 1024;
 const MAX_UNCONFIRMED_RECORDS = 100_000;
@@ -112,18 +114,21 @@ export class MetadataLog {
     await store.whenDispatched(end);
     if (metadata.position < end) return 'its record could not be applied';
     // A failure is logged and retried elsewhere. It does not affect the outcome, because the log has the change.
-    await metadata.flush().catch(() => {});
+    await this.bounded(
+      metadata.flush().then(() => undefined),
+      SNAPSHOT_WAIT_MS,
+    );
     return undefined;
   }
 
-  private bounded(work: Promise<string | undefined>): Promise<string | undefined> {
+  private bounded(work: Promise<string | undefined>, timeoutMs = COMMIT_TIMEOUT_MS): Promise<string | undefined> {
     return new Promise((resolve) => {
       const finish = (problem: string | undefined): void => {
         cancel();
         this.waiting.delete(finish);
         resolve(problem);
       };
-      const cancel = this.deps.host.timers.after(COMMIT_TIMEOUT_MS, () => finish(TIMED_OUT));
+      const cancel = this.deps.host.timers.after(timeoutMs, () => finish(TIMED_OUT));
       this.waiting.add(finish);
       work.then(finish, (error: unknown) => finish(textOf(error)));
     });

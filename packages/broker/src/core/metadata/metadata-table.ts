@@ -17,7 +17,7 @@ export interface TableDefinition<V> {
   toJson?(value: V): unknown;
   /** Returns the saved rows, at startup. */
   load(): Rows;
-  /** Saves the table to the journal or, durably, to its own file. A failure is retried. */
+  /** Saves the table to the journal or to its own file (see `Metadata.saveAfter`). A failure is retried. */
   save(changed: Rows): void;
   /** How to fetch the table from a master that writes no records. Without it, the table is left unchanged. */
   readonly poll?: {

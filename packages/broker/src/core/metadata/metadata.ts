@@ -4,7 +4,7 @@ import { BrokerError } from '../../errors';
 import { KeyFile, type MetadataKey } from './metadata-key';
 import { MetadataTable, type MetadataChange, type TableDefinition } from './metadata-table';
 import { tableOf } from './patch';
-import type { TableFile, Tables } from './tables';
+import { type Prerequisite, type TableFile, type Tables } from './tables';
 
 /**
  * The {@link SnapshotMark}, in topics.json. Java brokers drop the field when they write the file,
@@ -100,6 +100,11 @@ export class Metadata {
     this.preparations.push(prepare);
   }
 
+  /** Adds an effect of applied records that must be durable before the snapshot is, such as a table's own file. */
+  saveAfter(prerequisite: Prerequisite): void {
+    this.files.prerequisites.push(prerequisite);
+  }
+
   /** Adds a function that journals derived state in the same entry as the tables. */
   onSave(save: Saver): void {
     this.savers.push(save);
@@ -188,7 +193,7 @@ export class Metadata {
 
   /** Makes the flushed snapshot the base for records under `key`. @throws HostError */
   setKey(key: MetadataKey): void {
-    this.keyFile.write(key);
+    if (key.secret !== this.key?.secret) this.keyFile.write(key);
     this.key = key;
   }
 

@@ -26,8 +26,8 @@ export function checkpointOffline(
   const journaled = [...journal.read()].filter(([, { changes }]) => Object.keys(changes).length > 0);
   for (const [name, one] of journaled) {
     const file = known?.get(name) ?? new SealedFile(host, `${directory}/${name}`);
-    file.write(patched(file.read(), one.changes, isForeign(file, one)));
+    file.writeBlocking(patched(file.read(), one.changes, isForeign(file, one)));
   }
-  journal.end();
+  journal.endBlocking();
   return journaled.map(([name]) => name);
 }

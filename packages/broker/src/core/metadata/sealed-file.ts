@@ -1,5 +1,5 @@
 import { codeOf, textOf, type Host, type OpenFile } from '@batonmq/host';
-import { parentDirectory } from '@batonmq/host/internals';
+import { SyncQueue, parentDirectory, replacing, type SyncSteps } from '@batonmq/host/internals';
 import { readJson, writeJson } from '@batonmq/remoting';
 import type { JsonContent } from '@batonmq/remoting/internals';
 import { BrokerError } from '../../errors';
@@ -22,13 +22,21 @@ type SealHost = Pick<Host, 'files' | 'checksums' | 'log'>;
 export class SealedFile {
   /** Undefined until `verify` has run. */
   private current: Fingerprint | undefined;
+  /** The latest content, until it is durable. */
+  private unsaved: Buffer | undefined;
+  /** The number of calls of `update`, and of those that are durable or superseded by a durable one. */
+  private updates = 0;
+  private savedUpdates = 0;
+  private readonly writes: SyncQueue;
 
   constructor(
     private readonly host: SealHost,
     private readonly path: string,
     /** `secret` makes the file and its copies readable only by the owner. */
     private readonly options?: { readonly secret: boolean },
-  ) {}
+  ) {
+    this.writes = new SyncQueue(host.files);
+  }
 
   /**
    * Restores whichever of the three files is wrong or missing. Does nothing after the first call.
@@ -48,7 +56,7 @@ export class SealedFile {
       if (sealed.join() !== fingerprint) {
         // The previous process may not have synced its renames.
         host.files.syncDir(parentDirectory(path));
-        this.sealSync([fingerprint]);
+        this.sealBlocking([fingerprint]);
       }
     }
     return (this.current = fingerprint);
@@ -61,17 +69,40 @@ export class SealedFile {
       : new JsonFile(this.host, this.path).read();
   }
 
-  /** Writes synchronously, blocking the event loop. For infrequent changes. @throws HostError */
-  write(value: unknown): void {
-    const { host, path, options } = this;
-    const content = Buffer.from(writeJson(value));
+  get isSaved(): boolean {
+    return this.unsaved === undefined;
+  }
+
+  /** Sets the content that the next `flush` writes. */
+  update(value: unknown): void {
+    this.unsaved = Buffer.from(writeJson(value));
+    this.updates += 1;
+  }
+
+  /** Resolves when the last update, or a later one, is durable. @throws HostError; the next call retries */
+  flush(): Promise<void> {
+    return this.writes.run(this.writing(this.updates));
+  }
+
+  /** `update` and `flush`, blocking the event loop for five syncs. @throws HostError */
+  writeBlocking(value: unknown): void {
+    this.update(value);
+    this.writes.runBlocking(this.writing(this.updates));
+  }
+
+  private *writing(wanted: number): SyncSteps {
+    const { host, path, options, updates, unsaved: content } = this;
+    if (content === undefined || this.savedUpdates >= wanted) return;
     const next = fingerprintOf(content, host.checksums);
     host.files.makeDirs(parentDirectory(path));
-    this.sealSync([next, this.verify()]);
-    host.files.replace(path, content, options);
+    this.writeSeal([next, this.verify()]).close();
+    yield { file: path + SEAL };
+    yield* replacing(host.files, path, content, options);
     this.current = next;
-    host.files.replace(`${path}.bak`, content, options);
+    yield* replacing(host.files, `${path}.bak`, content, options);
     this.settle();
+    this.savedUpdates = updates;
+    if (updates === this.updates) this.unsaved = undefined;
   }
 
   /**
@@ -136,7 +167,7 @@ export class SealedFile {
     }
   }
 
-  private sealSync(fingerprints: Fingerprint[]): void {
+  private sealBlocking(fingerprints: Fingerprint[]): void {
     const file = this.writeSeal(fingerprints);
     try {
       file.datasyncSync();

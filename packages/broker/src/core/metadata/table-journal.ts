@@ -1,4 +1,5 @@
 import { type Host, type OpenFile } from '@batonmq/host';
+import { SyncQueue, type SyncSteps } from '@batonmq/host/internals';
 import { LineChain, type JournalEntry, type Fingerprint } from './journal-lines';
 import { joined } from './patch';
 
@@ -27,6 +28,8 @@ export class TableJournal {
   private safe = 0;
   /** Segments with unflushed lines. */
   private unsynced = new Set<OpenFile>();
+  /** The directory entries of the newest segment are not durable yet. */
+  private isDirectoryUnsynced = false;
   private syncing: Promise<void> | undefined;
 
   constructor(
@@ -68,6 +71,7 @@ export class TableJournal {
       for (const [name, fingerprint] of Object.entries(entry.files ?? {})) of(name).fingerprints.add(fingerprint);
       for (const [name, patch] of Object.entries(entry.changes ?? {})) joined(of(name).changes, patch);
     }
+    if (found.size > 0) this.host.files.syncDir(this.directory);
     return found;
   }
 
@@ -104,7 +108,7 @@ export class TableJournal {
     const { files, checksums } = this.host;
     const number = (this.segments().at(-1) ?? 0) + 1;
     const copies = this.pathsOf(number).map((path) => files.open(path, 'create'));
-    files.syncDir(this.directory);
+    this.isDirectoryUnsynced = true;
     this.closeSegment();
     this.segment = { files: copies, lines: new LineChain(checksums) };
     this.length = 0;
@@ -145,24 +149,35 @@ export class TableJournal {
   }
 
   /** Deletes the journal. All changes must be durable in the JSON files. */
-  end(): void {
-    const { files } = this.host;
+  end(): Promise<void> {
+    return new SyncQueue(this.host.files).run(this.ending());
+  }
+
+  /** Like `end`, for a broker that is not running. */
+  endBlocking(): void {
+    new SyncQueue(this.host.files).runBlocking(this.ending());
+  }
+
+  private *ending(): SyncSteps {
     this.closeSegment();
     this.segment = undefined;
     // Delete durably, oldest first: replaying an old segment alone would undo later changes.
     for (const number of this.segments()) {
-      files.syncDir(this.directory);
+      yield { directory: this.directory };
       this.remove(number);
     }
-    files.syncDir(this.directory);
+    yield { directory: this.directory };
   }
 
   private async sync(): Promise<void> {
     const wanted = this.appended;
     const files = [...this.unsynced];
     this.unsynced.clear();
+    const syncs = files.map((file) => file.datasync());
+    if (this.isDirectoryUnsynced) syncs.push(this.host.files.syncDirs([this.directory]));
+    this.isDirectoryUnsynced = false;
     try {
-      await Promise.all(files.map((file) => file.datasync()));
+      await Promise.all(syncs);
     } finally {
       this.safe = Math.max(this.safe, wanted);
       for (const file of files)

@@ -1,4 +1,5 @@
-import { textOf, type Host } from '@batonmq/host';
+import { textOf, type Cancel, type Host } from '@batonmq/host';
+import { SharedTask } from '@batonmq/host/internals';
 import type { JsonContent } from '@batonmq/remoting/internals';
 import { checkpointOffline, isForeign } from './offline-checkpoint';
 import type { Fingerprint } from './journal-lines';
@@ -8,6 +9,21 @@ import { TableJournal, type Journaled } from './table-journal';
 
 /** A checkpoint starts when the journal exceeds both this size and the total size of the JSON files. */
 const MIN_CHECKPOINT_BYTES = 64 * 1024;
+/** Operators copy the files with these tables from a running broker, so a change of one starts a checkpoint soon. */
+const COPIED_TABLES = ['topicConfigTable', 'subscriptionGroupTable'];
+const REFRESH_MS = 2000;
+/** Larger files wait longer, which keeps the cost of rewriting them at a few percent of one core. */
+const REFRESH_BYTES_PER_MS = 1000;
+
+/** Something that must be durable before the changes that follow it are journaled. */
+export interface Prerequisite {
+  readonly isSaved: boolean;
+  /** Resolves when the present state is durable. @throws HostError */
+  flush(): Promise<void>;
+}
+
+/** Patches by file name. */
+type Changes = Record<string, Record<string, unknown>>;
 
 /** Persistent storage for one table. */
 export interface TableFile {
@@ -19,7 +35,8 @@ export interface TableFile {
    */
   read(): Record<string, unknown> | undefined;
   /**
-   * Journals a change. It survives a process crash on return, and a power loss once {@link Tables.synced} resolves.
+   * Journals a change. It survives a power loss once {@link Tables.synced} resolves, and a process crash on return, unless
+   * it waits for a {@link Prerequisite}.
    * @throws HostError
    */
   change(patch: Patch): void;
@@ -30,6 +47,7 @@ export interface TableFile {
  * after a clean stop or `checkpointOffline`.
  */
 export class Tables {
+  readonly prerequisites: Prerequisite[] = [];
   private readonly journal: TableJournal;
   private readonly files = new Map<string, { readonly json: SealedFile; readonly content: () => JsonContent }>();
   private readonly fingerprints: Record<string, Fingerprint> = {};
@@ -39,7 +57,13 @@ export class Tables {
   private readonly loaded = new Map<string, Record<string, unknown> | undefined>();
   private readonly jsonFiles = new Map<string, SealedFile>();
   /** The patches collected by {@link atomically}. */
-  private batch: Record<string, Record<string, unknown>> | undefined;
+  private batch: Changes | undefined;
+  /** The changes that wait for the flush of the prerequisites that is in progress, and those that wait for the next. */
+  private releasing: Changes | undefined;
+  private held: Changes | undefined;
+  private readonly release = new SharedTask(() => this.journalHeld());
+  private cancelRefresh: Cancel | undefined;
+  private isStopping = false;
   private isStarted = false;
   private filesBytes = 0;
   private checkpointing: Promise<void> | undefined;
@@ -127,6 +151,7 @@ export class Tables {
    * @throws HostError if both the flush and a checkpoint fail
    */
   async synced(): Promise<void> {
+    if (this.isHolding) await this.release.run();
     if (this.syncFailures === this.repairedFailures) {
       try {
         return await this.journal.synced();
@@ -151,29 +176,61 @@ export class Tables {
   async stop(): Promise<void> {
     // After a failed start, the tables in memory are incomplete, and the journal may belong to another process.
     if (!this.isStarted) return;
+    this.isStopping = true;
+    this.cancelRefresh?.();
     await this.checkpointing?.catch(() => {});
-    if (this.journal.segments().length === 0) return;
+    if (this.journal.segments().length === 0 && !this.isHolding) return;
     try {
       await this.checkpoint();
-      this.journal.end();
+      await this.journal.end();
     } catch (error) {
       this.host.log.error({ error: textOf(error) }, 'failed to checkpoint metadata at shutdown; keeping the journal');
     }
   }
 
-  private append(changes: Readonly<Record<string, Patch>>): void {
+  private get isHolding(): boolean {
+    return this.held !== undefined || this.releasing !== undefined;
+  }
+
+  private append(changes: Changes): void {
+    if (!this.isHolding && this.prerequisites.every(({ isSaved }) => isSaved)) this.write(changes);
+    else this.held = merged(this.held, changes);
+    void this.synced().catch(() => {});
+  }
+
+  /** After a failure the changes stay held, and the next `synced` tries again. */
+  private async journalHeld(): Promise<void> {
+    if (!this.isHolding) return;
+    const changes = (this.releasing = merged(this.releasing, this.held));
+    this.held = undefined;
+    await Promise.all(this.prerequisites.map((one) => one.flush()));
+    this.write(changes);
+    this.releasing = undefined;
+  }
+
+  private write(changes: Changes): void {
     const { journal } = this;
     if (!journal.isOpen) journal.begin({ files: this.fingerprints });
     journal.append({ changes });
-    void this.synced().catch(() => {});
+    if (Object.values(changes).some((patch) => COPIED_TABLES.some((table) => table in patch))) this.refreshSoon();
     if (this.checkpointing === undefined && journal.bytes > Math.max(MIN_CHECKPOINT_BYTES, this.filesBytes))
       this.checkpointInBackground();
   }
 
+  private refreshSoon(): void {
+    if (this.isStopping) return;
+    this.cancelRefresh ??= this.host.timers.after(Math.max(REFRESH_MS, this.filesBytes / REFRESH_BYTES_PER_MS), () => {
+      this.cancelRefresh = undefined;
+      // A checkpoint in progress may have passed the changed rows.
+      if (this.checkpointing === undefined) this.checkpointInBackground();
+      else this.refreshSoon();
+    });
+  }
+
   private checkpointInBackground(): void {
-    this.checkpoint().catch((error: unknown) =>
-      this.host.log.warn({ error: textOf(error) }, 'failed to checkpoint metadata; keeping the journal'),
-    );
+    this.checkpoint().catch((error: unknown) => {
+      this.host.log.warn({ error: textOf(error) }, 'failed to checkpoint metadata; keeping the journal');
+    });
   }
 
   private async writeAll(): Promise<void> {
@@ -185,12 +242,14 @@ export class Tables {
       fingerprints[name] = whole.fingerprint;
       bytes += whole.bytes;
     }
+    // The files were written from memory, so they include the held changes.
+    if (this.isHolding) await this.release.run();
     // Journal the fingerprints before the rename, or a crash would make the new files look externally changed.
     journal.append({ files: fingerprints });
     await journal.synced();
     for (const [name, { json }] of this.files) await json.seal(fingerprints[name] as Fingerprint);
     for (const [name, { json }] of this.files) json.install(fingerprints[name] as Fingerprint);
-    host.files.syncDir(this.directory);
+    await host.files.syncDirs([this.directory]);
     for (const { json } of this.files.values()) json.settle();
     await journal.removeBefore(part);
     this.filesBytes = bytes;
@@ -200,4 +259,10 @@ export class Tables {
   private pathOf(name: string): string {
     return `${this.directory}/${name}`;
   }
+}
+
+/** Merges `later` into `earlier`, in place. */
+function merged(earlier: Changes = {}, later: Changes = {}): Changes {
+  for (const [name, patch] of Object.entries(later)) earlier[name] = joined(earlier[name], patch);
+  return earlier;
 }

@@ -1,4 +1,5 @@
 import { textOf } from '@batonmq/host';
+import { SharedTask } from '@batonmq/host/internals';
 import { decodeMessages } from '@batonmq/message';
 import { Requests } from '@batonmq/protocol';
 import { StaticTopicHeader } from '@batonmq/protocol/internals';
@@ -71,7 +72,8 @@ export class SlaveCommits {
     groups.onDeleted((group) => this.dropAll((commit) => commit.group === group));
     // After a complete copy, this slave has applied the master's resets and deletions.
     metadataSync.onOffsetsCopied(() => void this.sendAll());
-    checkpointer.add(() => this.save());
+    const saving = new SharedTask(() => this.save());
+    checkpointer.add(() => saving.run());
   }
 
   /** Whether this is a classic slave that is not connected to its master. */
@@ -188,9 +190,14 @@ export class SlaveCommits {
     for (const [key, commit] of this.commits) if (matches(commit)) this.drop(key);
   }
 
-  private save(): void {
+  private async save(): Promise<void> {
     if (this.isSaved) return;
-    this.file.write({ commits: [...this.commits.values()] });
     this.isSaved = true;
+    try {
+      await this.file.save({ commits: [...this.commits.values()] });
+    } catch (error) {
+      this.isSaved = false;
+      throw error;
+    }
   }
 }

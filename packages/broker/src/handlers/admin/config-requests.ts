@@ -27,9 +27,9 @@ export function routeConfigRequests(deps: ConfigRequestDeps): void {
   });
   const version = (): { version: string } => ({ version: writeJson(topics.dataVersion).toString('utf8') });
 
-  requests.handle(Requests.UpdateBrokerConfig, ({ body }) => {
+  requests.handle(Requests.UpdateBrokerConfig, async ({ body }) => {
     if (body === '') return { code: ResponseCode.SUCCESS, header: version() };
-    const { changed, remark } = update(live, body);
+    const { changed, remark } = await update(live, body);
     deps.store.reconfigure(config);
     if (changed.includes('brokerPermission') && role.isMaster) {
       // Name servers apply changed topic permissions only if the data version changes.
@@ -45,9 +45,9 @@ export function routeConfigRequests(deps: ConfigRequestDeps): void {
   }));
 }
 
-function update(live: LiveConfig<BrokerSettings>, text: string): LiveUpdate {
+async function update(live: LiveConfig<BrokerSettings>, text: string): Promise<LiveUpdate> {
   try {
-    return live.update(text);
+    return await live.update(text);
   } catch (error) {
     const isForbidden = codeOf(error) === 'CONFIG_FORBIDDEN';
     throw new RequestRejected(isForbidden ? ResponseCode.NO_PERMISSION : ResponseCode.SYSTEM_ERROR, textOf(error));

@@ -184,6 +184,23 @@ it('loses nothing if the disk fails at any step of a compaction, and the next co
   expect(moments).toBeGreaterThan(20);
 });
 
+it.each([Infinity, 2, 3, 4])('can be read while a compaction moves files, and truncated at sync %d', async (cutAt) => {
+  const life = new SimulatedNode(1, 'kill');
+  life.open(Infinity);
+  life.send(60);
+  let syncs = 0;
+  const spy = jest.spyOn(CrashingFiles.prototype, 'syncDirs').mockImplementation(async () => {
+    await Promise.resolve();
+    if (++syncs === cutAt) life.queue.truncateTo(life.sent.pop()!.offset);
+    else life.send(1);
+    check(readAll(life.queue), life.sent);
+  });
+  await life.until(life.compact(-1)).finally(() => spy.mockRestore());
+  expect(syncs).toBeGreaterThan(1);
+  life.open(Infinity);
+  check(readAll(life.queue), life.sent);
+});
+
 it('reads one record without the bodies of its neighbours', () => {
   const host = new World({ seed: 1 }).machine('m').boot();
   const crc32 = jest.fn((bytes: Buffer) => nodeChecksums.crc32(bytes));

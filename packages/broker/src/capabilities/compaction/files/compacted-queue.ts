@@ -1,5 +1,5 @@
 import { codeOf, textOf, type Files, type Logger } from '@batonmq/host';
-import { parentDirectory } from '@batonmq/host/internals';
+import { SyncQueue, parentDirectory, type SyncSteps } from '@batonmq/host/internals';
 import type { GetResult, GetStatus, MessageFilter } from '@batonmq/broker-store';
 import { filterBudget, skipCost, startOffsetOf, type OpenFiles } from '@batonmq/broker-store/internals';
 import { BrokerError } from '../../../errors';
@@ -24,7 +24,7 @@ export interface QueueObserver {
   /** Makes the log durable: a power loss must not take a message after those that it supersedes have been removed. */
   syncLog(): Promise<void>;
   /** A compaction is about to remove this many messages, because of those up to the queue offset `last`. */
-  onRemoving(count: number, last: number): void;
+  onRemoving(count: number, last: number): void | Promise<void>;
 }
 
 const UNOBSERVED: QueueObserver = { onDamage: () => {}, syncLog: () => Promise.resolve(), onRemoving: () => {} };
@@ -43,6 +43,10 @@ export class CompactedQueue {
   private syncedDirectoryChanges = 0;
   /** A compaction failed while replacing files, so `segments` no longer describes them. */
   private needsReload = false;
+  /** The observer has been told of a removal that `segments` does not reflect yet. */
+  private isShrinking = false;
+  /** Moves the output of a compaction into place. */
+  private readonly moves: SyncQueue;
   private readonly record = new KeyedRecord();
 
   constructor(
@@ -50,7 +54,9 @@ export class CompactedQueue {
     private readonly open: OpenFiles,
     private readonly layout: CompactedLayout,
     private readonly observer = UNOBSERVED,
-  ) {}
+  ) {
+    this.moves = new SyncQueue(host.files);
+  }
 
   private get files(): Files {
     return this.host.files;
@@ -58,7 +64,7 @@ export class CompactedQueue {
 
   /** Number of messages; 0 while that is unknown. */
   get count(): number {
-    return this.needsReload ? 0 : countOf(this.segments);
+    return this.needsReload || this.isShrinking ? 0 : countOf(this.segments);
   }
 
   /** Queue offset of the first message; 0 if empty. */
@@ -185,6 +191,7 @@ export class CompactedQueue {
 
   /** Removes messages with a queue offset >= `offset`, following a commit log truncation. @throws HostError */
   truncateTo(offset: number): void {
+    if (offset < this.maxOffset) this.moves.finishBlocking();
     this.unlessDamaged(() => {
       if (offset < this.maxOffset) this.truncations += 1;
       for (const segment of [...this.segments].reverse()) {
@@ -259,7 +266,6 @@ export class CompactedQueue {
    */
   async *compact(done: number, maxBytes: number): AsyncGenerator<void, number> {
     this.unlessDamaged(() => {});
-    const { files, open, layout } = this;
     const old = this.segments.slice(0, -1);
     if (!old.some((segment) => segment.last > done)) return done;
     const { truncations } = this;
@@ -280,18 +286,42 @@ export class CompactedQueue {
     for (const segment of made) await segment.sync();
     await this.observer.syncLog();
     if (truncations !== this.truncations || this.isDamaged) return done;
-    this.observer.onRemoving(countOf(old) - countOf(made), offsetMap.last);
-    this.needsReload = true;
+    this.isShrinking = true;
+    try {
+      await this.observer.onRemoving(countOf(old) - countOf(made), offsetMap.last);
+    } finally {
+      this.isShrinking = false;
+    }
+    if (truncations !== this.truncations || this.isDamaged) return done;
+    this.segments = [...made, ...this.segments.slice(old.length)];
+    await this.moves.run(this.installing(made, old));
+    return truncations === this.truncations ? offsetMap.last : done;
+  }
+
+  /** Reads use the new segments already, wherever their files are. */
+  private *installing(made: readonly CompactedSegment[], old: readonly CompactedSegment[]): SyncSteps {
+    const { truncations } = this;
+    try {
+      for (const sync of this.replacing(made, old)) {
+        yield sync;
+        // The queue was abandoned, and a new topic may use these paths.
+        if (truncations !== this.truncations) return;
+      }
+    } catch (error) {
+      this.needsReload = truncations === this.truncations;
+      throw error;
+    }
+  }
+
+  private *replacing(made: readonly CompactedSegment[], old: readonly CompactedSegment[]): SyncSteps {
+    const { layout } = this;
     // Replace in ascending order, so every retained record is in a new or a remaining old segment after a crash.
-    const moved = made.map((segment) => segment.moveTo(layout));
-    const names = new Set(moved.map((segment) => segment.start));
+    for (const segment of made) yield* segment.moveTo(layout);
+    const names = new Set(made.map((segment) => segment.start));
     for (const segment of old) if (!names.has(segment.start)) segment.remove();
-    for (const directory of [layout.log, layout.units]) files.syncDir(directory);
+    for (const directory of [layout.log, layout.units]) yield { directory };
     this.removeDirectories(WORK);
-    open.closeAll();
-    this.segments = [...moved, ...this.segments.slice(old.length)];
-    this.needsReload = false;
-    return offsetMap.last;
+    this.open.closeAll();
   }
 
   /** Reads everything, so that damage is found while other replicas are intact. Yields between steps. */
@@ -321,6 +351,7 @@ export class CompactedQueue {
 
   /** An empty queue beside this one, for `replaceWith`. @throws HostError */
   stage(): CompactedQueue {
+    this.moves.finishBlocking();
     this.open.closeAll();
     this.removeDirectories(REFILL);
     return new CompactedQueue(this.host, this.open, this.layoutIn(REFILL));

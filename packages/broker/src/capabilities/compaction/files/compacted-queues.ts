@@ -63,16 +63,19 @@ export class CompactedQueues {
     return queue;
   }
 
-  /** @throws HostError */
-  removeTopics(topics: ReadonlySet<string>, trash: Trash): void {
+  /** Closes and forgets the queues of these topics. */
+  abandonTopics(topics: ReadonlySet<string>): void {
     for (const [name, queue] of this.queues) {
       if (!topics.has(topicOf(name))) continue;
       queue.abandon();
       this.open.closeAll();
       this.queues.delete(name);
     }
-    for (const topic of topics)
-      for (const kind of ['compactionLog', 'compactionCq']) trash.discard(`${this.directory}/${kind}`, topic);
+  }
+
+  /** Removes the files of an abandoned topic. @throws HostError */
+  removeTopic(topic: string, trash: Trash): void {
+    for (const kind of ['compactionLog', 'compactionCq']) trash.discard(`${this.directory}/${kind}`, topic);
   }
 
   /** Closes the open files. */

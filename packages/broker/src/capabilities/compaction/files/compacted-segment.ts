@@ -1,4 +1,5 @@
 import type { Files, Host, OpenFile } from '@batonmq/host';
+import { type SyncSteps } from '@batonmq/host/internals';
 import { BLANK_BYTES, FOUND, MAGIC_BLANK, readInt64 } from '@batonmq/message/internals';
 import { BATCH_UNIT_BYTES, BatchUnit, writeBatchUnit, fileName, type OpenFiles } from '@batonmq/broker-store/internals';
 import { BrokerError } from '../../../errors';
@@ -50,7 +51,7 @@ export class CompactedSegment {
   constructor(
     private readonly host: SegmentHost,
     private readonly open: OpenFiles,
-    private readonly layout: CompactedLayout,
+    private layout: CompactedLayout,
     /** Start offset: the file name, and the base of the physical offsets in the units. */
     readonly start: number,
   ) {}
@@ -238,25 +239,22 @@ export class CompactedSegment {
 
   /**
    * Moves the segment to other directories, replacing any segment of the same name. The steps are ordered so that a
-   * power loss cannot pair a unit file with the wrong record file.
+   * power loss cannot pair a unit file with the wrong record file. The segment can be read between them.
    * @throws HostError
    */
-  moveTo(layout: CompactedLayout): CompactedSegment {
-    const moved = new CompactedSegment(this.host, this.open, layout, this.start);
-    this.open.forget(moved.unitsPath);
-    this.files.remove(moved.unitsPath);
-    this.files.syncDir(layout.units);
-    for (const [from, to, directory] of [
-      [this.logPath, moved.logPath, layout.log],
-      [this.unitsPath, moved.unitsPath, layout.units],
-    ] as const) {
+  *moveTo(layout: CompactedLayout): SyncSteps {
+    const name = fileName(this.start);
+    this.open.forget(`${layout.units}/${name}`);
+    this.files.remove(`${layout.units}/${name}`);
+    yield { directory: layout.units };
+    for (const kind of ['log', 'units'] as const) {
+      const [from, to] = [`${this.layout[kind]}/${name}`, `${layout[kind]}/${name}`];
       this.open.forget(from);
       this.open.forget(to);
       this.files.rename(from, to);
-      this.files.syncDir(directory);
+      this.layout = { ...this.layout, [kind]: layout[kind] };
+      yield { directory: layout[kind] };
     }
-    const { count, hidden, first, last, end } = this;
-    return Object.assign(moved, { count, hidden, first, last, end });
   }
 
   /** Number of units below a queue offset. */

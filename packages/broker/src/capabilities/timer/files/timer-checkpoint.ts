@@ -78,7 +78,7 @@ export class TimerCheckpointFile {
     } finally {
       file.close();
     }
-    if (isNew) this.files.syncDir(parentDirectory(this.path));
+    if (isNew) await this.files.syncDirs([parentDirectory(this.path)]);
   }
 
   /** Call before the timer log is deleted: a Java broker must then link the whole queue again. Durable on return. */

@@ -127,16 +127,18 @@ export class TimerLog {
    * @param needed the lowest position referenced by a pending slot
    * @returns the number of files deleted
    */
-  removeExpired(minPhy: number, needed: number): number {
+  async removeExpired(minPhy: number, needed: number): Promise<number> {
     const { series } = this;
     let count = 0;
     for (let first = series.first; first !== undefined && series.starts.length > 1; first = series.first) {
       if (first + series.fileSize > needed) break;
       const last = this.node(first + lastNodePosition(series.fileSize));
       if (last === undefined || last.phy >= minPhy) break;
-      series.removeFirst();
       this.windowEnd = 0;
+      await series.removeFirst();
       count++;
+      // The log was loaded again or rebuilt meanwhile.
+      if (series !== this.series) break;
     }
     return count;
   }
@@ -147,7 +149,7 @@ export class TimerLog {
     for (const start of starts) await this.series.syncFile(start);
     const directories = new Set<string>();
     this.series.takeUnsyncedDirs(2, directories);
-    for (const directory of directories) this.files.syncDir(directory);
+    if (directories.size > 0) await this.files.syncDirs(directories);
   }
 
   close(): void {

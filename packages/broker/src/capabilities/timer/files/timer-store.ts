@@ -204,7 +204,7 @@ export class TimerStore {
     log.write();
     const { end } = log;
     const needed = this.dropped.reduce((min, { first }) => Math.min(min, first), this.wheel.oldest?.first ?? end);
-    log.removeExpired(minPhy, Math.min(needed, this.syncedEnd));
+    await log.removeExpired(minPhy, Math.min(needed, this.syncedEnd));
     if (end !== this.syncedEnd) await log.sync(this.syncedEnd);
     this.syncedEnd = Math.min(end, log.end);
   }

@@ -33,7 +33,7 @@ export class WheelFile {
     }
     if (!isComplete) return;
     files.rename(path, this.path);
-    files.syncDir(parentDirectory(this.path));
+    await files.syncDirs([parentDirectory(this.path)]);
   }
 
   remove(): void {

@@ -1,0 +1,79 @@
+// A lint rule against waiting for a sync on the event loop: docs/decisions/0037-no-sync-on-the-event-loop.md.
+
+/** The functions that may block, by occasion and by file below `packages/`. */
+const ALLOWED = {
+  'before the process serves, or in an offline command': {
+    'broker-ha/src/controller/identity-file.ts': ['replace'],
+    'broker-store/src/file-series.ts': ['syncEmptied', 'trim'],
+    'broker-store/src/lmq/lmq-journal.ts': ['remove'],
+    'broker-store/src/lmq/lmq-marker.ts': ['remove'],
+    'broker-store/src/queue/queue-table.ts': ['deleteQueue'],
+    'broker-store/src/store/directory-lock.ts': ['markOurs', 'writeAbort'],
+    'broker-tiered/src/snapshot/restore.ts': ['restore'],
+    'broker/src/capabilities/compaction/files/compacted-segment.ts': ['load'],
+    'broker/src/core/metadata/offline-checkpoint.ts': ['checkpointOffline'],
+    'broker/src/core/metadata/sealed-file.ts': ['verify', 'restore', 'unseal', 'acceptEdits'],
+    'broker/src/core/metadata/table-journal.ts': ['read', 'readCopy'],
+    'raft/src/storage/level.ts': ['keepLogs'],
+  },
+  'in a role change': {
+    'broker-ha/src/epochs/epoch-file.ts': ['write'],
+    'broker-ha/src/role/declined-election.ts': ['save', 'clear'],
+    'broker/src/core/metadata/metadata-key.ts': ['write', 'remove'],
+  },
+  'in a role change that truncates the log': {
+    'broker-store/src/file-series.ts': ['truncate', 'moveLastTo'],
+    'broker-store/src/lmq/lmq-marker.ts': ['lowerTo'],
+    'broker-store/src/move-file.ts': ['moveFile', 'copySparse'],
+    'broker-store/src/recovery/tail-backup.ts': ['backUpTail'],
+    'broker/src/capabilities/compaction/compaction-checkpoint.ts': ['batch', 'writeUnlessBatched'],
+    'broker/src/capabilities/compaction/files/compacted-queue.ts': ['truncateTo'],
+    'broker/src/capabilities/timer/files/timer-checkpoint.ts': ['forgetLinks'],
+    'broker/src/state/snapshot-file.ts': ['remove'],
+  },
+  'when a derived file is found damaged': {
+    'broker-store/src/index-file/index-service.ts': ['beginRebuild'],
+    'broker-store/src/lmq/journal-checkpoint.ts': ['remove'],
+    'broker/src/capabilities/compaction/compaction-checkpoint.ts': ['setRepaired'],
+    'broker/src/capabilities/compaction/files/compacted-queue.ts': ['stage', 'moveFiles'],
+  },
+  'when a change would overtake a sync that is in progress': {
+    'broker-store/src/log/commit-log.ts': ['createFile'],
+    'broker-store/src/queue/unsynced-deletions.ts': ['beforeAppend'],
+    'broker/src/capabilities/compaction/queue-copier.ts': ['open'],
+  },
+  'to forward the calls of `Files`': {
+    'broker-store/src/damage/bad-sectors.ts': ['maskBadSectors'],
+    'broker-store/src/queue/topic-directories.ts': ['constructor'],
+  },
+};
+
+/** A function with such a name may block, and the rule applies to its callers instead. */
+const BLOCKING = /^(datasyncSync|syncDir|f(data)?syncSync|\w+Blocking)$/;
+
+export const noBlockingSync = {
+  create(context) {
+    const { sourceCode } = context;
+    const file = context.filename.replaceAll('\\', '/').split('/packages/').at(-1);
+    const allowed = Object.values(ALLOWED).flatMap((files) => files[file] ?? []);
+    const isFilesReplace = (callee) =>
+      callee.property?.name === 'replace' &&
+      /Files$/.test(sourceCode.parserServices.getTypeAtLocation(callee).symbol?.parent?.name ?? '');
+    return {
+      CallExpression(node) {
+        const { callee } = node;
+        if (!BLOCKING.test((callee.property ?? callee).name ?? '') && !isFilesReplace(callee)) return;
+        const owner = sourceCode
+          .getAncestors(node)
+          .findLast(({ type }) => type === 'MethodDefinition' || type === 'FunctionDeclaration');
+        const name = (owner?.key ?? owner?.id)?.name ?? '';
+        if (BLOCKING.test(name) || allowed.includes(name)) return;
+        context.report({
+          node,
+          message:
+            'This waits for the disk on the event loop. Use datasync, syncDirs, replaceFile or a SyncQueue; see tools/blocking-syncs.mjs.',
+        });
+      },
+    };
+  },
+};

@@ -43,7 +43,32 @@ export function planScenario(seed: number): ScenarioPlan {
   const prng = new Prng(seed).split('deployment');
   const steps = [drawReplication, drawFaultMix, drawSettings, drawSequence, drawLastingFault, drawRestarts, drawDamage];
   const plan = steps.reduce((drawn, step, index) => step(drawn, prng.split(`step ${index}`)), planFeatures(seed));
-  return plan.settings.includes('site-restart') ? withSiteRestart(plan, prng.split('site')) : plan;
+  if (plan.settings.includes('site-restart')) return withSiteRestart(plan, prng.split('site'));
+  return drawSlowDisks(plan, prng.split('slow disks'));
+}
+
+/** Adds a round in which syncs take as long as on a throttled volume, on one replica or on all, and a node may fail. */
+function drawSlowDisks(plan: ScenarioPlan, prng: Prng): ScenarioPlan {
+  if (!hasFaults(plan) || plan.settings.includes('high-rate') || prng.chance(0.85)) return plan;
+  // Longer than the five seconds between snapshots.
+  const durationMs = 6000;
+  const ms = prng.between(300, 1500);
+  const slaves = (plan.cluster.brokers as number) - 1;
+  const slow = (target: 'master' | 'replica', random: number): PlannedFault => ({
+    atMs: 0,
+    fault: { kind: 'slow-disk', target, ms },
+    random,
+  });
+  const all = [
+    slow('master', 0),
+    ...Array.from({ length: slaves }, (_, index) => slow('replica', (index + 0.5) / slaves)),
+  ];
+  const failures = plan.rounds
+    .flatMap(({ faults }) => faults.filter(({ fault }) => ['kill', 'crash', 'switch'].includes(fault.kind)))
+    .slice(0, prng.int(2))
+    .map((planned) => ({ ...planned, atMs: prng.between(1000, durationMs) }));
+  const faults = [...(prng.chance(0.5) ? all : [prng.pick(all)]), ...failures];
+  return { ...plan, rounds: [...plan.rounds, { durationMs, faults, quiet: [] }] };
 }
 
 function drawReplication(plan: ScenarioPlan, prng: Prng): ScenarioPlan {

@@ -73,7 +73,8 @@ export class EpochFile {
   /** Drops entries that end at or below `offset`, after old files of the log were deleted. The last `kept` stay. */
   truncatePrefix(offset: number, kept = 1): void {
     const { list } = this;
-    this.replace(list.filter((_, i) => i >= list.length - kept || (list[i + 1]?.startOffset ?? Infinity) > offset));
+    // The broker is serving, and old entries do no harm, so the file keeps them until the next epoch is written.
+    this.list = list.filter((_, i) => i >= list.length - kept || (list[i + 1]?.startOffset ?? Infinity) > offset);
   }
 
   private replace(list: readonly EpochEntry[]): void {

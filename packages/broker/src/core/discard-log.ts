@@ -1,6 +1,6 @@
 import type { storePaths } from '@batonmq/config';
 import type { Host } from '@batonmq/host';
-import { parentDirectory } from '@batonmq/host/internals';
+import { parentDirectory, replaceFile } from '@batonmq/host/internals';
 
 type StorePaths = ReturnType<typeof storePaths>;
 
@@ -24,7 +24,7 @@ export async function discardLogIfDue(
   store: { readonly isExpired: boolean; readonly wasJavas: boolean },
 ): Promise<void> {
   const marker = `${paths.root}/discarding`;
-  if (store.isExpired) files.replace(marker, '');
+  if (store.isExpired) await replaceFile(files, marker, '');
   else if (files.stat(marker) === undefined) return;
   const entriesOf = (path: string): string[] => files.list(path).map((name) => `${path}/${name}`);
   const derived = DERIVED.map((name) => `${paths.root}/${name}`);
@@ -42,7 +42,7 @@ export async function discardLogIfDue(
     await new Promise<void>((resolve) => timers.endOfTick(resolve));
   }
   const parents = [...paths.commitLogs, ...derived, paths.config, parentDirectory(paths.epochFile), paths.root];
-  for (const directory of parents.filter(isDirectory)) files.syncDir(directory);
+  await files.syncDirs(parents.filter(isDirectory));
   files.remove(marker);
-  files.syncDir(paths.root);
+  await files.syncDirs([paths.root]);
 }

@@ -1,5 +1,5 @@
 import { MAX_KEY_LENGTH } from '@batonmq/remoting/internals';
-import { BufferReader } from 'protobufjs/light';
+import { BufferReader, Type } from 'protobufjs/light';
 
 /** For all strings of a request together. Unlike message bodies, they are copied, validated and split. */
 const MAX_CHARACTERS = 4 * 1024 * 1024;
@@ -8,6 +8,7 @@ const FIELD_BYTES = 256;
 /** Maps are decoded to objects, and V8 allocates up to 1,024 elements for a key that is an array index. */
 const INDEX_KEY_BYTES = 16 * 1024;
 const MAP_KEY_TAG = 0x0a;
+const LENGTH_DELIMITED = 2;
 const MAX_INDEX_KEYS = 4096;
 const MAX_VARINT_BYTES = 10;
 /** In UTF-8, per UTF-16 code unit. */
@@ -21,13 +22,17 @@ export class CountingReader extends BufferReader {
   private fields = 0;
   private characters = 0;
   private indexKeys = 0;
-  private lastTag = 0;
+  private isMapKey = false;
+  /** The messages around the current position, innermost last. A map entry has no type. */
+  private readonly enclosing: { readonly type: Type | undefined; readonly end: number }[];
 
   constructor(
     bytes: Buffer,
     private readonly maxFields: number,
+    type: Type,
   ) {
     super(bytes);
+    this.enclosing = [{ type, end: Infinity }];
   }
 
   /** Estimated memory of what has been read, without message bodies, which alias the input. */
@@ -37,7 +42,16 @@ export class CountingReader extends BufferReader {
 
   override tag(): number {
     this.countFields(1);
-    return (this.lastTag = super.tag());
+    const { enclosing } = this;
+    while (this.pos >= (enclosing.at(-1)?.end ?? Infinity)) enclosing.pop();
+    const tag = super.tag();
+    const type = enclosing.at(-1)?.type;
+    // On the wire, a map key looks like any other first field, such as a message's tag. Only the schema tells them apart.
+    this.isMapKey = type === undefined && tag === MAP_KEY_TAG;
+    const field = (tag & 7) === LENGTH_DELIMITED ? type?.fieldsById[tag >>> 3] : undefined;
+    if (field?.map) enclosing.push({ type: undefined, end: this.nextEnd() });
+    else if (field?.resolvedType instanceof Type) enclosing.push({ type: field.resolvedType, end: this.nextEnd() });
+    return tag;
   }
 
   /** The elements of a packed list have no tags. */
@@ -55,9 +69,9 @@ export class CountingReader extends BufferReader {
     const text = super.stringVerify();
     this.checkText(text.length);
     this.characters += text.length;
-    if (this.lastTag === MAP_KEY_TAG && text.length > MAX_KEY_LENGTH)
+    if (this.isMapKey && text.length > MAX_KEY_LENGTH)
       throw new RangeError(`it has a name of more than ${MAX_KEY_LENGTH} characters`);
-    if (this.lastTag === MAP_KEY_TAG && /^\d{1,7}$/.test(text) && ++this.indexKeys > MAX_INDEX_KEYS)
+    if (this.isMapKey && /^\d{1,7}$/.test(text) && ++this.indexKeys > MAX_INDEX_KEYS)
       throw new RangeError(`it has more than ${MAX_INDEX_KEYS} numeric property names`);
     return text;
   }
@@ -67,6 +81,13 @@ export class CountingReader extends BufferReader {
     if (length === undefined) this.uint32();
     else super.skip(length);
     return this;
+  }
+
+  private nextEnd(): number {
+    const { pos } = this;
+    const end = this.uint32() + this.pos;
+    this.pos = pos;
+    return end;
   }
 
   private nextLength(): number {

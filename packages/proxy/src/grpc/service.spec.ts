@@ -25,3 +25,17 @@ it.each([
   const { requestSerialize } = messagingService[method] as (typeof messagingService)[string];
   expect(() => readerOf(method)(requestSerialize(request))).toThrow(text);
 });
+
+it('limits the keys of maps, but no other first field', () => {
+  const read = (method: string, request: object) => () =>
+    readerOf(method)((messagingService[method] as (typeof messagingService)[string]).requestSerialize(request));
+  const long = 'a'.repeat(16_384);
+  const tagged = { userProperties: { a: long }, systemProperties: { tag: long } };
+  const numeric = Object.fromEntries(Array.from({ length: 4097 }, (_, index) => [index, '']));
+  expect(read('SendMessage', { messages: [tagged, tagged] })).not.toThrow();
+  expect(read('SendMessage', { messages: [tagged, { userProperties: { a: '', [long]: '' } }] })).toThrow(
+    'a name of more than',
+  );
+  expect(read('SendMessage', { messages: [{ userProperties: numeric }] })).toThrow('numeric property names');
+  expect(read('Telemetry', { settings: { clientProperties: { [long]: '' } } })).toThrow('a name of more than');
+});

@@ -60,7 +60,7 @@ export function readerOf<Q>(method: string): RequestReader<Q> {
   return (bytes, onDecoded) => {
     try {
       if (bytes.length > maxBytes) throw new RangeError(`it has ${bytes.length} B, at most ${maxBytes}`);
-      const reader = new CountingReader(bytes, MAX_FIELDS[method] ?? MAX_FIELDS_WITHOUT_LISTS);
+      const reader = new CountingReader(bytes, MAX_FIELDS[method] ?? MAX_FIELDS_WITHOUT_LISTS, type);
       const request = type.decode(reader) as Q;
       onDecoded?.(reader.decodedBytes);
       return request;

@@ -6,7 +6,7 @@ import { relayedResponse } from '@batonmq/remoting/internals';
 
 const RETRY_PREFIX = '%RETRY%';
 /** No topic has a longer name. */
-const MAX_ROUTED_LENGTH = 255;
+export const MAX_ROUTED_LENGTH = 255;
 
 interface AdvertisedRoutesDeps {
   readonly nameServers: Pick<NameServers, 'invoke'>;

@@ -34,6 +34,7 @@ it('passes only declared fields between a broker and a client', async () => {
     brokers,
     groups,
     routes: { groupsOf: jest.fn() },
+    staticQueues: { toLeader: jest.fn() },
     access: undefined,
     sendTimeoutMs: 3000,
     payerOf: jest.fn(),

@@ -35,6 +35,7 @@ import { firstSuccess } from './first-success';
 import { mergeResponses, mergeRuleOf } from './merged-requests';
 import { Registration } from './registration';
 import type { ReplicaGroups } from './replica-groups';
+import { isLogicalBroker, type StaticQueues } from './static-queues';
 
 /** @source ClientConfig.mqClientApiTimeout */
 const CLIENT_TIMEOUT_MS = 3000;
@@ -65,6 +66,7 @@ export interface RelayDeps {
   readonly host: Pick<Host, 'clock' | 'timers' | 'log' | 'network' | 'limits'>;
   readonly brokers: Pick<Brokers, 'invoke' | 'nameOf' | 'hasMaster' | 'cachedMaster'>;
   readonly routes: Pick<AdvertisedRoutes, 'groupsOf'>;
+  readonly staticQueues: Pick<StaticQueues, 'toLeader'>;
   readonly groups: Pick<ReplicaGroups, 'names' | 'substitute' | 'failed' | 'served'>;
   readonly access: Pick<ProxyAccess, 'verifiedSignerOf' | 'addClientAddress'> | undefined;
   /** How long clients wait for the response to a send. */
@@ -129,9 +131,11 @@ export class Relay {
     this.registration.record(request);
     const brokerName = type.servedBy === 'all-brokers' ? undefined : type.brokerNameOf(request);
     try {
-      return brokerName === undefined
-        ? await this.toUnnamed(call)
-        : relayedResponse(await this.toGroup(brokerName, call));
+      if (brokerName === undefined) return await this.toUnnamed(call);
+      if (!isLogicalBroker(brokerName)) return relayedResponse(await this.toGroup(brokerName, call));
+      return relayedResponse(
+        await this.deps.staticQueues.toLeader(type, request, (leader) => this.toGroup(leader, call)),
+      );
     } catch (error) {
       if (isOneway(request) || error instanceof LimitExceeded) throw error;
       return unreachable(brokerName, error);

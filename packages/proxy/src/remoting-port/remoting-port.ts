@@ -15,6 +15,7 @@ import { grpcDetector } from './grpc-detector';
 import { Relay, type RelayDeps } from './relay';
 import { RelayMemory } from './relay-memory';
 import { ReplicaGroups } from './replica-groups';
+import { StaticQueues } from './static-queues';
 
 /** How long a stopping proxy waits for a connection to become idle, and then again for its last requests. */
 const DRAIN_MS = 3000;
@@ -49,6 +50,7 @@ export class RemotingPort implements Lifecycle {
   private readonly siblings: SiblingRequests | undefined;
   private readonly groups: ReplicaGroups;
   private readonly routes: AdvertisedRoutes;
+  private readonly staticQueues: StaticQueues;
   private readonly memory: RelayMemory;
   private readonly handshakes: HandshakeQueue;
   private stopping: Promise<void> | undefined;
@@ -61,6 +63,7 @@ export class RemotingPort implements Lifecycle {
     serveGrpc: (connection: Connection) => void,
   ) {
     this.memory = new RelayMemory(host, deps.catalog);
+    this.staticQueues = new StaticQueues(host, deps.nameServers);
     this.handshakes = new HandshakeQueue(host);
     this.siblings = deps.siblings && new SiblingRequests(deps.sessions, deps.operators, deps.siblings);
     this.groups = new ReplicaGroups(host, deps.brokers, () => this.restoreRegistrations());
@@ -156,6 +159,7 @@ export class RemotingPort implements Lifecycle {
     const relay = new Relay(
       {
         ...this.deps,
+        staticQueues: this.staticQueues,
         host: this.host,
         groups: this.groups,
         routes: this.routes,

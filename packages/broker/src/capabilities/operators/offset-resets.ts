@@ -24,7 +24,17 @@ export class OffsetResets {
   constructor(
     private readonly core: Pick<
       BrokerCore,
-      'host' | 'config' | 'queues' | 'topics' | 'groups' | 'offsets' | 'offsetChanges' | 'role' | 'limits' | 'tenants'
+      | 'host'
+      | 'clients'
+      | 'config'
+      | 'queues'
+      | 'topics'
+      | 'groups'
+      | 'offsets'
+      | 'offsetChanges'
+      | 'role'
+      | 'limits'
+      | 'tenants'
     >,
   ) {}
 
@@ -46,6 +56,12 @@ export class OffsetResets {
     if (config === undefined) throw new RequestRejected(ResponseCode.TOPIC_NOT_EXIST, `Topic ${topic} does not exist`);
     if (groups.get(group) === undefined)
       throw new RequestRejected(ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST, `Group ${group} does not exist`);
+    // Only the first member to pull would hear of the reset, and a 4.x client then reloads the old offset from its file.
+    if (this.core.clients.consumerGroup(group)?.messageModel === 'BROADCASTING')
+      throw new RequestRejected(
+        ResponseCode.SYSTEM_ERROR,
+        `the members of ${group} broadcast and keep their own offsets: stop each, delete its offsets (Java: ~/.rocketmq_offsets), and start it with CONSUME_FROM_TIMESTAMP`,
+      );
     if (only >= Math.max(config.readQueueNums, config.writeQueueNums))
       throw new RequestRejected(ResponseCode.INVALID_PARAMETER, `Topic ${topic} has no queue ${only}`);
 

@@ -4,13 +4,15 @@ import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remo
 import { decodeMessage, groupNameProblem, propertyOf } from '@batonmq/message';
 import { javaHash } from '@batonmq/message/internals';
 import type { BrokerCore } from '../../core/core';
-import { MAX_REPORTED_LMQ_PAIRS, type StartOffset } from '../../core/offsets/consumer-offsets';
+import { Backlogs } from '../../core/offsets/backlogs';
+import type { StartOffset } from '../../core/offsets/consumer-offsets';
 
 type Deps = Pick<
   BrokerCore,
   | 'host'
   | 'config'
   | 'store'
+  | 'queues'
   | 'topics'
   | 'offsets'
   | 'offsetChanges'
@@ -49,7 +51,7 @@ export function overviews(router: RequestRouter, core: Deps): void {
   router.handle(Requests.GetBrokerConsumeStats, ({ header: { isOrder: onlyOrdered }, reply }) => {
     const byGroup = new Map<string, object[]>();
     let totalDiff = 0;
-    for (const { topic, group, queues } of offsets.all(MAX_REPORTED_LMQ_PAIRS)) {
+    for (const { topic, group, queues } of new Backlogs(core).all()) {
       const settings = topics.get(topic);
       if (settings === undefined || (onlyOrdered && !settings.order)) continue;
       const offsetTable = new Map<object, object>();

@@ -33,6 +33,24 @@ describe('ClientRegistry', () => {
     changes = [];
   });
 
+  it('is clustering for as long as one member is, during a release that changes the message model', () => {
+    const registry = make();
+    const join = (id: number, messageModel: string): string | undefined => {
+      const data = { consumerDataSet: [{ groupName: 'readers', messageModel }] };
+      registry.heartbeat(readHeartbeat(Buffer.from(JSON.stringify(data))), sentBy(peer(id)), () => true);
+      return registry.consumerGroup('readers')?.messageModel;
+    };
+    expect([join(1, 'BROADCASTING'), join(2, 'CLUSTERING'), join(1, 'BROADCASTING')]).toEqual([
+      'BROADCASTING',
+      'CLUSTERING',
+      'CLUSTERING',
+    ]);
+    registry.connectionClosed(peer(2));
+    expect(registry.consumerGroup('readers')?.messageModel).toBe('BROADCASTING');
+    changes = [];
+    expect([join(1, 'CLUSTERING'), changes]).toEqual(['CLUSTERING', ['readers']]);
+  });
+
   it('checks changed accounts in slices, and removes the members that it does not reach in time', () => {
     const registry = make();
     const ticks: (() => void)[] = [];

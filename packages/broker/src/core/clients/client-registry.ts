@@ -5,6 +5,7 @@ import { Requests, type SubscriptionData } from '@batonmq/protocol';
 import type { ConsumerData, HeartbeatData } from '@batonmq/protocol/internals';
 import type { Peer, RemotingCommand } from '@batonmq/remoting';
 import { commandOf, retainedBytes, type Payer, type Reservation } from '@batonmq/remoting/internals';
+import { groupNameProblem } from '@batonmq/message';
 import type { TimeSlices } from '../time-slices';
 import { ProducersById } from './producers-by-id';
 
@@ -49,8 +50,13 @@ export interface ConsumerGroupState {
 
 /** A group and its subscriptions can outlast the member that reported them, so each is charged separately. */
 interface ConsumerGroup extends ConsumerGroupState {
-  readonly reservation: Reservation;
+  messageModel: string;
+  reservation: Reservation;
   readonly byTopic: Map<string, Reservation>;
+  /** The connection ids of the members that do not broadcast. */
+  readonly clustering: Set<number>;
+  /** False if the broker lacks the group and could not create it. Its members are then kept only to report their lag. */
+  isAccepted: boolean;
 }
 
 /**
@@ -67,7 +73,7 @@ export class ClientRegistry {
 
   constructor(
     private readonly clock: Clock,
-    /** Called when a group's members or subscribed topics change. */
+    /** Called when a group's members, message model or subscribed topics change. */
     private readonly onGroupChanged: (group: ConsumerGroupState) => void,
     /** Heartbeat timeout of a connection, in ms. */
     private readonly settings: { readonly channelExpiredTimeout: number } = { channelExpiredTimeout: 120_000 },
@@ -85,7 +91,11 @@ export class ClientRegistry {
       this.producers.set(group, members);
       this.joinedBy(peer.id).producers.add(group);
     }
-    for (const consumer of data.consumerDataSet) if (accepts(consumer)) this.register(consumer, from, data.clientID);
+    for (const consumer of data.consumerDataSet) {
+      const isAccepted = accepts(consumer);
+      if (isAccepted || groupNameProblem(consumer.groupName) === undefined)
+        this.register(consumer, from, data.clientID, isAccepted);
+    }
   }
 
   /** Whether no producer or consumer is registered. */
@@ -94,10 +104,21 @@ export class ClientRegistry {
   }
 
   consumerGroup(group: string): ConsumerGroupState | undefined {
+    const state = this.consumers.get(group);
+    return state?.isAccepted === true ? state : undefined;
+  }
+
+  *consumerGroups(): IterableIterator<ConsumerGroupState> {
+    for (const state of this.consumers.values()) if (state.isAccepted) yield state;
+  }
+
+  /** Like `consumerGroup`, but also if the group's heartbeats were not accepted. */
+  reportedGroup(group: string): ConsumerGroupState | undefined {
     return this.consumers.get(group);
   }
 
-  consumerGroups(): IterableIterator<ConsumerGroupState> {
+  /** Like `consumerGroups`, with the groups whose heartbeats were not accepted. */
+  reportedGroups(): IterableIterator<ConsumerGroupState> {
     return this.consumers.values();
   }
 
@@ -180,26 +201,35 @@ export class ClientRegistry {
     return { ...from, clientId, topics, reservation, joinedMs, lastSeenMs };
   }
 
-  private register(data: ConsumerData, from: Registrant, clientId: string): void {
+  private register(data: ConsumerData, from: Registrant, clientId: string, isAccepted: boolean): void {
     const { peer, payer } = from;
     const state = this.consumers.get(data.groupName) ?? newGroup(data, payer);
     const before = state.connections.get(peer.id);
+    const { messageModel: modelBefore, isAccepted: wasAccepted } = state;
+    const isBroadcasting = data.messageModel === 'BROADCASTING';
     const topicsBefore = [...state.subscriptions.keys()];
     try {
       const topics = data.subscriptionDataSet.map(({ topic }) => topic);
       updateSubscriptions(state, data.subscriptionDataSet, payer);
+      // The latest heartbeat decides. While a release changes the model, though, the clustering members need their notifications.
+      const clusteringOthers = state.clustering.size - Number(state.clustering.has(peer.id));
+      if (!isBroadcasting || clusteringOthers === 0) updateSettings(state, data, payer);
       state.connections.set(peer.id, this.member(from, clientId, state.group, topics, before));
     } catch (error) {
       if (state.connections.size === 0) releaseGroup(state);
       throw error;
     }
+    if (isBroadcasting) state.clustering.delete(peer.id);
+    else state.clustering.add(peer.id);
+    state.isAccepted = isAccepted;
     this.consumers.set(state.group, state);
     this.joinedBy(peer.id).consumers.add(state.group);
     // A changed expression does not count.
     const { subscriptions } = state;
     const hasSameTopics =
       topicsBefore.length === subscriptions.size && topicsBefore.every((one) => subscriptions.has(one));
-    if (before === undefined || !hasSameTopics) this.onGroupChanged(state);
+    const isChanged = before === undefined || !hasSameTopics || !wasAccepted || state.messageModel !== modelBefore;
+    if (isAccepted && isChanged) this.onGroupChanged(state);
   }
 
   private joinedBy(peerId: number): { readonly producers: Set<string>; readonly consumers: Set<string> } {
@@ -228,7 +258,9 @@ export class ClientRegistry {
       this.consumers.delete(group);
       releaseGroup(state);
     }
-    this.onGroupChanged(state);
+    state.clustering.delete(peerId);
+    if (state.clustering.size === 0) state.messageModel = 'BROADCASTING';
+    if (state.isAccepted) this.onGroupChanged(state);
   }
 }
 
@@ -245,7 +277,25 @@ function newGroup(
 ): ConsumerGroup {
   const settings = { group, consumeType, messageModel, consumeFromWhere };
   const reservation = payer.reserve(bytesOf(settings));
-  return { ...settings, reservation, connections: new Map(), subscriptions: new ChurnMap(), byTopic: new ChurnMap() };
+  return {
+    ...settings,
+    reservation,
+    connections: new Map(),
+    subscriptions: new ChurnMap(),
+    byTopic: new ChurnMap(),
+    clustering: new Set(),
+    isAccepted: false,
+  };
+}
+
+function updateSettings(
+  state: ConsumerGroup,
+  { consumeType, messageModel, consumeFromWhere }: ConsumerData,
+  payer: Payer,
+): void {
+  const settings = { group: state.group, consumeType, messageModel, consumeFromWhere };
+  state.reservation = payer.reserve(bytesOf(settings), state.reservation);
+  Object.assign(state, settings);
 }
 
 function releaseGroup({ reservation, byTopic }: ConsumerGroup): void {

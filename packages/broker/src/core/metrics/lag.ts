@@ -1,7 +1,7 @@
 import { RETRY_PREFIX } from '@batonmq/message';
 import type { Metric, Labels } from '@batonmq/metrics';
 import type { BrokerCore } from '../core';
-import { MAX_REPORTED_LMQ_PAIRS } from '../offsets/consumer-offsets';
+import { Backlogs } from '../offsets/backlogs';
 import { isSystemPair, pairLabels } from './names';
 
 /** A group's position in one queue. */
@@ -16,7 +16,8 @@ interface QueuePosition {
 }
 
 /** Consumer lag metrics (metrics.md 3.3). Includes offline groups, which most need alerts. */
-export function lagMetrics({ offsets, store, queues: reader, topics, host, traffic }: BrokerCore): Metric[] {
+export function lagMetrics(core: BrokerCore): Metric[] {
+  const { store, queues: reader, topics, host, traffic } = core;
   /** No object spread: spread labels survived young-generation GC and took 100 MB in ten scrapes. */
   const labelsOf = (topic: string, group: string): Labels => ({
     consumer_group: group,
@@ -27,7 +28,7 @@ export function lagMetrics({ offsets, store, queues: reader, topics, host, traff
   const lag = (name: string, help: string, isTime: boolean, of: (position: QueuePosition) => number): Metric => ({
     ...{ name, kind: 'gauge', help, ...(isTime ? { unit: 'milliseconds' as const } : {}) },
     *read() {
-      for (const { topic, group, queues } of offsets.all(MAX_REPORTED_LMQ_PAIRS)) {
+      for (const { topic, group, queues } of new Backlogs(core).all()) {
         const pulled = traffic.given.get(topic, group)?.next;
         let value = 0;
         for (const [queueId, committed] of queues) {

@@ -2,10 +2,11 @@ import { brokerAddresses } from '@batonmq/config';
 import { Requests } from '@batonmq/protocol';
 import { RequestRejected, ResponseCode, type RequestRouter } from '@batonmq/remoting';
 import type { BrokerCore } from '../../core/core';
+import { Backlogs } from '../../core/offsets/backlogs';
 
 export type StatsRequestDeps = Pick<
   BrokerCore,
-  'host' | 'store' | 'queues' | 'topics' | 'offsets' | 'clients' | 'config' | 'traffic' | 'rates'
+  'host' | 'store' | 'queues' | 'topics' | 'groups' | 'offsets' | 'clients' | 'config' | 'traffic' | 'rates'
 >;
 
 /** More cannot fit in a frame, and would only take memory. */
@@ -39,8 +40,15 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
   });
 
   router.handle(Requests.GetConsumeStats, ({ header, reply }) => {
-    const named = header.topicList ? header.topicList.split(';') : header.topic ? [header.topic] : undefined;
-    const wanted = new Set(named ?? offsets.topicsOf(header.consumerGroup));
+    const backlogs = new Backlogs(deps);
+    const named = header.topic
+      ? [header.topic].filter((topic) => backlogs.counts(topic, header.consumerGroup))
+      : undefined;
+    // As in RocketMQ, only the topics of `topicList` are reported whatever the group subscribes to.
+    const wanted = new Set(
+      header.topicList ? header.topicList.split(';') : (named ?? backlogs.topicsOf(header.consumerGroup)),
+    );
+    const lacksGroup = deps.groups.get(header.consumerGroup) === undefined;
     const queues = [...wanted].reduce((sum, topic) => sum + (topics.get(topic)?.readQueueNums ?? 0), 0);
     if (queues > MAX_REPORTED_QUEUES)
       throw new RequestRejected(
@@ -58,7 +66,8 @@ export function routeStatsRequests(router: RequestRouter, deps: StatsRequestDeps
       const none = topics.extensions.some((one) => one.movesQueues(topic)) ? -1 : 0;
       for (let queueId = 0; queueId < (config?.readQueueNums ?? 0); queueId += 1) {
         const brokerOffset = store.maxOffsetInQueue(topic, queueId);
-        const consumerOffset = Math.max(none, offsets.query(topic, header.consumerGroup, queueId) ?? none);
+        const start = lacksGroup && none === 0 ? backlogs.firstOffset(topic, queueId) : none;
+        const consumerOffset = Math.max(none, offsets.query(topic, header.consumerGroup, queueId) ?? start);
         const lastTimestamp = timeBefore(topic, queueId, consumerOffset);
         const pullOffset = Math.max(consumerOffset, pulled?.get(queueId) ?? none);
         offsetTable.set({ brokerName, queueId, topic }, { brokerOffset, consumerOffset, lastTimestamp, pullOffset });

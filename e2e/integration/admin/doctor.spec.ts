@@ -64,3 +64,9 @@ it('reports a write permission that was revoked at the name servers', async () =
   await settle(cluster, admin.nameServers.setWritable('broker-b', true));
   expect(await problems()).toBe('');
 });
+
+it('reports a SyncStateSet below minInSyncReplicas although no replica is down', async () => {
+  const { cluster, admin, problems } = await twoGroups();
+  await settle(cluster, admin.brokers.updateConfig(cluster.master!.address, 'minInSyncReplicas', '2'));
+  expect(await problems()).toBe('the SyncStateSet of broker-a has 1 member, but minInSyncReplicas is 2');
+});

@@ -8,6 +8,7 @@ import {
   type RequestType,
 } from '@batonmq/remoting';
 import type { RequestBody, RequestHeader } from '@batonmq/remoting/internals';
+import { changeEach } from './change-each';
 
 export interface AdminRequest extends OutgoingRequest {
   readonly timeoutMs?: number;
@@ -56,10 +57,20 @@ export class AdminRpc {
     return decodeReply(type, await this.invokeNameServer(what, type.request(header))).body;
   }
 
-  /** Sends to every name server, because they do not replicate changes. */
-  async invokeAllNameServers(what: string, request: AdminRequest): Promise<Map<string, RemotingCommand>> {
-    const { all } = this.session.nameServers;
-    return new Map(await Promise.all(all.map(async (one) => [one, await this.invoke(one, what, request)] as const)));
+  /** Sends to every name server, because they do not replicate changes. See `changeEach` for `doneBefore` and errors. */
+  async invokeAllNameServers(
+    what: string,
+    request: AdminRequest,
+    doneBefore?: readonly string[],
+  ): Promise<Map<string, RemotingCommand>> {
+    const servers = this.session.nameServers.all.map((address) => ({ address }));
+    return new Map(
+      await changeEach(
+        servers,
+        async ({ address }) => [address, await this.invoke(address, what, request)] as const,
+        doneBefore,
+      ),
+    );
   }
 }
 

@@ -10,6 +10,7 @@ import type { AdminRpc } from './admin-rpc';
 import { mastersOf, type BrokerSelector } from './cluster';
 import { mapLimited } from './concurrency';
 import { TopicAdmin, queuesOfTable } from './topics';
+import { isDenied } from './errors';
 
 /** A group's offsets in one queue. Lag is `brokerOffset - consumerOffset`, in messages. */
 export interface QueueProgress extends MessageQueue {
@@ -38,6 +39,11 @@ export const isBuiltInGroup = (group: string): boolean =>
   /^(CID_(RMQ_SYS_|SYS_RMQ_|ONSAPI_|ONS-HTTP-PROXY$|DefaultHeartBeatSyncerTopic$)|TOOLS_|FILTERSRV_|SELF_TEST_|SCHEDULE_CONSUMER|DEFAULT_CONSUMER)/.test(
     group,
   );
+
+const merged = (responses: readonly ConsumeProgress[]): ConsumeProgress => ({
+  queues: responses.flatMap(({ queues }) => queues),
+  consumeTps: responses.reduce((sum, { consumeTps }) => sum + consumeTps, 0),
+});
 
 /** Manages consumer and producer groups: settings, members and offsets. */
 export class GroupAdmin {
@@ -110,24 +116,52 @@ export class GroupAdmin {
 
   /**
    * Fetches offsets from all masters, even if the group was never online.
-   * @param topic default: every topic with committed offsets
+   * @param topic default: every topic with committed offsets, except those that the online members have dropped
    */
   async progress(group: string, topic?: string, selector: BrokerSelector = {}): Promise<ConsumeProgress> {
     const masters = await mastersOf(this.rpc, selector);
     const responses = await Promise.all(masters.map(({ address }) => this.progressAt(address, group, topic)));
-    return {
-      queues: responses.flatMap(({ queues }) => queues),
-      consumeTps: responses.reduce((sum, { consumeTps }) => sum + consumeTps, 0),
-    };
+    const reported = merged(responses);
+    const topicList = [...new Set(reported.queues.map((queue) => queue.topic))]
+      .filter((name) => !name.startsWith('%'))
+      .join(';');
+    if (topic !== undefined || topicList === '') return reported;
+    // A master that has never served the group may still hold messages of its topics. It cannot know those topics while the
+    // members are offline or use gRPC. Naming them needs permissions that a user may lack; the first response then stands.
+    const completed = masters.map(async ({ address }, index) => {
+      const first = responses[index] as ConsumeProgress;
+      if (first.queues.length > 0) return first;
+      const named = await this.consumeStats(address, { consumerGroup: group, topicList }).catch((error: unknown) => {
+        if (isDenied(error)) return first;
+        throw error;
+      });
+      // A master that has the members has left these topics out on purpose.
+      return named.queues.length > 0 && (await this.connectionAt(address, group)) === undefined ? named : first;
+    });
+    return merged(await Promise.all(completed));
+  }
+
+  /** Like `progress`, whether or not the online members subscribe to the topic. @internal */
+  async offsetsIn(consumerGroup: string, topic: string): Promise<ConsumeProgress> {
+    // Older releases of RocketMQ ignore `topicList`.
+    const header = { consumerGroup, topic, topicList: topic };
+    return merged(await mapLimited(await mastersOf(this.rpc, {}), ({ address }) => this.consumeStats(address, header)));
   }
 
   /** Like `progress`, at one broker. */
-  async progressAt(address: string, consumerGroup: string, topic?: string): Promise<ConsumeProgress> {
+  progressAt(address: string, consumerGroup: string, topic?: string): Promise<ConsumeProgress> {
+    return this.consumeStats(address, { consumerGroup, topic });
+  }
+
+  private async consumeStats(
+    address: string,
+    header: RequestHeader<typeof Requests.GetConsumeStats>,
+  ): Promise<ConsumeProgress> {
     const { offsetTable, consumeTps = 0 } = await this.rpc.json(
       address,
-      `the progress of ${consumerGroup}`,
+      `the progress of ${header.consumerGroup}`,
       Requests.GetConsumeStats,
-      { consumerGroup, topic },
+      header,
     );
     // For a static topic, brokers report -1 where the group has committed nothing.
     const queues = queuesOfTable(offsetTable).map((queue) => ({

@@ -10,6 +10,7 @@ export type {
   SyncStateChange,
 } from '@batonmq/protocol/internals';
 export type { BrokerOverview, BrokerTraffic } from './broker-status';
+export { changeEach } from './change-each';
 export type { Candidate } from './controller-admin';
 export type { LearnerStatus } from './doctor/checks/replicas';
 export { incidentsOf } from './incidents';

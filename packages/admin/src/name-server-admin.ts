@@ -5,7 +5,7 @@ import { clusterInfo, type ClusterInfo } from './cluster';
 const ORDER_NAMESPACE = 'ORDER_TOPIC_CONFIG';
 const WRITE = 2;
 
-/** Manages name server settings and KV configuration. Changes go to every name server. */
+/** Manages name server settings and KV configuration. Changes go to every name server, and reject with PARTLY_DONE if only some apply them. */
 export class NameServerAdmin {
   constructor(private readonly rpc: AdminRpc) {}
 
@@ -26,8 +26,11 @@ export class NameServerAdmin {
 
   /** address → key → value */
   async config(): Promise<Map<string, ReadonlyMap<string, string>>> {
-    const responses = await this.rpc.invokeAllNameServers('the configuration', Requests.GetNamesrvConfig.request({}));
-    return new Map([...responses].map(([address, { body }]) => [address, readProperties(body)]));
+    const entries = this.addresses.map(async (address) => {
+      const { body } = await this.rpc.invoke(address, 'the configuration', Requests.GetNamesrvConfig.request({}));
+      return [address, readProperties(body)] as const;
+    });
+    return new Map(await Promise.all(entries));
   }
 
   /** @returns the servers' distinct remarks, for example that the key needs a restart */

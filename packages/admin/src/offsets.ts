@@ -6,6 +6,7 @@ import type { BrokerSelector } from './cluster';
 import { mapLimited } from './concurrency';
 import type { QueueProgress } from './groups';
 import { lagOf } from './lag';
+import { changeEach } from './change-each';
 
 /** A validated change of offsets, which can be shown for confirmation. Nothing changes until `apply`. */
 export interface ResetPlan<Result> {
@@ -43,9 +44,9 @@ export class OffsetAdmin {
   ): Promise<ResetPlan<(MessageQueue & { offset: number })[]>> {
     const { groups, topics } = this.admin;
     const masters = await topics.masters(topic, selector);
-    const { queues } = await groups.progress(group, topic);
+    const { queues } = await groups.offsetsIn(group, topic);
     return planOf(queues, async () =>
-      (await mapLimited(masters, ({ address }) => groups.reset(address, group, topic, to))).flat(),
+      (await changeEach(masters, ({ address }) => groups.reset(address, group, topic, to))).flat(),
     );
   }
 
@@ -53,7 +54,7 @@ export class OffsetAdmin {
   async previewReset(group: string, topic: string, to: number | 'end'): Promise<QueueReset[]> {
     const { groups, messages, topics } = this.admin;
     await topics.masters(topic);
-    const { queues } = await groups.progress(group, topic);
+    const { queues } = await groups.offsetsIn(group, topic);
     return mapLimited(queues, async (queue) => ({
       ...queue,
       resetOffset: to === 'end' ? queue.brokerOffset : await messages.offsetAt(queue, to),
@@ -87,10 +88,11 @@ export class OffsetAdmin {
     );
     const masters = await topics.masters(topic, selector);
     return planOf(queues, async () => {
-      for (const { address, brokerName } of masters)
+      await changeEach(masters, async ({ address, brokerName }) => {
         for (const row of rows)
           if (row.brokerName === brokerName || brokerName === '')
             await groups.commit(address, group, row, row.resetOffset);
+      });
       return rows;
     });
   }
@@ -101,11 +103,11 @@ export class OffsetAdmin {
    */
   async planClone(from: string, to: string, topic: string): Promise<ResetPlan<void>> {
     const { brokers, groups, topics } = this.admin;
-    const { queues } = await groups.progress(from, topic);
+    const { queues } = await groups.offsetsIn(from, topic);
     if (queues.length === 0) throw new ClientError('NOT_FOUND', `the group ${from} has no offsets in ${topic}`);
     const masters = await topics.masters(topic);
     return planOf(queues, async () => {
-      for (const { address, brokerName } of masters) {
+      await changeEach(masters, async ({ address, brokerName }) => {
         try {
           await brokers.cloneOffsets(address, from, to, topic, true);
         } catch (error) {
@@ -113,7 +115,7 @@ export class OffsetAdmin {
           for (const queue of queues)
             if (queue.brokerName === brokerName) await groups.commit(address, to, queue, queue.consumerOffset);
         }
-      }
+      });
     });
   }
 }

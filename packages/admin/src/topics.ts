@@ -5,6 +5,7 @@ import { ResponseCode } from '@batonmq/remoting';
 import { DEFAULT_TOPIC } from '@batonmq/message/internals';
 import type { AdminRpc } from './admin-rpc';
 import { clusterInfo, mastersOf, findBrokers, type BrokerLocation, type BrokerSelector } from './cluster';
+import { changeEach } from './change-each';
 
 /**
  * A queue's offset range, `[minOffset, maxOffset)`.
@@ -74,6 +75,22 @@ export class TopicAdmin {
   async clustersOf(topic: string): Promise<string[]> {
     const [route, { clusters }] = await Promise.all([this.route(topic), clusterInfo(this.rpc)]);
     return [...clusters].filter(([, names]) => names.some((name) => route.brokers.has(name))).map(([name]) => name);
+  }
+
+  /** Whether any name server routes the topic to the cluster, as one does that has missed its deletion. @internal */
+  async isRouted(topic: string, cluster: string): Promise<boolean> {
+    const answers = this.rpc.session.nameServers.all.map(async (address) => {
+      try {
+        const { brokerDatas } = await this.rpc.json(address, `the route of ${topic}`, Requests.GetRouteInfoByTopic, {
+          topic,
+        });
+        return brokerDatas.some((one) => one.cluster === cluster);
+      } catch (error) {
+        if (responseCodeOf(error) === ResponseCode.TOPIC_NOT_EXIST) return false;
+        throw error;
+      }
+    });
+    return (await Promise.all(answers)).includes(true);
   }
 
   /** Groups that have read, or subscribe to, the topic. */
@@ -153,14 +170,17 @@ export class TopicAdmin {
   /**
    * Deletes a topic and its messages from the selected masters and from the name servers.
    * @returns the masters' addresses
+   * @throws BatonError PARTLY_DONE if only some servers have deleted it
    */
   async delete(topic: string, selector: BrokerSelector): Promise<string[]> {
-    const masters = (await mastersOf(this.rpc, selector)).map(({ address }) => address);
+    const locations = await mastersOf(this.rpc, selector);
+    const masters = locations.map(({ address }) => address);
     const request = Requests.DeleteTopicInBroker.request({ topic });
-    for (const address of masters) await this.rpc.invoke(address, `deleting the topic ${topic}`, request);
+    await changeEach(locations, ({ address }) => this.rpc.invoke(address, `deleting the topic ${topic}`, request));
     await this.rpc.invokeAllNameServers(
       `deleting the route of ${topic}`,
       Requests.DeleteTopicInNamesrv.request({ topic, clusterName: selector.cluster }),
+      masters,
     );
     return masters;
   }

@@ -1,12 +1,13 @@
 import type { Session } from '@batonmq/client/internals';
 import type { AdminApis } from '../admin-apis';
 import { reachable, clocks, configurations, corruption, disk } from './checks/brokers';
-import { abandoned, deadLetters, stuck } from './checks/consumers';
+import { abandoned, deadLetters, missingGroups, stuck } from './checks/consumers';
 import { etcd, oneHistory, oneLeader, quorum, votes } from './checks/controllers';
 import { completeness, registeredGroups } from './checks/inventory';
 import { nameServersAgree } from './checks/name-servers';
 import { controllerPlacement, replicaPlacement } from './checks/placement';
 import {
+  enoughInSync,
   epochs,
   inSync,
   masters,
@@ -37,6 +38,7 @@ const CHECKS: readonly Check[] = [
   disk,
   corruption,
   tieredStorage,
+  enoughInSync,
   inSync,
   registeredReplicas,
   epochs,
@@ -45,6 +47,7 @@ const CHECKS: readonly Check[] = [
   configurations,
   writable,
   writableRoutes,
+  missingGroups,
   abandoned,
   deadLetters,
   completeness,

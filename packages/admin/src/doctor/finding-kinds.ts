@@ -166,6 +166,14 @@ export const FINDING_KINDS = {
     remedy:
       "start one of its in-sync replicas: {addresses}; if they are permanently lost: mqadmin previewElection -a '{controllerList}' -b {name}",
   },
+  'too-few-in-sync': {
+    severity: 'critical',
+    section: 'failing-sends',
+    what: 'the SyncStateSet of {name} has {count} {count|member|members}, but minInSyncReplicas is {needed}',
+    why: 'the master rejects sends',
+    remedy:
+      'start or add replicas; or, to accept fewer copies: mqadmin updateBrokerConfig -b {address} -k minInSyncReplicas -v {count}',
+  },
   'wrong-route': {
     severity: 'critical',
     section: 'failing-sends',
@@ -340,6 +348,14 @@ export const FINDING_KINDS = {
     why: 'they will be deleted unconsumed when retention expires',
     remedy:
       'start its consumers; or, if it is not needed any more: mqadmin deleteSubGroup -c <cluster> -g {group} -r true',
+  },
+  'group-missing': {
+    severity: 'major',
+    section: 'growing-lag',
+    what: '{name} lacks the consumer group {group}, for which {lag} {lag|message waits|messages wait} there',
+    why: 'its consumers are rejected there, so the messages will be deleted unconsumed when retention expires',
+    remedy:
+      'mqadmin updateSubGroup -b {address} -g {group}, with the settings that mqadmin getConsumerConfig -g {group} shows',
   },
   'group-stuck': {
     severity: 'major',

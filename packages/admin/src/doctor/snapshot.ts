@@ -33,6 +33,8 @@ export interface GroupSnapshot {
   readonly group: string;
   readonly online: number;
   readonly queues: readonly QueueProgress[];
+  /** The masters that lack the group and do not create it on demand. */
+  readonly missingAt?: readonly BrokerLocation[];
 }
 
 /** The state of all reachable nodes at one time. */

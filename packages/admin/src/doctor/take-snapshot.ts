@@ -37,7 +37,7 @@ export async function takeSnapshot(admin: AdminApis, clock: Clock, expected: rea
   const masters = brokers.filter(({ brokerId, problem }) => brokerId === 0 && problem === undefined);
   const [inventory, groups = [], deadLetters, revokedWrites] = await Promise.all([
     hasLeader ? attempt('the replica groups', admin.controllers.inventory(known)) : undefined,
-    masters.length > 0 ? attempt('the consumer groups', inspectGroups(admin)) : undefined,
+    masters.length > 0 ? attempt('the consumer groups', inspectGroups(admin, masters)) : undefined,
     attempt('the dead-letter queues', countDeadLetters(admin, masters)),
     attempt('the routes', findRevokedWrites(admin, nameServers, masters)),
   ]);
@@ -125,11 +125,23 @@ export function clockOf(status: Values, requestedMs: number, respondedMs: number
   return latest < requestedMs ? latest - requestedMs : 0;
 }
 
-async function inspectGroups({ groups }: AdminApis): Promise<GroupSnapshot[]> {
-  const names = (await groups.list()).filter((group) => !isBuiltInGroup(group)).sort();
+async function inspectGroups({ groups }: AdminApis, masters: readonly BrokerSnapshot[]): Promise<GroupSnapshot[]> {
+  const tables = await mapLimited(
+    masters,
+    async ({ address }) => new Set((await groups.configs(address)).map(({ groupName }) => groupName)),
+  );
+  const names = [...new Set(tables.flatMap((table) => [...table]))].filter((group) => !isBuiltInGroup(group)).sort();
   return mapLimited(names, async (group) => {
     const [{ queues }, connection] = await Promise.all([groups.progress(group), groups.connection(group)]);
-    return { group, online: connection?.connectionSet.length ?? 0, queues };
+    const missingAt = masters.filter(
+      ({ config }, index) => config?.get('autoCreateSubscriptionGroup') === 'false' && !tables[index]?.has(group),
+    );
+    // Broadcasting members never advance the offsets that a broker has for their group.
+    const isBroadcasting = connection?.messageModel === 'BROADCASTING';
+    const counted = queues.filter(
+      (queue) => !isBroadcasting || missingAt.some(({ brokerName }) => brokerName === queue.brokerName),
+    );
+    return { group, online: connection?.connectionSet.length ?? 0, queues: counted, missingAt };
   });
 }
 

@@ -112,6 +112,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '该副本组无法接收消息',
     "启动一个已同步的副本：{addresses}；如果它们已永久丢失：mqadmin previewElection -a '{controllerList}' -b {name}",
   ],
+  'too-few-in-sync': [
+    '{name} 的 SyncStateSet 有 {count} 个成员，但 minInSyncReplicas 为 {needed}',
+    'Master 会拒绝发送请求',
+    '启动或添加副本；如果可以接受更少的副本：mqadmin updateBrokerConfig -b {address} -k minInSyncReplicas -v {count}',
+  ],
   'wrong-route': [
     'Controller 已选 {address} 为 {name} 的主节点，但客户端被路由到 {routed}',
     '不是主节点的 Broker 会拒绝发送',
@@ -231,6 +236,11 @@ export const chineseFindings: Record<Finding['kind'], readonly [what: string, wh
     '消费者组 {group} 没有在线成员，{topics} 中有 {lag} 条消息在等待',
     '保留期满后，它们会在未被消费的情况下被删除',
     '启动其消费者；如果不再需要该组：mqadmin deleteSubGroup -c <cluster> -g {group} -r true',
+  ],
+  'group-missing': [
+    '{name} 上没有消费者组 {group}，那里有 {lag} 条消息在等待该组',
+    '其消费者在那里会被拒绝，保留期满后，这些消息会在未被消费的情况下被删除',
+    'mqadmin updateSubGroup -b {address} -g {group}，各项设置参照 mqadmin getConsumerConfig -g {group}',
   ],
   'group-stuck': [
     '消费者组 {group} 在线，但在 {queues} 中已有 {seconds} 秒没有进展',

@@ -1,7 +1,7 @@
 import { finding, type Check, type Finding } from '../finding';
 import type { GroupSnapshot, Snapshot } from '../snapshot';
 
-const behind = ({ queues }: GroupSnapshot): number =>
+const behind = ({ queues }: Pick<GroupSnapshot, 'queues'>): number =>
   queues.reduce((sum, { brokerOffset, consumerOffset }) => sum + Math.max(0, brokerOffset - consumerOffset), 0);
 
 /** Reports groups that have a backlog and no online consumer. */
@@ -13,6 +13,15 @@ export const abandoned: Check = ({ groups }) =>
     return [finding('no-consumers', `consumers of ${one.group}`, { group: one.group, lag, topics: topics.join(', ') })];
   });
 
+/** Reports backlogs at masters that reject the group's consumers because they lack the group. */
+export const missingGroups: Check = ({ groups }) =>
+  groups.flatMap(({ group, queues, missingAt = [] }) =>
+    missingAt.flatMap(({ brokerName: name, address }): Finding[] => {
+      const lag = behind({ queues: queues.filter(({ brokerName }) => brokerName === name) });
+      return lag === 0 ? [] : [finding('group-missing', `${group} at ${name}`, { group, name, address, lag })];
+    }),
+  );
+
 /** Reports queues with a backlog in which an online group's offset has not advanced since `before`. */
 export const stuck =
   (before: Snapshot): Check =>
@@ -21,6 +30,7 @@ export const stuck =
       const earlier = before.groups.find((other) => other.group === one.group);
       if (one.online === 0 || earlier === undefined) return [];
       const still = one.queues.filter((queue) => {
+        if (one.missingAt?.some(({ brokerName }) => brokerName === queue.brokerName)) return false;
         const then = earlier.queues.find(
           ({ topic, brokerName, queueId }) =>
             topic === queue.topic && brokerName === queue.brokerName && queueId === queue.queueId,

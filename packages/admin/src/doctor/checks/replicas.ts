@@ -85,6 +85,16 @@ export const inSync: Check = ({ replicaGroups, brokers, controllerList }) =>
     });
   });
 
+/** Reports masters that reject sends because their SyncStateSet is too small, even if no known replica is down. */
+export const enoughInSync: Check = ({ replicaGroups, brokers }) =>
+  [...(replicaGroups ?? [])].flatMap(([name, { masterAddress: address = '', inSync: members }]): Finding[] => {
+    const needed = Number(brokers.find((one) => one.address === address)?.config?.get('minInSyncReplicas') ?? 0);
+    const count = members.length;
+    return count < needed
+      ? [finding('too-few-in-sync', `SyncStateSet of ${name}`, { name, address, count, needed })]
+      : [];
+  });
+
 /** Reports in-sync slaves that clients could not find after a failover. {@link masters} covers the master. */
 export const registeredReplicas: Check = ({ replicaGroups, brokers, nameServers, nameServerList }) => {
   if (!nameServers.some(({ info }) => info !== undefined)) return [];

@@ -13,8 +13,10 @@ import { run, type Streams } from './cli/run';
  */
 export async function main(argv: readonly string[], streams: Streams): Promise<number> {
   const [name = 'help', ...rest] = argv;
-  const entry = allEntries().find((one) => one.name === name);
-  if (entry !== undefined) return run(name, entry.description, entry.load(), rest, streams);
+  // RocketMQ's tool ignores the case of a subcommand, and scripts rely on that.
+  const isNamed = (known: string): boolean => known.toLowerCase() === name.toLowerCase();
+  const entry = allEntries().find((one) => isNamed(one.name));
+  if (entry !== undefined) return run(entry.name, entry.description, entry.load(), rest, streams);
   if (['help', '-h', '--help'].includes(name)) {
     if (rest[0] !== undefined) return main([rest[0], '--help'], streams);
     streams.out(helpText());
@@ -26,7 +28,7 @@ export async function main(argv: readonly string[], streams: Streams): Promise<n
   }
   if (name === '__complete') return complete(rest, streams);
   if (name === 'completion') return completionScript(rest[0], streams);
-  const reason = unsupportedCommands[name];
+  const reason = Object.entries(unsupportedCommands).find(([known]) => isNamed(known))?.[1];
   if (reason !== undefined) streams.error(`mqadmin: no ${name} here: ${reason}\n`);
   else {
     const guess = nearest(name);

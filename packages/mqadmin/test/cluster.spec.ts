@@ -36,6 +36,34 @@ describe('mqadmin against a cluster', () => {
   }, LIMIT_MS);
 
   it.each([
+    [
+      'updatetopic -t spelled -c DefaultCluster',
+      /success\.\nTopicConfig \[topicName=spelled, readQueueNums=8, writeQueueNums=8, perm=RW-,/,
+      '',
+    ],
+    ['TopicStatus topicList -t orders', /#Max Offset/, 'mqadmin: the argument topicList is ignored\n'],
+    [
+      'updateSubGroup -g spelled -c DefaultCluster -r 3',
+      /success\.\nSubscriptionGroupConfig\{groupName=spelled, consumeEnable=true, .*retryMaxTimes=3,/,
+      '',
+    ],
+  ])('runs the line of a script: %s', async (line, printed, error) => {
+    expect(await run(...line.split(' '))).toEqual({ code: 0, out: expect.stringMatching(printed), error });
+  });
+
+  it.each(['addWritePerm -b broker-a', 'deleteTopic -t partly -c DefaultCluster -y'])(
+    'says where %s is done if a name server is down',
+    async (line) => {
+      await mq.createTopic('partly', 1);
+      const { code, error } = await mqadmin(...line.split(' '), '-n', `${mq.nameServers};127.0.0.1:1`);
+      expect([code, error]).toEqual([
+        4,
+        expect.stringMatching(`done only at .*${mq.nameServers.replaceAll(';', ', ')}; failed at 127.0.0.1:1:`),
+      ]);
+    },
+  );
+
+  it.each([
     ['clusterList', [], /DefaultCluster +broker-a +0 +127\.0\.0\.1:\d+ +V5_3_3/],
     ['topicList', [], /^orders$/m],
     ['topicRoute', ['-t', TOPIC, '-l'], /DefaultCluster +broker-a .* 2 +2 +6$/m],
@@ -134,7 +162,8 @@ describe('mqadmin against a cluster', () => {
     async () => {
       const where = ['-t', 'short', '-c', 'DefaultCluster'];
       expect((await run('updateTopic', ...where, '-r', '3', '-w', '3')).out).toBe(
-        `create topic to ${master} success.\n`,
+        `create topic to ${master} success.\nTopicConfig [topicName=short, readQueueNums=3, writeQueueNums=3, perm=RW-, ` +
+          'topicFilterType=SINGLE_TAG, topicSysFlag=0, order=false, attributes={}]\n',
       );
       await run('updateTopicPerm', ...where, '-p', '4');
       expect(await json('topicRoute', '-t', 'short')).toMatchObject({ queueDatas: [{ perm: 4, readQueueNums: 3 }] });

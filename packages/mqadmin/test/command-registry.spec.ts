@@ -39,7 +39,8 @@ describe('the subcommands', () => {
   });
 
   it.each([
-    [['topiclist'], /did you mean topicList\?/],
+    [['topicList', '--tls', 'false'], /"false" belongs to no option/],
+    [['isSafeToStop', 'a:1', 'b:1'], /too many arguments/],
     [['deleteTopics'], /did you mean deleteTopic\?/],
     [['switchTimerEngine'], /one timer engine/],
     [['removeBroker', '-c', 'a:1', '-b', 'broker-a:1'], /expected clusterName:brokerName:brokerId/],

@@ -40,6 +40,7 @@ export async function run(
       argv.map((word) => TWO_LETTERS[word] ?? word),
       { from: 'user' },
     );
+    if (!takesArguments(command)) ignoreStrayWords(program, streams);
   } catch (error) {
     return error instanceof CommanderError && error.exitCode === 0 ? ExitCode.DONE : ExitCode.USAGE;
   }
@@ -128,7 +129,7 @@ function parserOf(name: string, description: string, command: Subcommand, stream
   const program = new Command(`mqadmin ${name}`)
     .description(description)
     .exitOverride()
-    .allowExcessArguments(false)
+    .allowExcessArguments(!takesArguments(command))
     .showHelpAfterError(`(mqadmin help ${name} shows the options)`)
     .configureOutput({
       writeOut: (text) => streams.out(text),
@@ -157,6 +158,19 @@ function parserOf(name: string, description: string, command: Subcommand, stream
     program.option('--dry-run', 'only print what would be done').option('-y, --yes', 'skip the confirmation');
   }
   return program;
+}
+
+const takesArguments = ({ flags }: Subcommand): boolean =>
+  Object.values(flags).some(({ definition }) => isPositional(definition));
+
+/** RocketMQ's tool ignores words that belong to no option, and published scripts contain some. @throws CommanderError */
+function ignoreStrayWords(program: Command, streams: Streams): void {
+  for (const word of program.args) {
+    // Ignoring the last word of `--unclean false` would do the opposite of what was asked.
+    if (word.toLowerCase() === 'false')
+      program.error('error: "false" belongs to no option; to turn a switch off, leave it out');
+    streams.error(`mqadmin: the argument ${word} is ignored\n`);
+  }
 }
 
 /** Whether a definition is a positional argument, such as `<node>`. */

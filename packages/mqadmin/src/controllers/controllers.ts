@@ -1,4 +1,5 @@
 import { ClientError } from '@batonmq/admin';
+import { changeEach } from '@batonmq/admin/internals';
 import { requiredText } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { properties, type View } from '../output/view';
@@ -50,12 +51,13 @@ export const updateControllerConfig = subcommand({
   async run({ admin }, { key, value }) {
     const addresses = await admin.controllers.all();
     const remarks = new Set<string>();
-    for (const address of addresses) {
+    const servers = addresses.map((address) => ({ address }));
+    await changeEach(servers, async ({ address }) => {
       if (!(await admin.controllers.config(address)).has(key))
         throw new ClientError('NOT_FOUND', `the controller ${address} has no key ${key}`);
       const remark = await admin.controllers.updateConfig(address, key, value);
       if (remark !== undefined) remarks.add(remark);
-    }
+    });
     return {
       json: { addresses, key, value, remarks: [...remarks] },
       lines: [`update controller config success![${addresses.join(', ')}]`, `${key} : ${value}`, ...remarks],

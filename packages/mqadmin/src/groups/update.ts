@@ -1,8 +1,10 @@
 import { ClientError, type GroupConfig } from '@batonmq/admin';
+import { changeEach } from '@batonmq/admin/internals';
 import { brokerOrCluster, requiredText, text, integer, integerOr, brokerSelectorOf, trueOrFalse } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { done, properties, type View } from '../output/view';
 import { readList } from '../topics/update';
+import { groupLine } from '../output/settings-lines';
 
 export const updateSubGroup = subcommand({
   flags: {
@@ -38,11 +40,10 @@ export const updateSubGroup = subcommand({
   async run({ admin }, { group, brokerAddr, clusterName, groupRetryPolicy, attributes, ...settings }) {
     const masters = await admin.brokers.masters(brokerSelectorOf({ brokerAddr, clusterName }));
     const given = Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== undefined));
-    const written: GroupConfig[] = [];
-    for (const { address } of masters) {
-      const { attributes: _kept, ...now } = (await admin.groups.configs(address)).find(
-        ({ groupName }) => groupName === group,
-      ) ?? { groupName: group };
+    const configAt = async (address: string) =>
+      (await admin.groups.configs(address)).find(({ groupName }) => groupName === group);
+    const written = await changeEach(masters, async ({ address }): Promise<GroupConfig> => {
+      const { attributes: _kept, ...now } = (await configAt(address)) ?? { groupName: group };
       const config = {
         ...now,
         ...given,
@@ -53,10 +54,14 @@ export const updateSubGroup = subcommand({
         ...(attributes === undefined ? {} : { attributes: attributesOf(attributes) }),
       };
       await admin.groups.save(address, config);
-      written.push(config);
-    }
+      // Only the broker knows the defaults and the merged attributes.
+      return (await configAt(address)) ?? config;
+    });
     return done(
-      masters.map(({ address }) => `create subscription group to ${address} success.`),
+      [
+        ...masters.map(({ address }) => `create subscription group to ${address} success.`),
+        ...new Set(written.map(groupLine)),
+      ],
       written,
     );
   },
@@ -87,7 +92,7 @@ export const updateSubGroupList = subcommand({
   async run({ admin }, { file, ...where }) {
     const groups = readList<GroupConfig>(file, 'groupName');
     const masters = await admin.brokers.masters(brokerSelectorOf(where));
-    for (const { address } of masters) await admin.groups.saveAll(address, groups);
+    await changeEach(masters, ({ address }) => admin.groups.saveAll(address, groups));
     return done(masters.map(({ address }) => `created ${groups.length} groups at ${address}`));
   },
 });
@@ -133,7 +138,10 @@ export const deleteSubGroup = subcommand({
     await confirmAction(
       `delete the consumer group ${group} from ${there.join(', ')}${offsets}, with its retry and dead-letter topics`,
     );
-    for (const address of there) await admin.groups.delete(address, group, removeOffset);
+    await changeEach(
+      masters.filter(({ address }) => there.includes(address)),
+      ({ address }) => admin.groups.delete(address, group, removeOffset),
+    );
     await admin.groups.deleteTopics(group, which);
     return done(there.map((address) => `delete subscription group [${group}] from broker [${address}] success.`));
   },
@@ -150,8 +158,9 @@ export const setConsumeMode = subcommand({
   async run({ admin }, { topic, group, mode, popShareQueueNum, ...where }) {
     if (mode !== 'PULL' && mode !== 'POP') throw new ClientError('BAD_OPTION', `--mode is PULL or POP, not ${mode}`);
     const masters = await admin.brokers.masters(brokerSelectorOf(where));
-    for (const { address } of masters)
-      await admin.groups.setConsumeMode(address, { topic, consumerGroup: group, mode, popShareQueueNum });
+    await changeEach(masters, ({ address }) =>
+      admin.groups.setConsumeMode(address, { topic, consumerGroup: group, mode, popShareQueueNum }),
+    );
     return done([
       ...masters.map(({ address }) => `set consume mode to ${address} success.`),
       `topic[${topic}] group[${group}] consume mode[${mode}] popShareQueueNum[${popShareQueueNum}]`,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { ClientError, type TopicConfig } from '@batonmq/admin';
-import { allocateAveragely } from '@batonmq/admin/internals';
+import { allocateAveragely, changeEach } from '@batonmq/admin/internals';
 import {
   brokerOrCluster,
   requiredText,
@@ -12,6 +12,7 @@ import {
 } from '../cli/flags';
 import { subcommand } from '../cli/subcommand';
 import { done } from '../output/view';
+import { topicLine } from '../output/settings-lines';
 
 const UNIT = 1;
 const UNIT_SUBSCRIPTION = 2;
@@ -34,10 +35,10 @@ export const updateTopic = subcommand({
     const known = new Map(
       (await admin.topics.configsOf(topic, which)).map(({ address, config }) => [address, config] as const),
     );
-    for (const { address } of masters) {
+    const settingsLines = await changeEach(masters, async ({ address }) => {
       const now = known.get(address);
       const flags = now?.topicSysFlag ?? 0;
-      await admin.topics.save(address, {
+      const config = {
         topicName: topic,
         readQueueNums: readQueues ?? now?.readQueueNums ?? 8,
         writeQueueNums: writeQueues ?? now?.writeQueueNums ?? 8,
@@ -45,13 +46,16 @@ export const updateTopic = subcommand({
         order: order ?? now?.order ?? false,
         topicSysFlag: bit(bit(flags, UNIT, unit), UNIT_SUBSCRIPTION, unitSub),
         ...(attributes === undefined ? {} : { attributes }),
-      });
-    }
+      };
+      await admin.topics.save(address, config);
+      return topicLine(config, attributes);
+    });
     if (order === true) {
       const queues = writeQueues ?? 8;
       await admin.nameServers.setOrder(topic, masters.map(({ brokerName }) => `${brokerName}:${queues}`).join(';'));
     }
-    return done(masters.map(({ address }) => `create topic to ${address} success.`));
+    const view = done(masters.map(({ address }) => `create topic to ${address} success.`));
+    return { ...view, lines: [...view.lines, ...new Set(settingsLines)] };
   },
 });
 
@@ -69,7 +73,7 @@ export const updateTopicList = subcommand({
   async run({ admin }, { file, ...where }) {
     const topics = readList<TopicConfig>(file, 'topicName');
     const masters = await admin.brokers.masters(brokerSelectorOf(where));
-    for (const { address } of masters) await admin.topics.saveAll(address, topics);
+    await changeEach(masters, ({ address }) => admin.topics.saveAll(address, topics));
     return done(masters.map(({ address }) => `created ${topics.length} topics at ${address}`));
   },
 });
@@ -100,11 +104,12 @@ export const deleteTopic = subcommand({
   },
   async run({ admin, confirmAction }, { topic, clusterName }) {
     const there = await admin.topics.configsOf(topic, { cluster: clusterName });
-    if (there.length === 0) throw new ClientError('NOT_FOUND', `no broker of ${clusterName} has the topic ${topic}`);
+    if (there.length === 0 && !(await admin.topics.isRouted(topic, clusterName)))
+      throw new ClientError('NOT_FOUND', `no broker of ${clusterName} has the topic ${topic}`);
     const status = await admin.topics.status(topic).catch(() => undefined);
     const count = status?.queues.reduce((sum, { minOffset, maxOffset }) => sum + maxOffset - minOffset, 0) ?? 0;
     await confirmAction(
-      `delete the topic ${topic} with ${count} messages from ${there.map(({ address }) => address).join(', ')}`,
+      `delete the topic ${topic} with ${count} messages from ${there.map(({ address }) => address).join(', ') || 'the name servers'}`,
     );
     await admin.topics.delete(topic, { cluster: clusterName });
     return done([
@@ -123,10 +128,10 @@ export const updateTopicPerm = subcommand({
   async run({ admin }, { topic, perm, ...where }) {
     const there = await admin.topics.configsOf(topic, brokerSelectorOf(where));
     if (there.length === 0) throw new ClientError('NOT_FOUND', `none of these brokers has the topic ${topic}`);
-    for (const { address, config } of there) {
+    await changeEach(there, async ({ address, config }) => {
       const { attributes: _unchanged, ...settings } = config;
       await admin.topics.save(address, { ...settings, perm });
-    }
+    });
     return done(
       there.map(({ address, config }) => `update topic perm from ${config.perm} to ${perm} in ${address} success.`),
     );

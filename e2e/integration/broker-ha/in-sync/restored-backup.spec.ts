@@ -48,7 +48,9 @@ describe('a master restored from an older backup', () => {
       await cluster.world.run(2000);
       intact.start();
       expect(await cluster.world.run(15_000, () => cluster.master !== undefined)).toBe(false);
-      expect((await elect(restored, false)).remark).toMatch(/lacks acknowledged messages/);
+      expect((await elect(restored, false)).remark).toMatch(
+        /lacks acknowledged messages.*mqadmin electMaster .* --unclean/,
+      );
       expect(await elect(intact, true)).toMatchObject({ code: 0 });
       await group.inSync(2);
       expect(group.count('Orders')).toBe(40);

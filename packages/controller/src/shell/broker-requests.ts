@@ -159,7 +159,8 @@ export class BrokerRequests {
     const [first] = stale;
     if (first === undefined || outcome.code !== ResponseCode.CONTROLLER_ELECT_MASTER_FAILED) return outcome;
     const reason = `replica ${first.brokerId} lacks acknowledged messages that replica ${first.aheadId} has`;
-    return { ...outcome, remark: `${outcome.remark}; ${reason}: run mqadmin doctor` };
+    const command = `mqadmin electMaster -a <controllers> -c ${set?.clusterName} -bn ${brokerName} -b ${first.aheadId} --unclean`;
+    return { ...outcome, remark: `${outcome.remark}; ${reason}: to keep them, run ${command}` };
   }
 
   /**

@@ -20,17 +20,20 @@ interface NameServerOptions {
 
 /** Sends requests to the name servers with failover, preferring the last one that responded. */
 export class NameServers {
-  readonly all: readonly string[];
   private preferred = 0;
   private pendingAddresses: Promise<RemotingCommand> | undefined;
 
-  /** @param addresses `host:port;host:port`, or a list */
+  /** @param addresses `host:port;host:port`, a list, or a function that returns the current text */
   constructor(
     private readonly client: Pick<RemotingClient, 'invoke'>,
-    addresses: string | readonly string[],
+    private readonly addresses: string | readonly string[] | (() => string | undefined),
     private readonly options: NameServerOptions = {},
-  ) {
-    this.all = typeof addresses === 'string' ? splitAddresses(addresses) : addresses;
+  ) {}
+
+  /** The current `host:port` addresses. */
+  get all(): readonly string[] {
+    const addresses = typeof this.addresses === 'function' ? (this.addresses() ?? '') : this.addresses;
+    return typeof addresses === 'string' ? splitAddresses(addresses) : addresses;
   }
 
   /**

@@ -47,7 +47,7 @@ export function rejectLocalWorkers({ map, source, machine }: Properties): void {
 export function composeProxy(
   host: Host,
   { map, source, machine }: Properties,
-  options: Pick<ProxyOptions, 'remoting' | 'local' | 'catalog' | 'siblings'> = {},
+  options: Pick<ProxyOptions, 'remoting' | 'local' | 'catalog' | 'siblings' | 'nameServers'> = {},
 ): Composition {
   if (options.local !== undefined) rejectLocalWorkers({ map, source, machine });
   // RocketMQ silently ignores a configured certificate unless test mode is also turned off.

@@ -22,7 +22,7 @@ export class NodeProxy implements Lifecycle {
   constructor(
     private readonly host: Host,
     private readonly config: ProxySettings,
-    private readonly options: Pick<ProxyOptions, 'remoting' | 'local' | 'catalog' | 'siblings'> = {},
+    private readonly options: Pick<ProxyOptions, 'remoting' | 'local' | 'catalog' | 'siblings' | 'nameServers'> = {},
   ) {
     this.latencies = new CallLatencies(host.clock);
     this.metrics = proxyMetrics(this.latencies, () => this.proxy);

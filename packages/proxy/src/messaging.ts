@@ -78,6 +78,7 @@ export class Messaging implements Lifecycle {
   /**
    * @param port returns the gRPC port, once it is bound
    * @param local a broker in the same process
+   * @param addresses returns the current name servers
    */
   constructor(
     host: Host,
@@ -85,6 +86,7 @@ export class Messaging implements Lifecycle {
     port: () => number,
     local?: LocalServer,
     catalog: RequestCatalog = standardRequests,
+    addresses = (): string | undefined => config.namesrvAddr,
   ) {
     const own = ownCredentials(config);
     const sign = own && signAsNode(host.checksums, own);
@@ -92,9 +94,8 @@ export class Messaging implements Lifecycle {
     const { state: memory, output: requestBudget } = clientMemoryOf(host);
     this.client = new RemotingClient(host, { local, fallback, maxPending: MAX_PENDING, requestBudget });
     this.client.handle(Requests.NotifyUnsubscribeLite, ({ header }) => void this.liteConsumers.evicted(header));
-    const addresses = splitAddresses(config.namesrvAddr ?? '');
     // Without another name server to try, a short timeout only turns a pause of either process into an error.
-    const timeoutMs = addresses.length > 1 ? 1000 : 3000;
+    const timeoutMs = splitAddresses(addresses() ?? '').length > 1 ? 1000 : 3000;
     const nameServers: NameServers = new NameServers(this.client, addresses, { sign, timeoutMs });
     // The lookups that find a new master must not wait behind the route queries of clients.
     this.lookupClient = new RemotingClient(host);
@@ -107,7 +108,9 @@ export class Messaging implements Lifecycle {
     const sessions = (this.sessions = new Sessions(host, config.channelExpiredTimeout, memory, access?.isStillAllowed));
     const deliveries = new Deliveries(brokers);
     const receiptLookup = new ReceiptLookup(brokers);
-    const renewals = (this.renewals = new Renewals(host, deliveries, receiptLookup, config));
+    const renewals = (this.renewals = new Renewals(host, deliveries, receiptLookup, config, (key) =>
+      sessions.isDisconnected(key),
+    ));
     sessions.onLeave(({ key }) => renewals.release(key));
     const here = (requested: Endpoints | null | undefined): object =>
       endpointsFor(requested, config, { host: host.machine.address, port: port() });

@@ -21,6 +21,8 @@ export interface ProxyOptions {
   readonly remoting?: boolean | undefined;
   /** A broker in the same process. */
   readonly local?: LocalServer | undefined;
+  /** Returns the current `host:port;host:port`, if the list can change, as that of a local broker can. Default: `namesrvAddr`. */
+  readonly nameServers?: (() => string | undefined) | undefined;
   /** Other proxies behind the same ports, whose clients the remoting port then also shows to admin tools. */
   readonly siblings?: SiblingProxies | undefined;
   /** Records call latencies for the caller to export. */
@@ -55,9 +57,17 @@ export class Proxy implements Lifecycle {
   constructor(
     host: Host,
     config: ProxySettings,
-    { transport, remoting = false, local, catalog, siblings, latencies = new CallLatencies(host.clock) }: ProxyOptions,
+    {
+      transport,
+      remoting = false,
+      local,
+      catalog,
+      nameServers,
+      siblings,
+      latencies = new CallLatencies(host.clock),
+    }: ProxyOptions,
   ) {
-    const messaging = (this.messaging = new Messaging(host, config, () => this.port, local, catalog));
+    const messaging = (this.messaging = new Messaging(host, config, () => this.port, local, catalog, nameServers));
     const calls = new AdmissionControl(host, messaging.identity, 'ordinary');
     const control = new AdmissionControl(host, messaging.identity, 'control');
     const waiting = new AdmissionControl(host, messaging.identity, 'poll');

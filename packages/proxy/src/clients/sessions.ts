@@ -11,6 +11,8 @@ export interface TelemetryChannel {
   send(command: object): boolean;
   /** Closes the stream. The client reconnects, possibly to another proxy. */
   end(): void;
+  /** True once either side has ended the stream, or its connection has closed. */
+  readonly isClosed?: boolean;
 }
 
 /** A registered gRPC client. */
@@ -29,6 +31,8 @@ export interface Session {
   readonly topics: string[];
   channel: TelemetryChannel | undefined;
   seenMs: number;
+  /** Whether a heartbeat has arrived since `channel` closed. */
+  hasOutlivedChannel?: boolean;
   reservation: Reservation;
   /** The size of `reservation`. */
   bytes: number;
@@ -152,8 +156,16 @@ export class Sessions {
   /** @returns false when the client is unknown */
   touch(key: string): boolean {
     const session = this.known.get(key);
-    if (session !== undefined) session.seenMs = this.host.clock.monotonicMs();
-    return session !== undefined;
+    if (session === undefined) return false;
+    session.seenMs = this.host.clock.monotonicMs();
+    session.hasOutlivedChannel = session.channel?.isClosed === true;
+    return true;
+  }
+
+  /** Whether the client's telemetry stream has closed, and it has neither opened another nor sent a heartbeat since. */
+  isDisconnected(key: string): boolean {
+    const session = this.known.get(key);
+    return session?.channel?.isClosed === true && session.hasOutlivedChannel !== true;
   }
 
   unregister(key: string, isSilent = false): boolean {

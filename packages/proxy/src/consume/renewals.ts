@@ -75,6 +75,11 @@ export class Renewals {
     private readonly deliveries: Pick<Deliveries, 'changeInvisibleTime'>,
     private readonly receiptLookup: Pick<ReceiptLookup, 'isHandledElsewhere'>,
     private readonly config: ProxySettings,
+    /**
+     * The messages of such a client are not renewed. They are not released either: it may be reconnecting, here or to another
+     * proxy, and still be processing them.
+     */
+    private readonly isDisconnected: (clientKey: string) => boolean = () => false,
   ) {
     this.count = new Pool(host.limits, 'renewedMessages', MAX_MESSAGES);
   }
@@ -184,7 +189,8 @@ export class Renewals {
         if (held.renewing !== undefined) continue;
         if (nowMs > held.lastMs) this.drop(held, 'renewMaxTimeMillis is exceeded');
         else if (nowMs > held.expiresMs) this.drop(held, 'the invisible time ended before a renewal');
-        else if (held.expiresMs - nowMs <= aheadMs) this.backlogOf(held).due.push(held);
+        else if (held.expiresMs - nowMs <= aheadMs && !this.isDisconnected(held.clientKey))
+          this.backlogOf(held).due.push(held);
       }
     for (const [key, backlog] of backlogs) {
       backlog.due.sort((a, b) => b.expiresMs - a.expiresMs);

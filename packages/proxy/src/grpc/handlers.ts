@@ -117,6 +117,9 @@ function channelOf(open: WeakRef<GrpcStream>, encode: (command: object) => Buffe
       return true;
     },
     end: () => open.deref()?.end(),
+    get isClosed() {
+      return open.deref()?.cancelled ?? true;
+    },
   };
 }
 

@@ -108,7 +108,7 @@ export const pop = standardCapability(declaration, (core: Core, settings) => {
   const { pops, acks, notifications, reviveTopic } = service;
   if (settings.enablePopMetrics) core.metrics.add(...popMetrics(service.counts, service));
   const modes = new RequestModes(core);
-  const routes = new Routes(core.host, new NameServers(core.remoting, settings.namesrvAddr ?? '', { timeoutMs: 3000 }));
+  const routes = new Routes(core.host, new NameServers(core.remoting, () => settings.namesrvAddr, { timeoutMs: 3000 }));
   core.topics.onDeleted((topic) => routes.invalidate(topic));
   const modeRequests = new ModeRequests(
     {

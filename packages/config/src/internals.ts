@@ -12,3 +12,5 @@ export { defaultOf, readValue } from './read-config';
 export { readNetworkConfig } from './read-network-config';
 export type { AccessConfig, MonitoringConfig, NetworkConfig, RemotingServerConfig, StoreConfig } from './schemas';
 export { controllerRaftPath, controllerStorePath, type StorePaths } from './store-paths';
+export { checkNameServers } from './validate-broker';
+export { updatedNameServers } from './updated-name-servers';

@@ -22,6 +22,8 @@ export interface LiveConfigOptions<T> {
   readonly others?: ReadonlyMap<string, string> | undefined;
   /** Keys whose updates take effect immediately. All others require a restart. */
   readonly live: readonly (keyof T)[];
+  /** Receives the values as an update would leave them, and throws a ConfigError to reject it. */
+  readonly check?: (values: T) => void;
   /** Keys that no request may change. */
   readonly blackList: readonly string[];
 }
@@ -107,6 +109,7 @@ export class LiveConfig<T extends object> {
         texts.set(key, value);
       }
     }
+    this.options.check?.({ ...this.options.values, ...values });
     const isChanged = (key: string): boolean => values[key] !== (this.values as Record<string, unknown>)[key];
     const changed = [...texts.keys()].filter((key) => this.live.has(key));
     const afterRestart = [...texts.keys()].filter((key) => !this.live.has(key) && isChanged(key));

@@ -88,6 +88,15 @@ function checkMode(config: ValidatedKeys): void {
   }
 }
 
+/**
+ * Checks a new `namesrvAddr` for a running broker, which an empty or malformed list would take out of all routes.
+ * @throws ConfigError CONFIG_INVALID
+ */
+export function checkNameServers(list = ''): void {
+  if (splitAddresses(list).length === 0) throw invalid('namesrvAddr', 'is empty', 'expected host:port;host:port');
+  checkAddresses('namesrvAddr', list);
+}
+
 function checkAddresses(key: string, list: string): void {
   const bad = badAddress(list);
   if (bad === undefined) return;

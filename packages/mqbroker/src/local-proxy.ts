@@ -39,7 +39,11 @@ export class LocalProxy implements Lifecycle {
     if (misspelt !== undefined) throw misspelt;
     for (const line of [...warnings, ...hints]) process.stderr.write(`mqbroker: ${line}\n`);
     const map = localProxyKeys(file, { ...this.broker, proxyConfigPath: path });
-    this.running = composeProxy(this.host, { map, source, machine: this.machine }, { local: this.server });
+    this.running = composeProxy(
+      this.host,
+      { map, source, machine: this.machine },
+      { local: this.server, nameServers: () => this.broker.namesrvAddr },
+    );
     for (const part of this.running.components) await part.start();
   }
 

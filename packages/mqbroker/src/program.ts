@@ -128,7 +128,19 @@ function compose(host: Host, properties: Properties, capabilities: readonly Capa
   const { address } = brokerAddresses(config);
   const nameServers = config.namesrvAddr === undefined ? '' : ` and name server is ${config.namesrvAddr}`;
   const broker = new Broker(host, config, capabilities);
-  const proxy = config.enableProxy ? new LocalProxy(host, broker.local, config, machine) : undefined;
+  const proxy = config.enableProxy
+    ? new LocalProxy(
+        host,
+        broker.local,
+        {
+          ...config,
+          get namesrvAddr() {
+            return broker.core.config.namesrvAddr;
+          },
+        },
+        machine,
+      )
+    : undefined;
   const { metrics } = broker.core;
   return {
     components: proxy === undefined ? [broker] : [broker, proxy],
@@ -139,7 +151,9 @@ function compose(host: Host, properties: Properties, capabilities: readonly Capa
       checks: {
         '/isSafeToStop': isSafeToStop(host, {
           addresses: [address],
-          nameServers: config.namesrvAddr,
+          get nameServers() {
+            return broker.core.config.namesrvAddr;
+          },
           controllers: config.controllerAddr,
           access: config,
         }),

@@ -11,7 +11,7 @@ import {
   validateBroker,
   type BrokerConfig,
 } from '@batonmq/config';
-import type { MonitoringConfig, RemotingServerConfig } from '@batonmq/config/internals';
+import { updatedNameServers, type MonitoringConfig, type RemotingServerConfig } from '@batonmq/config/internals';
 import { codeOf, startAll, textOf, type Host } from '@batonmq/host';
 import { isSafeToStop } from '@batonmq/admin-node';
 import type { HealthCheck } from '@batonmq/launcher';
@@ -68,11 +68,14 @@ export class ContainedBroker {
     const command = { program, args: ['-c', file], env, instance, killAfterMs: KILL_AFTER_MS };
     this.supervised = supervise(supervisor, { ...host, log }, properties, addresses, command);
     this.claims = claimsOf(file, config);
+    const currentNameServers = updatedNameServers(host, { ...config, brokerConfigPath: file });
     this.isSafeToStop = isSafeToStop(
       { ...host, network: this.supervised.network },
       {
         addresses: [brokerAddresses(config).address],
-        nameServers: config.namesrvAddr,
+        get nameServers() {
+          return currentNameServers();
+        },
         controllers: config.controllerAddr,
         access: config,
       },

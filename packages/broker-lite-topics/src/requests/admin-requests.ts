@@ -30,7 +30,7 @@ export function routeAdminRequests(service: LiteService): void {
 function routeTopicRequests(service: LiteService): void {
   const { core, catalog, settings } = service;
   const { requests, store, host } = core;
-  const routes = new Routes(host, new NameServers(core.remoting, settings.namesrvAddr ?? '', { timeoutMs: 1000 }));
+  const routes = new Routes(host, new NameServers(core.remoting, () => settings.namesrvAddr, { timeoutMs: 1000 }));
   core.topics.onDeleted((topic) => routes.invalidate(topic));
 
   requests.handle(Requests.GetBrokerLiteInfo, ({ reply }) => {

@@ -7,18 +7,19 @@ import { FallbackForwarder } from './fallback-forwarder';
 
 const PORT = 10911;
 
-function begin(world: World, namesrvAddr = '192.0.2.1:9876'): { fallback: FallbackForwarder; address: string } {
+function begin(world: World, namesrvAddr = '192.0.2.1:9876') {
   const machine = world.machine('broker');
   const host = machine.boot();
   const map = new Map([
     ['listenPort', String(PORT)],
     ['namesrvAddr', namesrvAddr],
+    ['brokerConfigPath', '/broker.conf'],
     ['brokerIP1', machine.address],
   ]);
   const { values } = readConfig([brokerConfig, remotingServerConfig], map, 'a test', host.machine);
   const fallback = new FallbackForwarder(host, values, fallbackAccess(host, values));
   void fallback.start();
-  return { fallback, address: `${machine.address}:${PORT}` };
+  return { fallback, files: host.files, address: `${machine.address}:${PORT}` };
 }
 
 it('does not forward a request twice', async () => {
@@ -68,7 +69,7 @@ it('moves clients to the restarted broker without losing in-flight requests', as
 });
 
 /** One server as name server and master. It never responds to a pop. */
-async function beginWithMaster(world: World): Promise<ReturnType<typeof begin>> {
+async function beginWithMaster(world: World, isUpdated = false): Promise<ReturnType<typeof begin>> {
   const machine = world.machine('master');
   const address = `${machine.address}:${PORT}`;
   const body = writeJson({
@@ -77,7 +78,11 @@ async function beginWithMaster(world: World): Promise<ReturnType<typeof begin>> 
   const server = new RemotingServer(machine.boot(), { host: '0.0.0.0', port: PORT });
   server.handleDefault(({ code }) => (code === RequestCode.POP_MESSAGE ? undefined : { code: 0, body }));
   void server.start();
-  const started = begin(world, address);
+  const started = begin(world, isUpdated ? '10.99.0.1:9876' : address);
+  if (isUpdated) {
+    started.files.replace('/broker.conf', `namesrvAddr=${address}`);
+    started.fallback.brokerServes(false);
+  }
   await world.run(10);
   return started;
 }
@@ -93,6 +98,18 @@ it.each([
   const world = new World({ seed: 5, network: { lossRate: 0 } });
   const { address } = await beginWithMaster(world);
   const response = new RemotingClient(world.machine('client').boot()).invoke(address, { code: RequestCode[name] }, 900);
+  await world.run(1000);
+  expect(await response).toMatchObject({ code: 0 });
+});
+
+it('asks the name servers that the broker was given while it ran', async () => {
+  const world = new World({ seed: 5, network: { lossRate: 0 } });
+  const { address } = await beginWithMaster(world, true);
+  const response = new RemotingClient(world.machine('client').boot()).invoke(
+    address,
+    { code: RequestCode.PULL_MESSAGE },
+    900,
+  );
   await world.run(1000);
   expect(await response).toMatchObject({ code: 0 });
 });

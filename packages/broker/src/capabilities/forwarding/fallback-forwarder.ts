@@ -16,6 +16,7 @@ import {
   type Response,
 } from '@batonmq/remoting';
 import { clientMemoryOf, isSignedByNode, understandsGoAway } from '@batonmq/remoting/internals';
+import { updatedNameServers } from '@batonmq/config/internals';
 import { Forwarder } from './forwarder';
 import { NameServerWatch } from './name-server-watch';
 import { ConnectionDrain } from './connection-drain';
@@ -32,6 +33,7 @@ export class FallbackForwarder implements Lifecycle {
   private readonly servers: readonly RemotingServer[];
   private readonly watch: NameServerWatch;
   private readonly drain: ConnectionDrain;
+  private readonly reloadNameServers: () => void;
 
   /** @param access see `fallbackAccess` */
   constructor(
@@ -44,8 +46,11 @@ export class FallbackForwarder implements Lifecycle {
     const { sign } = this.access;
     const fallback = internalAddressFallback(host.timers, (master) => nameServers.internalAddressOf(master), sign);
     this.client = new RemotingClient(host, { fallback, requestBudget: clientMemoryOf(host).output });
-    const nameServers: NameServers = new NameServers(this.client, config.namesrvAddr ?? '', { sign });
-    this.watch = new NameServerWatch(host, this.client, { ...config, ownAddress: address, sign });
+    const watched = { ...config, ownAddress: address, sign };
+    const currentNameServers = updatedNameServers(host, config);
+    this.reloadNameServers = () => void (watched.namesrvAddr = currentNameServers());
+    const nameServers: NameServers = new NameServers(this.client, () => watched.namesrvAddr, { sign });
+    this.watch = new NameServerWatch(host, this.client, watched);
     this.forwarder = new Forwarder(host, this.client, this.watch, {
       ...config,
       catalog,
@@ -77,6 +82,7 @@ export class FallbackForwarder implements Lifecycle {
 
   /** Sets whether the broker is accepting connections. While it is, clients connected here are made to reconnect. */
   brokerServes(serves: boolean): void {
+    this.reloadNameServers();
     this.watch.isBrokerDown = !serves;
     if (serves) this.drain.start();
     else this.drain.stop();

@@ -31,7 +31,7 @@ export class NameServerWatch implements MasterWatch {
     client: Pick<RemotingClient, 'invoke'>,
     private readonly options: NameServerWatchOptions,
   ) {
-    this.nameServers = new NameServers(client, options.namesrvAddr ?? '', { sign: options.sign });
+    this.nameServers = new NameServers(client, () => options.namesrvAddr, { sign: options.sign });
   }
 
   current(): ReturnType<MasterWatch['current']> {

@@ -50,7 +50,7 @@ export const staticTopics = standardCapability(declaration, (core: Core, setting
   const { host, requests, topics, role, remoting } = core;
   const { brokerName } = settings;
   const table = new MappingTable(core, brokerName);
-  const addresses = new Routes(host, new NameServers(remoting, settings.namesrvAddr ?? '', { timeoutMs: 3000 }));
+  const addresses = new Routes(host, new NameServers(remoting, () => settings.namesrvAddr, { timeoutMs: 3000 }));
   core.topics.onDeleted((topic) => addresses.invalidate(topic));
   const timeout = (): number => settings.forwardTimeout;
   const physical = new PhysicalQueues({ ...core, addresses, brokerName, timeout });

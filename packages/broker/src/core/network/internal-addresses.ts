@@ -18,7 +18,7 @@ export class InternalAddresses {
   private readonly nameServers: NameServers;
 
   constructor(private readonly deps: Deps) {
-    this.nameServers = new NameServers(deps.remoting, deps.config.namesrvAddr ?? '');
+    this.nameServers = new NameServers(deps.remoting, () => deps.config.namesrvAddr);
   }
 
   async lookup(address: string): Promise<string | undefined> {

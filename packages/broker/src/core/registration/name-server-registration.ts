@@ -58,7 +58,7 @@ interface NameServer {
  */
 export class NameServerRegistration {
   private readonly registeredTopics: RegisteredTopics;
-  private readonly lookup: NameServerLookup;
+  private lookup: NameServerLookup;
   private servers: NameServer[] = [];
   private cancelLookups: Cancel = () => {};
   private hasStartedLookups = false;
@@ -113,6 +113,16 @@ export class NameServerRegistration {
 
   private get brokerId(): number {
     return this.isWithdrawn ? this.role.replicaId : this.role.brokerId;
+  }
+
+  /**
+   * Applies a new `namesrvAddr`. A name server that is no longer listed drops the broker when its connection closes. An explicit
+   * unregistration could undo the registration with the same server under its new name.
+   */
+  setNameServers(namesrvAddr: string): void {
+    this.lookup = new NameServerLookup(this.host, namesrvAddr);
+    if (this.options.fetchNameSrvAddrByDnsLookup === true) void this.updateServers(false);
+    else this.replaceServers(splitAddresses(namesrvAddr), false);
   }
 
   registerNow(): void {
@@ -193,11 +203,17 @@ export class NameServerRegistration {
     this.host.log.warn({ addresses, hint }, 'a name in namesrvAddr has several addresses; registering with only one');
   }
 
-  private async updateServers(): Promise<void> {
-    const addresses = await this.lookup.addresses();
-    if (!this.active) return;
-    // A server that left DNS but still responds may still have clients.
-    const removed = this.servers.filter((one) => !addresses.includes(one.address) && one.lastProblem !== '');
+  private async updateServers(keepsResponding = true): Promise<void> {
+    const { lookup } = this;
+    const addresses = await lookup.addresses();
+    if (this.active && lookup === this.lookup) this.replaceServers(addresses, keepsResponding);
+  }
+
+  /** @param keepsResponding a server that left DNS but still responds may still have clients */
+  private replaceServers(addresses: readonly string[], keepsResponding: boolean): void {
+    const removed = this.servers.filter(
+      (one) => !addresses.includes(one.address) && (!keepsResponding || one.lastProblem !== ''),
+    );
     const added = addresses
       .filter((address) => !this.servers.some((one) => one.address === address))
       .map((address) => this.newServer(address));
@@ -207,7 +223,7 @@ export class NameServerRegistration {
       for (const done of server.waiting.splice(0)) done();
       this.client.closeAddress(server.address);
     }
-    for (const server of added) void this.register(server);
+    if (this.active) for (const server of added) void this.register(server);
   }
 
   private async register(server: NameServer): Promise<void> {

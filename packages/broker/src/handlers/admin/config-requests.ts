@@ -1,5 +1,5 @@
 import { brokerConfig, remotingServerConfig } from '@batonmq/config';
-import { LiveConfig, type LiveUpdate } from '@batonmq/config/internals';
+import { LiveConfig, checkNameServers, type LiveUpdate } from '@batonmq/config/internals';
 import { codeOf, textOf } from '@batonmq/host';
 import { splitAddresses as splitItems } from '@batonmq/host/internals';
 import { Requests } from '@batonmq/protocol';
@@ -23,6 +23,9 @@ export function routeConfigRequests(deps: ConfigRequestDeps): void {
     values: config,
     file: config.brokerConfigPath,
     live: DYNAMIC_KEYS,
+    check: (values) => {
+      if (values.namesrvAddr !== config.namesrvAddr) checkNameServers(values.namesrvAddr);
+    },
     blackList: ['configBlackList', 'brokerConfigPath', 'rocketmqHome', ...splitItems(config.configBlackList)],
   });
   const version = (): { version: string } => ({ version: writeJson(topics.dataVersion).toString('utf8') });
@@ -31,6 +34,7 @@ export function routeConfigRequests(deps: ConfigRequestDeps): void {
     if (body === '') return { code: ResponseCode.SUCCESS, header: version() };
     const { changed, remark } = update(live, body);
     deps.store.reconfigure(config);
+    if (changed.includes('namesrvAddr')) registration.setNameServers(config.namesrvAddr ?? '');
     if (changed.includes('brokerPermission') && role.isMaster) {
       // Name servers apply changed topic permissions only if the data version changes.
       topics.enterEpoch(topics.dataVersion.stateVersion);

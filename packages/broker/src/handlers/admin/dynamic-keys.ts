@@ -35,6 +35,7 @@ export const DYNAMIC_KEYS = [
   'maxPopPollingSize',
   'minInSyncReplicas',
   'minLiteTTl',
+  'namesrvAddr',
   'notifyConsumerIdsChangedEnable',
   'popCkMaxBufferSize',
   'popCkOffsetMaxQueueSize',

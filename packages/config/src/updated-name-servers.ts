@@ -1,0 +1,29 @@
+import { textOf, type Host } from '@batonmq/host';
+import { parseProperties } from './properties';
+
+/**
+ * Follows a broker's `namesrvAddr` from another process, through the file to which the broker writes its updates.
+ * @returns a function that reads the file. It returns the initial value, which may come from `-n`, until the file's has changed
+ */
+export function updatedNameServers(
+  { files, log }: Pick<Host, 'files' | 'log'>,
+  {
+    brokerConfigPath: file,
+    namesrvAddr,
+  }: { readonly brokerConfigPath?: string | undefined; readonly namesrvAddr: string | undefined },
+): () => string | undefined {
+  if (file === undefined) return () => namesrvAddr;
+  const read = (): string | undefined => {
+    try {
+      return parseProperties(files.readAll(file)?.toString('utf8') ?? '', file).get('namesrvAddr');
+    } catch (error) {
+      log.warn({ file, error: textOf(error) }, 'failed to read namesrvAddr; using the initial value');
+      return undefined;
+    }
+  };
+  const initial = read();
+  return () => {
+    const current = read();
+    return current && current !== initial ? current : namesrvAddr;
+  };
+}

@@ -14,9 +14,11 @@ const TROUBLESHOOTING = shellSectionsOf('docs/troubleshooting.md');
 const SEND = 'mqadmin sendMessage -t Orders -p';
 const DOCTOR = 'mqadmin doctor -a "$CONTROLLERS" --grace-period 0';
 
-it('covers every section of the operations manual', () => {
+it('covers every section of the operations manual that has commands', () => {
   const source = readFileSync(__filename, 'utf8');
-  expect([...SECTIONS.keys()].filter((heading) => !source.includes(`'${heading}'`))).toEqual([]);
+  expect(
+    [...SECTIONS.keys()].filter((heading) => SECTIONS.get(heading) !== '' && !source.includes(`'${heading}'`)),
+  ).toEqual([]);
 });
 
 interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
@@ -110,6 +112,14 @@ interopSuite('the operations manual', ['namespaces', 'jdk', 'maven'], () => {
 
     await follow('Retire a group');
     await until('replicas', /does not know the broker name/);
+  });
+
+  it('adds a group', async () => {
+    await follow('Add a group');
+    expect(await follow('Check health')).toMatch(/2 replica groups.*: 0 problems/);
+    sent.push('order-0');
+    await until(`${SEND} order-0 -b broker-b -i 0`, /broker-b.*SEND_OK/);
+    await sendAndReadAll();
   });
 
   it('migrates to Java and back', async () => {

@@ -359,6 +359,20 @@ const BEHAVIOR: readonly KnownDifference[] = [
     reason: 'Another half message may belong to a transaction that was rolled back.',
   },
   {
+    what: 'An offset reset is rejected while the group’s online members broadcast',
+    reason: 'They keep their own offsets. RocketMQ reports success, but tells only the first member that pulls.',
+  },
+  {
+    what: 'Lag includes the backlog at a broker that lacks the group, and excludes the offsets of a broadcasting group',
+    reason:
+      'The former would expire unnoticed, and the latter never advance. RocketMQ’s `consumerProgress` does not ask such a broker.',
+  },
+  {
+    what: 'The transaction id in a gRPC send receipt is longer than the message’s `__transactionId__`, which is the message id as in RocketMQ',
+    reason:
+      'It also holds the position of the half message, so that any proxy can end the transaction. Match receipts by message id.',
+  },
+  {
     what: 'Resetting, cloning or committing the offsets of a lite group is rejected',
     reason: 'It would not move the group.',
   },

@@ -16,6 +16,7 @@ import { Relay, type RelayDeps } from './relay';
 import { RelayMemory } from './relay-memory';
 import { ReplicaGroups } from './replica-groups';
 import { SendWindow } from './send-window';
+import { StaticQueues } from './static-queues';
 
 /** How long a stopping proxy waits for a connection to become idle, and then again for its last requests. */
 const DRAIN_MS = 3000;
@@ -50,6 +51,7 @@ export class RemotingPort implements Lifecycle {
   private readonly siblings: SiblingRequests | undefined;
   private readonly groups: ReplicaGroups;
   private readonly routes: AdvertisedRoutes;
+  private readonly staticQueues: StaticQueues;
   private readonly memory: RelayMemory;
   private readonly sendWindow: SendWindow;
   private readonly handshakes: HandshakeQueue;
@@ -64,6 +66,7 @@ export class RemotingPort implements Lifecycle {
   ) {
     this.memory = new RelayMemory(host, deps.catalog);
     this.sendWindow = new SendWindow(host.clock, deps.catalog);
+    this.staticQueues = new StaticQueues(host, deps.nameServers);
     this.handshakes = new HandshakeQueue(host);
     this.siblings = deps.siblings && new SiblingRequests(deps.sessions, deps.operators, deps.siblings);
     this.groups = new ReplicaGroups(host, deps.brokers, () => this.restoreRegistrations());
@@ -161,6 +164,7 @@ export class RemotingPort implements Lifecycle {
     const relay = new Relay(
       {
         ...this.deps,
+        staticQueues: this.staticQueues,
         host: this.host,
         groups: this.groups,
         routes: this.routes,

@@ -26,6 +26,22 @@ it('a proxy without memory for more sends delays them, and still answers route q
   expect(requests.used).toBe(0);
 });
 
+it('a stopping proxy responds to the sends that it has delayed', async () => {
+  const { at, world } = await startTenants(STORE);
+  const { cluster, proxy, clientHost } = at;
+  await at.invoke('honest', send('honest', ''));
+  clientMemoryOf(proxy.host).requests.capacity = 100_000;
+  const sign = signWith(clientHost.checksums, { accessKey: 'honest', secretKey: 'honest-secret' });
+  const clients = Array.from({ length: 40 }, () => new RemotingClient(clientHost, { sign }));
+  cluster.master?.machine.freeze(500);
+  const sends = [...clients, ...clients].map((client) => client.invoke(proxy.nameServer, send('honest', ''), 3000));
+  await world.run(200);
+  const [responses] = await settle(cluster, Promise.all([Promise.all(sends), proxy.port.stop()]));
+  const stored = responses.filter(({ code }) => code === SUCCESS).length;
+  await world.run(100);
+  expect(cluster.master?.service?.store.maxOffsetInQueue('honest', 0)).toBe(1 + stored);
+});
+
 it('a proxy forwards the last one-way sends of many clients that close together', async () => {
   const { at, world } = await startTenants(STORE);
   const { cluster, proxy, clientHost } = at;

@@ -53,6 +53,16 @@ export class Backpressure {
     this.input = inputBudgetOf(host);
   }
 
+  /** The connections that have waiting requests. */
+  get delayedPeers(): Peer[] {
+    return [...this.backlogs.keys()];
+  }
+
+  /** Whether a request of this connection is waiting. */
+  isDelaying(peer: Peer): boolean {
+    return (this.backlogs.get(peer)?.requests.length ?? 0) > 0;
+  }
+
   readonly intercept: RequestInterceptor = (request, peer) => {
     const { rule, backlogs, host } = this;
     if (!rule.appliesTo(request) || (!backlogs.has(peer) && !rule.isOverloaded(request, peer))) return undefined;

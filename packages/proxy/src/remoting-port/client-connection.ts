@@ -12,9 +12,13 @@ export class ClientConnection {
   private calls = 0;
   private state: 'serving' | 'draining' | 'rejecting' = 'serving';
 
-  /** @param onFinished called when the connection is closed and no request needs a broker any more */
+  /**
+   * @param hasDelayedRequests whether backpressure holds requests that have not reached `serve` yet
+   * @param onFinished called when the connection is closed and no request needs a broker any more
+   */
   constructor(
     private readonly peer: Peer,
+    private readonly hasDelayedRequests: () => boolean,
     private readonly onFinished: () => void,
   ) {}
 
@@ -27,7 +31,10 @@ export class ClientConnection {
   async serve(request: RemotingCommand, isLongPoll: boolean, work: () => Promise<Response>): Promise<void> {
     const { peer, longPolls, state } = this;
     const canGoElsewhere = isLongPoll || state === 'rejecting' || understandsGoAway(request);
-    if (state !== 'serving' && canGoElsewhere && !isOneway(request)) return peer.respond(request, goAway(request));
+    if (state !== 'serving' && canGoElsewhere && !isOneway(request)) {
+      peer.respond(request, goAway(request));
+      return this.finishIfIdle();
+    }
     if (isLongPoll) longPolls.add(request);
     else this.calls += 1;
     const takeTurn = (): boolean => !isLongPoll || longPolls.delete(request);
@@ -60,6 +67,7 @@ export class ClientConnection {
   /** Must be called when the peer has closed. One-way requests that it sent before are still forwarded. */
   finishIfIdle(): void {
     if (this.calls > 0 || !this.isEnding) return;
+    if (this.state !== 'serving' && this.hasDelayedRequests()) return;
     if (!this.peer.closed) this.peer.close();
     this.onFinished();
   }

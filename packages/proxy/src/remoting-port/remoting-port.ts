@@ -54,6 +54,7 @@ export class RemotingPort implements Lifecycle {
   private readonly staticQueues: StaticQueues;
   private readonly memory: RelayMemory;
   private readonly sendWindow: SendWindow;
+  private readonly backpressures: readonly Backpressure[];
   private readonly handshakes: HandshakeQueue;
   private stopping: Promise<void> | undefined;
   private onDrained = (): void => {};
@@ -87,8 +88,9 @@ export class RemotingPort implements Lifecycle {
     );
     this.server.router.declare(deps.catalog.values());
     this.server.handleDefault((request, peer) => void this.serve(request, peer));
-    for (const rule of [this.sendWindow, this.memory.sends])
-      this.server.router.intercept(new Backpressure(host, this.server.router, rule).intercept);
+    const { router } = this.server;
+    this.backpressures = [this.sendWindow, this.memory.sends].map((rule) => new Backpressure(host, router, rule));
+    for (const { intercept } of this.backpressures) router.intercept(intercept);
     if (deps.access !== undefined) this.server.router.intercept(deps.access.interceptor);
     this.server.onPeerClosed(({ id }) => this.clients.get(id)?.connection.finishIfIdle());
   }
@@ -111,6 +113,8 @@ export class RemotingPort implements Lifecycle {
   private async drain(): Promise<void> {
     const { clients } = this;
     this.server.stopAccepting();
+    for (const peer of this.backpressures.flatMap(({ delayedPeers }) => delayedPeers))
+      if (!clients.has(peer.id)) this.addClient(peer);
     for (const { connection } of clients.values()) connection.drain();
     await this.untilDrained();
     for (const { connection } of clients.values()) connection.rejectNewRequests();
@@ -173,7 +177,8 @@ export class RemotingPort implements Lifecycle {
       },
       peer,
     );
-    const connection = new ClientConnection(peer, () => {
+    const hasDelayedRequests = (): boolean => this.backpressures.some((one) => one.isDelaying(peer));
+    const connection = new ClientConnection(peer, hasDelayedRequests, () => {
       relay.stop();
       if (this.clients.get(peer.id) === client) this.clients.delete(peer.id);
       if (this.clients.size === 0) this.onDrained();

@@ -106,6 +106,14 @@ it("with the guide's settings, a pair that was stopped master first starts again
   expect(group.count('Orders')).toBe(5);
 });
 
+it('the controller records what an elected master has synced, to recognize a restored store later', async () => {
+  const { group, cluster, master, first } = await started(GUIDE, 2);
+  const syncedOffset = group.store.log.maxOffset();
+  master.kill();
+  await cluster.until('the slave is master', 2000, () => cluster.master === first);
+  expect(cluster.groupState()?.lastMaster).toMatchObject({ syncedOffset });
+});
+
 describe('the last slave to leave a set that fell below minInSyncReplicas', () => {
   async function alone() {
     const all = await started(GUIDE, 2);

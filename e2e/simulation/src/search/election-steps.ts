@@ -63,6 +63,7 @@ function* roleSteps(model: Model, state: State, replica: Replica): Generator<Ste
     const { group } = model.controller.request(synced, {
       brokerId: id,
       confirmedEpoch: takeover.epoch,
+      syncedOffset: replica.log.length,
       holdsConfirmOffset,
     });
     const name = `${id} syncs its log and confirms epoch ${takeover.epoch}`;

@@ -12,7 +12,11 @@ export interface RoleAssignment {
 
 /** An elected broker's response to its election: it has synced its log and will serve, or it has not served and never will. */
 export type ElectionResponse =
-  | { readonly confirmedEpoch: number; readonly holdsConfirmOffset?: boolean | undefined }
+  | {
+      readonly confirmedEpoch: number;
+      readonly syncedOffset: number;
+      readonly holdsConfirmOffset?: boolean | undefined;
+    }
   | { readonly declinedEpoch: number };
 
 /** A replica's replication role; `none` while it is neither master nor slave. */

@@ -224,8 +224,9 @@ export class RoleChanger {
     attempt: Scope,
     holdsConfirmOffset?: boolean,
   ): Promise<RoleAssignment> {
+    const syncedOffset = this.current?.set.written ?? this.deps.log.maxOffset();
     await attempt.wait(Promise.all([this.deps.log.sync?.(), this.deps.assignments.save(assignment)]));
-    const response = this.deps.respond({ confirmedEpoch: assignment.epoch, holdsConfirmOffset });
+    const response = this.deps.respond({ confirmedEpoch: assignment.epoch, syncedOffset, holdsConfirmOffset });
     return this.requireOwn(assignment, await attempt.wait(this.watch.excusing(response)), attempt);
   }
 

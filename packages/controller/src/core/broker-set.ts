@@ -49,7 +49,7 @@ export interface LastMaster {
   readonly epoch: number;
   /** Its `Member.ackReplicas` at that time. */
   readonly ackReplicas?: number | undefined;
-  /** The log end that it synced before its last shrink. No power loss can leave it with less. */
+  /** The log end that it synced for its election or its last shrink. No power loss can leave it with less. */
   readonly syncedOffset?: number | undefined;
   /** How many candidates an operator has removed since its last change of the set. They may have held the other copies. */
   readonly removedCandidates?: number | undefined;

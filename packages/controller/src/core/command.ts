@@ -43,6 +43,8 @@ export interface ElectMasterCommand {
   readonly confirmedEpoch?: number | undefined;
   /** With `confirmedEpoch`: it promises to confirm nothing beyond its present log while it is alone. See `EligibleReplicas`. */
   readonly holdsConfirmOffset?: boolean | undefined;
+  /** With `confirmedEpoch`: see `LastMaster.syncedOffset`. */
+  readonly syncedOffset?: number | undefined;
   /** `brokerId` gives up its election of this epoch, in which it has not served. */
   readonly declinedEpoch?: number | undefined;
   readonly live: LiveView;

@@ -33,6 +33,7 @@ export type Event =
       readonly brokerName: string;
       readonly isLossy?: boolean | undefined;
       readonly eligible?: EligibleReplicas | undefined;
+      readonly syncedOffset?: number | undefined;
     }
   /** The elected broker runs, but has not served and never will in this epoch. Any confirmation of it is void. */
   | { readonly kind: 'masterPassedOver'; readonly brokerName: string }
@@ -78,7 +79,7 @@ export function applyEvent(set: BrokerSet | undefined, event: Event): BrokerSet 
     case 'masterElected':
       return set && elected(set, event);
     case 'masterConfirmed':
-      return set && withLoss({ ...confirmed(set), eligible: event.eligible }, event.isLossy);
+      return set && withLoss({ ...confirmed(set, event.syncedOffset), eligible: event.eligible }, event.isLossy);
     case 'masterPassedOver':
       return set && passedOver(set);
     case 'memberRestarted':
@@ -123,9 +124,9 @@ const withLoss = (set: BrokerSet, isLossy = false): BrokerSet =>
   isLossy ? { ...set, lossyEpoch: set.masterEpoch } : set;
 
 /** Makes the master's election final. From now on it may acknowledge messages that only its own SyncStateSet has. */
-function withFinalMaster(set: BrokerSet, phase: Phase): BrokerSet {
+function withFinalMaster(set: BrokerSet, phase: Phase, syncedOffset?: number): BrokerSet {
   const { brokerId, ackReplicas } = set.members.get(set.masterBrokerId as number) as Member;
-  const lastMaster = { brokerId, ackReplicas, epoch: set.masterEpoch };
+  const lastMaster = { brokerId, ackReplicas, epoch: set.masterEpoch, syncedOffset };
   const everInSync = ascending([...set.everInSync, ...set.syncStateSet]);
   return { ...set, phase, lastMaster, eligible: undefined, everInSync };
 }
@@ -136,9 +137,8 @@ function altered(set: BrokerSet, event: Extract<Event, { kind: 'syncStateSetAlte
     eligible,
     syncedOffset = hasFinalMaster(set) ? set.lastMaster?.syncedOffset : undefined,
   } = event;
-  const next = withFinalMaster(withSyncStateSet(set, syncStateSet), { kind: 'serving' });
-  const lastMaster = next.lastMaster && { ...next.lastMaster, syncedOffset };
-  return { ...next, lastMaster, eligible, isUnchangedSinceAdoption: undefined };
+  const next = withFinalMaster(withSyncStateSet(set, syncStateSet), { kind: 'serving' }, syncedOffset);
+  return { ...next, eligible, isUnchangedSinceAdoption: undefined };
 }
 
 function elected(
@@ -157,16 +157,17 @@ function elected(
   return { ...next, phase };
 }
 
-function confirmed(set: BrokerSet): BrokerSet {
+function confirmed(set: BrokerSet, syncedOffset: number | undefined): BrokerSet {
   if (set.phase.kind !== 'provisional') return set;
   const { previousSet, passedOver } = set.phase;
-  return withFinalMaster(set, {
+  const phase: Phase = {
     kind: 'confirmed',
     // An elected replica from outside the SyncStateSet now has at least what the members had.
     previousSet: ascending([...previousSet, ...set.syncStateSet]),
     passedOver,
     previousAckReplicas: set.lastMaster?.ackReplicas,
-  });
+  };
+  return withFinalMaster(set, phase, syncedOffset);
 }
 
 /** Makes the election provisional again, and moves the broker to the end of the list of those that failed. */

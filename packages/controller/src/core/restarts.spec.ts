@@ -134,6 +134,15 @@ describe('the last to leave a set that fell below minInSyncReplicas', () => {
     expect(group.failOver({ 1: lostPower(40, LATER), 3: restarted(100) })).toBe(3);
   });
 
+  it('is also waited for by a master that has less than it had synced for its election', () => {
+    const group = shrunk();
+    group.register(1);
+    group.elect({ 1: restarted(100) });
+    group.confirm({ 1: restarted(100) }, { holdsConfirmOffset: true, syncedOffset: 100 });
+    group.register(1);
+    expect(group.failOver({ 1: lostPower(40, LATER) })).toBeUndefined();
+  });
+
   it.each([
     ['stays eligible if the master restarts with the same log', 100, 3],
     ['is no longer eligible if the master then confirms more', 120, undefined],

@@ -20,17 +20,19 @@ const OPTIONAL_REPORTS_WAIT_MS = 100;
  * Makes a provisional election final if the final reports allow it, or elects the replica that they show to have more.
  * The elected broker's own report is always needed, because it may have lost power since its last heartbeat.
  */
-export function confirm(set: BrokerSet, { brokerId, unclean, holdsConfirmOffset, live }: ElectMasterCommand): Decision {
+export function confirm(set: BrokerSet, command: ElectMasterCommand): Decision {
+  const { brokerId, unclean, holdsConfirmOffset, syncedOffset, live } = command;
   const { phase, brokerName } = set;
   if (phase.kind !== 'provisional') return keepMaster(set);
-  if (phase.isImposed) return keepMaster(set, { kind: 'masterConfirmed', brokerName });
+  const confirmed = { kind: 'masterConfirmed', brokerName, syncedOffset } as const;
+  if (phase.isImposed) return keepMaster(set, confirmed);
   const reports = finalReports(set, live);
   const own = reports.find((one) => one.brokerId === brokerId);
   if (own === undefined) return waitFor(set, live, 'too-few-reports');
   const basis = basisOf(set, own, live, reports);
   if (basis === 'complete') {
     const eligible = holdsConfirmOffset === true ? eligibleAfterElection(set, own) : undefined;
-    return keepMaster(set, { kind: 'masterConfirmed', brokerName, eligible });
+    return keepMaster(set, { ...confirmed, eligible });
   }
 
   const choice = chooseByReports(set, live, reports);
@@ -42,7 +44,7 @@ export function confirm(set: BrokerSet, { brokerId, unclean, holdsConfirmOffset,
   if (basis === undefined) return waitFor(set, live, 'too-few-reports');
   // A restored master may lack any amount, so replicas that return later keep what they have until an operator decides.
   const isLossy = !reports.some((one) => lacksSyncedLog(set, one));
-  return keepMaster(set, { kind: 'masterConfirmed', brokerName, isLossy });
+  return keepMaster(set, { ...confirmed, isLossy });
 }
 
 /**

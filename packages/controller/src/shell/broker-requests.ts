@@ -151,6 +151,7 @@ export class BrokerRequests {
       ifMasterEpoch: isForced ? set?.masterEpoch : plannedEpoch,
       confirmedEpoch,
       holdsConfirmOffset: fields.holdsConfirmOffset,
+      syncedOffset: fields.syncedOffset,
       declinedEpoch,
       isTransferred: transfer?.kind === 'ready' || undefined,
       live,

@@ -96,6 +96,8 @@ export const ControllerElectMaster = defineRequest({
     confirmedEpoch: optional(int32()),
     /** BatonMQ extension, with confirmedEpoch: it will confirm nothing beyond its log while the response lists `eligibleReplicas`. */
     holdsConfirmOffset: optional(flag(false)),
+    /** BatonMQ extension, with confirmedEpoch: the log end that it has synced. */
+    syncedOffset: optional(int64()),
     /** BatonMQ extension: `brokerId` was elected in this master epoch, has not served in it, and never will. */
     declinedEpoch: optional(int32()),
   },

@@ -80,6 +80,8 @@ describe('keys', () => {
     const [, members = ''] = /interface SubscriptionGroup \{([^}]*)\}/.exec(text) ?? [];
     const names = [...members.matchAll(/readonly (\w+):/g)].map(([, name = '']) => name);
     expect(names).toContain('consumeBroadcastEnable');
-    expect(names.filter((name) => !readSomewhere.has(name))).toEqual(['consumeFromMinEnable', 'consumeTimeoutMinute']);
+    // mqadmin prints every setting, which does not give it an effect.
+    const read = namesRead(sourceText(/mqadmin/));
+    expect(names.filter((name) => !read.has(name))).toEqual(['consumeFromMinEnable', 'consumeTimeoutMinute']);
   });
 });

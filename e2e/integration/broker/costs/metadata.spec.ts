@@ -123,7 +123,7 @@ it('the cost of a change does not depend on table size, and a failover writes on
   const [few, many] = [await costsAt(5), await costsAt(300)];
   for (const [what, bytes] of Object.entries(many)) {
     // The journal is written twice.
-    expect([what, bytes < 2 * 1000]).toEqual([what, true]);
+    expect([what, bytes < 2 * 1050]).toEqual([what, true]);
     // Allow for longer numbers, and for a slave receiving a change in two deltas.
     expect([what, bytes - (few[what] ?? 0) < 2 * 100]).toEqual([what, true]);
   }

@@ -126,6 +126,61 @@ describe.each([/^consumerOffset.json(.bak)?$/, /^consumerOffset/])('deleted offs
   });
 });
 
+describe('consumer offsets that return late', () => {
+  const queue = { consumerGroup: 'billing', topic: 'Filler', queueId: '0' };
+  const commit = (group: Group, offset: number) =>
+    group.invoke(RequestCode.UPDATE_CONSUMER_OFFSET, { ...queue, commitOffset: String(offset) });
+  const offsetsOf = ({ cluster }: Group) =>
+    cluster.brokers.map((node) => node.service!.core.offsets.query('Filler', 'billing', 0));
+  const removeOffsets = (node: BrokerNode): void =>
+    remove(node, '/store/config', (name) => name.startsWith('consumerOffset'));
+
+  it.each([
+    ['move back a running consumer that has jumped past them', 'nothing', 5],
+    ['do so after a restart of the master', 'restart', 5],
+    ["do not undo an operator's reset", 'reset', 20],
+  ])('%s', async (_title, meanwhile, expected) => {
+    const { group, cluster, master, slave } = await stopped();
+    removeOffsets(master);
+    master.start();
+    await group.inSync(1);
+    await commit(group, 24);
+    const reset = { topic: 'Filler', group: 'billing', queueId: '0', offset: '20', timestamp: '0', isForce: 'true' };
+    if (meanwhile === 'reset') await group.invoke(RequestCode.INVOKE_BROKER_TO_RESET_OFFSET, reset);
+    if (meanwhile === 'restart') {
+      await settle(cluster, master.stop());
+      master.start();
+    }
+    slave.start();
+    await group.inSync(2);
+    await commit(group, 24);
+    expect(offsetsOf(group)).toEqual([expected, expected]);
+    expect(logged(group, 'resetting them')).toBe(meanwhile !== 'reset');
+    expect(logged(group, 'no replica has')).toBe(false);
+  });
+
+  it.each(['stale', 'fresh'])('are those of the freshest replica if the %s one returns first', async (first) => {
+    const group = await Group.start({ fileReservedTime: '72' }, { brokers: 3 });
+    const { cluster, master } = group;
+    const slaves = cluster.brokers.filter((node) => node !== master);
+    await group.fill();
+    await group.invoke(RequestCode.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP, {}, '{"groupName":"billing"}');
+    for (const [at, slave] of slaves.entries()) {
+      await commit(group, 2 + 8 * at);
+      await cluster.world.run(3000);
+      await settle(cluster, slave.stop());
+    }
+    await settle(cluster, master.stop());
+    removeOffsets(master);
+    for (const [at, node] of [master, ...(first === 'stale' ? slaves : slaves.toReversed())].entries()) {
+      node.start();
+      await group.inSync(at + 1);
+    }
+    await cluster.world.run(2000);
+    expect(offsetsOf(group)).toEqual([10, 10, 10]);
+  });
+});
+
 it('a group that has never had consumer offsets does not take them for deleted', async () => {
   const group = await Group.start();
   await group.send('Orders');

@@ -1,3 +1,4 @@
+import { brokerAddresses } from '@batonmq/config';
 import { RequestCode } from '@batonmq/remoting';
 import type { BrokerCore } from './core';
 import { bodyOf } from './replicated-table';
@@ -13,7 +14,7 @@ const FIRST_COPY_RETRY_MS = 100;
 /** @param logEnd the master's commit log end after the poll */
 type TakeProgress = (body: Buffer | undefined, logEnd: number) => void;
 
-type MetadataSyncDeps = TableSyncDeps & Pick<BrokerCore, 'remoting' | 'offsetChanges'>;
+type MetadataSyncDeps = TableSyncDeps & Pick<BrokerCore, 'config' | 'remoting' | 'offsetChanges'>;
 
 /**
  * Fetches what a slave does not get through the commit log: the initial tables, and progress.
@@ -116,7 +117,7 @@ export class MetadataSync {
   }
 
   private async copyOffsets(session: SyncSession, needsLog: () => void): Promise<boolean> {
-    const { offsets, offsetChanges, store, metadata } = this.deps;
+    const { offsets, offsetChanges, store, metadata, config } = this.deps;
     const whenLogReaches = async (logEnd: number): Promise<void> => {
       if (store.log.maxOffset() >= logEnd) return;
       needsLog();
@@ -133,7 +134,7 @@ export class MetadataSync {
       },
       isChangedSince: (...offset) => offsetChanges.isChangedSince(...offset),
     };
-    const isComplete = await copyOffsets(session, offsets, changes, whenLogReaches);
+    const isComplete = await copyOffsets(session, offsets, changes, whenLogReaches, brokerAddresses(config).address);
     if (isComplete) for (const listener of this.offsetListeners) listener();
     return isComplete;
   }

@@ -19,6 +19,7 @@ export type OffsetRequestDeps = Pick<
   | 'offsets'
   | 'offsetChanges'
   | 'slaveCommits'
+  | 'lostOffsets'
   | 'role'
   | 'limits'
   | 'metadata'
@@ -127,7 +128,8 @@ export function routeOffsetRequests(router: RequestRouter, deps: OffsetRequestDe
   });
 
   router.handle(Requests.GetAllConsumerOffset, ({ request }) => {
-    const { since } = PageRequest.of(request);
+    const { since, replica } = PageRequest.of(request);
+    if (replica !== undefined) deps.lostOffsets.requireMerged(replica);
     // The pages in progress are kept for a few readers, so only replicas may ask for them.
     if (since === undefined || !deps.snapshots.access.allows(request))
       return fullTableResponse(host.timers, offsets.content());

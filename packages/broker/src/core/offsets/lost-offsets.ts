@@ -1,5 +1,5 @@
 import { textOf, type Scope } from '@batonmq/host';
-import { RequestCode } from '@batonmq/remoting';
+import { RequestCode, RequestRejected, ResponseCode } from '@batonmq/remoting';
 import type { BrokerCore } from '../core';
 import { InSyncPeers } from '../in-sync-peers';
 import { fingerprintOf } from '../metadata/journal-lines';
@@ -7,6 +7,7 @@ import { TableJournal } from '../metadata/table-journal';
 import { bodyOf, rowsOf } from '../replicated-table';
 import { PageRequest, PageResponse } from '../sync/sync-headers';
 import { SyncSession } from '../sync/sync-session';
+import { OffsetMerge } from './offset-merge';
 
 /** How long a takeover waits for the offsets. It must stay well below the 5 s after which an election is given up. */
 const WAIT_MS = 2000;
@@ -31,15 +32,20 @@ type Deps = Pick<
 
 /**
  * Recovers the consumer offsets after their file was deleted. A slave copies them from its master, as it always does. A master
- * takes those that it lacks from the other replicas. A replica that returns late still has them, because a copy from the
- * master removes only offsets that were deleted on purpose. A marker file keeps the loss known across restarts.
+ * merges those of all other replicas, and lets none of them copy its offsets before that, so a replica that returns late still
+ * has its own. A marker file keeps the loss known across restarts.
  */
 export class LostOffsets {
   areLost = false;
   private readonly marker: string;
+  private readonly merge: OffsetMerge;
+  /** The replicas whose offsets have been merged, by address, with the number of those offsets. */
+  private readonly merged = new Map<string, number>();
 
   constructor(private readonly deps: Deps) {
     this.marker = `${deps.tables.directory}/offsets-lost`;
+    this.merge = new OffsetMerge(deps);
+    deps.offsets.onReset((reset) => this.areLost && this.merge.settle(reset));
     deps.metadataSync.onOffsetsCopied(() => this.areLost && deps.metadataSync.hasProgress && this.finish());
   }
 
@@ -67,6 +73,15 @@ export class LostOffsets {
     });
   }
 
+  /** @throws RequestRejected SYSTEM_BUSY if a copy would overwrite offsets that only this replica may have */
+  requireMerged(replica: string): void {
+    if (!this.areLost || this.merged.has(replica)) return;
+    throw new RequestRejected(
+      ResponseCode.SYSTEM_BUSY,
+      `the master has lost its consumer offsets and must first fetch those of ${replica}`,
+    );
+  }
+
   private has(name: string): boolean {
     return this.deps.host.files.stat(`${this.deps.tables.directory}/${name}`) !== undefined;
   }
@@ -85,34 +100,41 @@ export class LostOffsets {
     return [...(journaled?.fingerprints ?? [])].join() !== fingerprintOf(undefined, host.checksums);
   }
 
-  /** Ends when a replica has supplied offsets, or when all have responded. */
+  /** Ends only when all replicas have responded, because any of them may know a group that the others do not. */
   private async askReplicas(scope: Scope): Promise<void> {
     const { host, offsets, tables } = this.deps;
+    const { merged } = this;
     const aloneAtMs = host.clock.monotonicMs() + ALONE_MS;
-    const responded = new Set<string>();
-    let recovered = 0;
-    const ask = async (address: string): Promise<void> => {
-      try {
-        const count = await this.copyFrom(address, scope);
-        if (count !== undefined) responded.add(address);
-        recovered += count ?? 0;
-      } catch (error) {
-        host.log.debug({ address, error: textOf(error) }, 'failed to fetch consumer offsets from a replica');
-      }
-    };
     for (let retryMs = FIRST_RETRY_MS; ; retryMs = Math.min(2 * retryMs, MAX_RETRY_MS)) {
       const replicas = await scope.wait(this.replicas());
-      await scope.wait(Promise.all(replicas.filter((one) => !responded.has(one)).map(ask)));
-      const areAllAsked =
-        replicas.length > 0 ? replicas.every((one) => responded.has(one)) : host.clock.monotonicMs() > aloneAtMs;
-      if (recovered > 0 || areAllAsked) break;
+      const missing = replicas.filter((one) => !merged.has(one));
+      await scope.wait(this.mergeFrom(missing, scope));
+      const areAllMerged =
+        replicas.length > 0 ? replicas.every((one) => merged.has(one)) : host.clock.monotonicMs() > aloneAtMs;
+      if (areAllMerged && !this.merge.needsRewind) break;
       await scope.sleep(retryMs);
     }
     await offsets.saveAll();
     await scope.wait(tables.synced());
     this.finish();
-    if (recovered > 0) host.log.warn({ queues: recovered }, 'recovered the consumer offsets from a replica');
-    else host.log.warn({}, 'no replica has the deleted consumer offsets; groups may skip messages');
+    if ([...merged.values()].every((count) => count === 0))
+      host.log.warn({}, 'no replica has the deleted consumer offsets; groups may skip messages');
+  }
+
+  /** Asks each replica once. Groups go back only afterwards, so that they go to the highest of the offsets. */
+  private async mergeFrom(replicas: readonly string[], scope: Scope): Promise<void> {
+    const { host, role } = this.deps;
+    const failed = (error: unknown): undefined =>
+      void host.log.debug({ error: textOf(error) }, 'failed to recover consumer offsets; retrying');
+    const counts = await Promise.all(replicas.map((address) => this.copyFrom(address, scope).catch(failed)));
+    scope.throwIfEnded();
+    if (this.merge.needsRewind && !(role.isMaster && (await this.merge.rewind().catch(failed)))) return;
+    for (const [at, address] of replicas.entries()) {
+      const queues = counts[at];
+      if (queues === undefined) continue;
+      this.merged.set(address, queues);
+      if (queues > 0) host.log.warn({ address, queues }, 'recovered the consumer offsets from a replica');
+    }
   }
 
   private async replicas(): Promise<string[]> {
@@ -122,7 +144,7 @@ export class LostOffsets {
     return replication.replicas.others(role.replicaId).map(([, address]) => address);
   }
 
-  /** @returns the number of offsets taken; undefined if they refer to messages that the replica has yet to truncate */
+  /** @returns the number of its offsets; undefined if they refer to messages that the replica has yet to truncate */
   private async copyFrom(address: string, scope: Scope): Promise<number | undefined> {
     const { host, remoting, replication } = this.deps;
     const session = new SyncSession(host, remoting, address);
@@ -143,16 +165,12 @@ export class LostOffsets {
 
   /** @param position the replica knows the resets and deletions below this commit log offset */
   private take(key: string, row: object, position: number): number {
-    const { offsets, offsetChanges, store } = this.deps;
     const at = key.lastIndexOf('@');
     const [topic, group] = [key.slice(0, at), key.slice(at + 1)];
     let count = 0;
-    for (const [id, theirs] of Object.entries(row)) {
-      const queueId = Number(id);
-      const isOutdated = offsetChanges.isChangedSince(position, topic, group, queueId);
-      const offset: unknown = isOutdated ? offsets.lastReset(topic, group, queueId)?.offset : theirs;
-      if (typeof offset !== 'number' || offsets.query(topic, group, queueId) !== undefined) continue;
-      offsets.commit(topic, group, queueId, Math.min(offset, store.maxOffsetInQueue(topic, queueId)));
+    for (const [id, offset] of Object.entries(row)) {
+      if (typeof offset !== 'number') continue;
+      this.merge.add({ topic, group, queueId: Number(id), offset, position });
       count++;
     }
     return count;
@@ -162,5 +180,6 @@ export class LostOffsets {
   private finish(): void {
     this.deps.host.files.remove(this.marker);
     this.areLost = false;
+    this.merge.clear();
   }
 }

@@ -71,6 +71,16 @@ export class OffsetChanges {
     return Math.max(deletedAt, resetAt, this.removals.table.confirmed.get(group) ?? 0) > position;
   }
 
+  /** Whether a deletion or reset that would change an offset is in the log, but not confirmed yet. */
+  isChanging(topic: string, group: string, queueId: number): boolean {
+    const differs = <V>(table: MetadataTable<V>, key: string): boolean => table.get(key) !== table.confirmed.get(key);
+    return (
+      differs(this.deps.topics.tombstones.table, topic) ||
+      differs(this.removals.table, group) ||
+      differs(this.resets, resetKey(topic, group, queueId))
+    );
+  }
+
   get hasResets(): boolean {
     return this.resets.confirmed.size > 0;
   }

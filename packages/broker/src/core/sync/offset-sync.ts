@@ -38,6 +38,7 @@ export interface AppliedChanges {
  * would let one user's resets stop the copy for all. An offset also relies on the pop checkpoints and retries of the messages
  * that it has passed, so a page waits for the log: otherwise a failover could leave the offset without them.
  * @param whenLogReaches resolves when the local commit log has the master's up to an offset
+ * @param replica this slave's address
  * @returns whether the copy is complete
  */
 export async function copyOffsets(
@@ -45,9 +46,10 @@ export async function copyOffsets(
   offsets: ConsumerOffsets,
   changes: AppliedChanges,
   whenLogReaches: (logEnd: number) => Promise<void>,
+  replica?: string,
 ): Promise<boolean> {
   for (let since = offsets.share.token; ;) {
-    const response = await session.fetch(RequestCode.GET_ALL_CONSUMER_OFFSET, PageRequest.encode({ since }));
+    const response = await session.fetch(RequestCode.GET_ALL_CONSUMER_OFFSET, PageRequest.encode({ since, replica }));
     const { upTo: token, more, generation: theirs, position, logEnd = 0 } = PageResponse.of(response);
     await whenLogReaches(logEnd);
     session.checkOpen();

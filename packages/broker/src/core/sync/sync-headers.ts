@@ -2,7 +2,11 @@ import { flag, header, int64, optional, text } from '@batonmq/remoting';
 import { sentAs } from '@batonmq/remoting/internals';
 
 /** Requests the consumer offsets in pages, starting after a token. Java masters ignore it and return the full table. */
-export const PageRequest = header('PageRequest', { since: sentAs('batonSince', optional(text())) });
+export const PageRequest = header('PageRequest', {
+  since: sentAs('batonSince', optional(text())),
+  /** The address of a slave that will overwrite its own offsets with the page. */
+  replica: sentAs('batonReplica', optional(text())),
+});
 
 export const PageResponse = header('PageResponse', {
   /** The token for the next request. */

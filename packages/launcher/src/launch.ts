@@ -15,6 +15,7 @@ import { onStopRequest } from './shutdown/stop-request';
 import { version } from './version';
 import { currentWorker } from './workers/worker';
 import { superviseWorkers, type WorkerOptions } from './workers/worker-pool';
+import { enlargeThreadPool } from './thread-pool';
 
 /** A program's components in start order, and the lines to print on stdout once all have started. */
 export interface Composition {
@@ -77,6 +78,7 @@ const STOP_LIMIT_MS = 10_000;
  * process.exit(await launch(program));
  */
 export async function launch(program: Program, argv: readonly string[] = process.argv): Promise<number> {
+  enlargeThreadPool();
   ignoreClosedPipes();
   const outcome = readFlags(program.name, program.description, argv, program);
   if (outcome.kind === 'exit') return outcome.code;

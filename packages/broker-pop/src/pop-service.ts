@@ -36,6 +36,7 @@ export interface PopDeps
   /** The consumer read path. */
   readonly queues: QueuePopperDeps['store'] & Pick<QueuePopperDeps, 'isCold'>;
   readonly role: RequestValidatorDeps['role'];
+  readonly rejectedPops: RequestValidatorDeps['rejectedPops'];
   readonly topics: RequestValidatorDeps['topics'] & RetryTopicDeps['topics'];
   readonly groups: RequestValidatorDeps['groups'] & RetryTopicDeps['groups'];
   readonly offsets: RedeliveryDeps['offsets'] & RetryTopicDeps['offsets'];
@@ -130,7 +131,11 @@ export class PopService {
       reviveMachine(deps, this.reviveTopic, (log, progress) => this.leadRevival(log, progress)),
     );
     this.redelivery = new Redelivery({ ...deps, readers, retryTopics, points, counts, onLoaded }, settings);
-    const validator = new RequestValidator({ topics, groups, role, store, queues }, this.reviveTopic, settings);
+    const validator = new RequestValidator(
+      { topics, groups, role, store, queues, rejectedPops: deps.rejectedPops },
+      this.reviveTopic,
+      settings,
+    );
     const queuePopper = new QueuePopper(
       {
         store: queues,

@@ -80,6 +80,7 @@ type Core = Pick<
   | 'acks'
   | 'traffic'
   | 'clients'
+  | 'rejectedPops'
   | 'requests'
   | 'oldestPendingTimer'
   | 'timersPendingFrom'
@@ -165,6 +166,7 @@ function partsOf(core: Core): PopDeps {
   return {
     ...{ host, store, queues, role, topics, groups, offsets, traffic, tenants },
     limits: core.limits,
+    rejectedPops: core.rejectedPops,
     state: core.state,
     timersPendingFrom: (logEnd) => core.timersPendingFrom(logEnd),
     orderFile: core.file('consumerOrderInfo.json'),

@@ -23,6 +23,7 @@ export interface RequestValidatorDeps {
     find(name: string, charges: Charges): { readonly consumeEnable: boolean } | undefined;
     readonly forbidden: { requireReadable(group: string, topic: string): void };
   };
+  readonly rejectedPops: { add(topic: string, group: string): void };
   readonly role: { readonly isMaster: boolean };
   readonly store: QueueReader;
   readonly queues: QueueReader;
@@ -93,11 +94,13 @@ export class RequestValidator {
         `queueId[${queueId}] is illegal, topic:[${topic}] has ${found.readQueueNums} read queues`,
       );
     const group = groups.find(consumerGroup, charges);
-    if (group === undefined)
+    if (group === undefined) {
+      this.deps.rejectedPops.add(topic, consumerGroup);
       throw new RequestRejected(
         ResponseCode.SUBSCRIPTION_GROUP_NOT_EXIST,
         `subscription group [${consumerGroup}] does not exist`,
       );
+    }
     if (!group.consumeEnable)
       throw new RequestRejected(ResponseCode.NO_PERMISSION, `subscription group no permission, ${consumerGroup}`);
     groups.forbidden.requireReadable(consumerGroup, topic);

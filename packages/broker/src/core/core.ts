@@ -21,6 +21,7 @@ import { BrokerError } from '../errors';
 import { StateRuntime } from '../state/state-runtime';
 import { ClientRegistry } from './clients/client-registry';
 import { groupNotifier } from './clients/notify-group';
+import { RejectedPops } from './clients/rejected-pops';
 import { SubscriptionGroups } from './groups/subscription-groups';
 import { QueueLocks } from './locks/queue-locks';
 import { JsonFile } from './metadata/json-file';
@@ -99,6 +100,7 @@ export class BrokerCore implements Lifecycle {
   /** Charges users for the topics, groups, offsets and LMQs that they create. */
   readonly limits: TableLimits;
   readonly clients: ClientRegistry;
+  readonly rejectedPops: RejectedPops;
   readonly locks: QueueLocks;
   /** Requests to other nodes. */
   readonly remoting: RemotingClient;
@@ -185,6 +187,7 @@ export class BrokerCore implements Lifecycle {
       (topic) => this.topics.deletedAt(topic),
       (request) => this.tenants.holderOf(request),
     );
+    this.rejectedPops = new RejectedPops(clock);
     this.clients = new ClientRegistry(clock, groupNotifier(host, this), this.config);
     this.locks = new QueueLocks(host);
     const fallback = internalAddressFallback(host.timers, (address) => internalAddresses.lookup(address));

@@ -36,6 +36,7 @@ type Core = Pick<
   | 'offsets'
   | 'offsetChanges'
   | 'clients'
+  | 'rejectedPops'
   | 'traffic'
   | 'rates'
   | 'requests'

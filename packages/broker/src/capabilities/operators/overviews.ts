@@ -17,6 +17,7 @@ type Deps = Pick<
   | 'offsets'
   | 'offsetChanges'
   | 'clients'
+  | 'rejectedPops'
   | 'role'
   | 'traffic'
   | 'rates'

@@ -15,8 +15,13 @@ const MAX_UNSERVED_QUEUES = 50_000;
  */
 export class Backlogs {
   private readonly subscribed = new Map<ConsumerGroupState, ReadonlySet<string>>();
+  private readonly rejected: ReadonlyMap<string, ReadonlySet<string>>;
 
-  constructor(private readonly core: Pick<BrokerCore, 'clients' | 'groups' | 'offsets' | 'queues' | 'topics'>) {}
+  constructor(
+    private readonly core: Pick<BrokerCore, 'clients' | 'groups' | 'offsets' | 'queues' | 'topics' | 'rejectedPops'>,
+  ) {
+    this.rejected = core.rejectedPops.topicsByGroup();
+  }
 
   /** False if the group's online members show that they will not advance its offsets in the topic. */
   counts(topic: string, group: string): boolean {
@@ -49,7 +54,8 @@ export class Backlogs {
     const { clients, offsets, topics } = this.core;
     for (const pair of offsets.all(MAX_REPORTED_LMQ_PAIRS)) if (this.counts(pair.topic, pair.group)) yield pair;
     let room = MAX_UNSERVED_QUEUES;
-    for (const { group } of clients.reportedGroups())
+    const online = Array.from(clients.reportedGroups(), ({ group }) => group);
+    for (const group of new Set([...online, ...this.rejected.keys()]))
       for (const topic of this.unservedTopics(group)) {
         const length = topics.get(topic)?.readQueueNums ?? 0;
         if (length === 0 || length > room) continue;
@@ -59,12 +65,13 @@ export class Backlogs {
       }
   }
 
-  /** The topics without offsets that online members subscribe to, if this broker lacks their group. */
+  /** The topics without offsets that online members subscribe to or try to pop, if this broker lacks their group. */
   private unservedTopics(group: string): string[] {
     const { clients, groups, offsets } = this.core;
     const state = clients.reportedGroup(group);
-    if (state === undefined || groups.get(group) !== undefined) return [];
-    return [...this.subscribedBy(state)].filter((topic) => offsets.width(`${topic}@${group}`) === 0);
+    if (groups.get(group) !== undefined) return [];
+    const wanted = new Set([...(state ? this.subscribedBy(state) : []), ...(this.rejected.get(group) ?? [])]);
+    return [...wanted].filter((topic) => offsets.width(`${topic}@${group}`) === 0);
   }
 
   /** The topics of all members. `state.subscriptions` has only those of the latest heartbeat. */

@@ -6,7 +6,17 @@ import { Backlogs } from '../../core/offsets/backlogs';
 
 export type StatsRequestDeps = Pick<
   BrokerCore,
-  'host' | 'store' | 'queues' | 'topics' | 'groups' | 'offsets' | 'clients' | 'config' | 'traffic' | 'rates'
+  | 'host'
+  | 'store'
+  | 'queues'
+  | 'topics'
+  | 'groups'
+  | 'offsets'
+  | 'clients'
+  | 'rejectedPops'
+  | 'config'
+  | 'traffic'
+  | 'rates'
 >;
 
 /** More cannot fit in a frame, and would only take memory. */

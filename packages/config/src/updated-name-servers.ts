@@ -17,13 +17,15 @@ export function updatedNameServers(
     try {
       return parseProperties(files.readAll(file)?.toString('utf8') ?? '', file).get('namesrvAddr');
     } catch (error) {
-      log.warn({ file, error: textOf(error) }, 'failed to read namesrvAddr; using the initial value');
+      log.warn({ file, error: textOf(error) }, 'failed to read namesrvAddr; keeping the last value');
       return undefined;
     }
   };
   const initial = read();
+  let updated: string | undefined;
   return () => {
     const current = read();
-    return current && current !== initial ? current : namesrvAddr;
+    if (current && (updated !== undefined || current !== initial)) updated = current;
+    return updated ?? namesrvAddr;
   };
 }

@@ -72,7 +72,7 @@ it('counts the backlog at a broker that lacks the group', async () => {
 it('counts that backlog for as long as a consumer without heartbeats tries to pop it', async () => {
   const { relayed, address, seen } = await backlogAt(B);
   const pop = { consumerGroup, topic, queueId: -1, maxMsgNums: 1, invisibleTime: 30_000, pollTime: 0 };
-  await relayed.call(Requests.PopMessage.request({ ...pop, bornTime: 0, initMode: 0 }), address);
+  await relayed.call(Requests.PopMessage.request({ ...pop, bornTime: 0, initMode: 0, order: false }), address);
   expect((await seen()).slice(0, 4)).toEqual([2, 2, 2, 'group-missing']);
   await relayed.cluster.world.run(120_000);
   expect((await seen()).slice(0, 4)).toEqual([2, 0, 0, 'group-missing']);

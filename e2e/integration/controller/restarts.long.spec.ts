@@ -111,7 +111,7 @@ it('the controller records what an elected master has synced, to recognize a res
   const syncedOffset = group.store.log.maxOffset();
   master.kill();
   await cluster.until('the slave is master', 2000, () => cluster.master === first);
-  expect(cluster.groupState()?.lastMaster).toMatchObject({ syncedOffset });
+  expect(cluster.groupState()).toMatchObject({ lastMaster: { syncedOffset } });
 });
 
 describe('the last slave to leave a set that fell below minInSyncReplicas', () => {

@@ -33,6 +33,7 @@ describe('missing oldest log files', () => {
     [3, 1, ''],
     [2, 0, ''],
     [2, 2, 'consumequeue'],
+    [2, 0, 'consumequeue'],
   ])('expire as far as all lack them: %i on the master, %i on the slave %s', async (ofMaster, ofSlave, also) => {
     const { group, cluster, master, slave } = await stopped();
     removeOldest(master, ofMaster);
@@ -51,6 +52,25 @@ describe('missing oldest log files', () => {
     await group.replaceDisk();
     await group.failOver();
     expect(group.count('Filler')).toBe(left);
+  });
+
+  it.each(['power', 'consumequeue'])('do not reset an idle queue after a loss of %s', async (lost) => {
+    const group = await Group.start(
+      { fileReservedTime: '72', flushConsumeQueueThoroughInterval: '2000' },
+      { brokers: 1 },
+    );
+    const { cluster, master } = group;
+    await group.send('Idle', 5);
+    await group.fill();
+    await cluster.world.run(12_000);
+    if (lost === 'power') master.crash();
+    else await settle(cluster, master.stop());
+    remove(master, '/store', (name) => name === lost);
+    removeOldest(master, 2);
+    master.start();
+    await group.inSync(1);
+    await cluster.until('the files expire', 30_000, () => group.store.log.minOffset() > 0);
+    expect(await group.send('Idle')).toMatchObject({ queueOffset: '5' });
   });
 
   it('do not expire while a member is silent', async () => {

@@ -2,6 +2,7 @@ import type { Logger } from '@batonmq/host';
 import { FOUND } from '@batonmq/message/internals';
 import { Listeners } from '../dispatch/dispatcher';
 import type { CommitLog } from '../log/commit-log';
+import { isMissingFile } from './missing-file';
 import type { RecordChecksums } from './record-checksums';
 import { RecordFinder } from './record-finder';
 
@@ -80,17 +81,21 @@ export class LogDamage {
 
   /**
    * Start of the oldest file that is not missing; -1 if the log is empty. A missing file has been replaced by zeros, so
-   * it is recognized after a restart too. The newest file never counts as missing.
+   * it is recognized after a restart too, and is reported as damage. The newest file never counts as missing.
    * @throws HostError
    */
   firstPresentOffset(): number {
     const { log } = this;
     const head = Buffer.alloc(8);
-    const isMissing = (start: number): boolean =>
-      log.readInto(head, 0, head.length, start) === head.length &&
-      head.every((byte) => byte === 0) &&
-      this.checkRecord(start)?.to === start + log.fileSize;
-    return log.series.starts.find((start) => start === log.series.last || !isMissing(start)) ?? -1;
+    for (const from of log.series.starts) {
+      const to = from + log.fileSize;
+      log.readInto(head, 0, head.length, from);
+      if (from === log.series.last || head.some((byte) => byte !== 0)) return from;
+      const known = this.knownAt(from);
+      if (known === undefined ? !isMissingFile(log, from) : known.to < to) return from;
+      if (known === undefined) this.report({ from, to });
+    }
+    return -1;
   }
 
   /** The range is valid again. @returns whether it was known */

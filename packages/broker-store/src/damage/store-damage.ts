@@ -1,7 +1,9 @@
 import { decodeMessage } from '@batonmq/message';
 import { StoreError } from '../errors';
 import { unitPhy, unitSize } from '../format/queue-unit';
+import { restoreQueueEnd } from '../queue/queue-ends';
 import type { ReadService } from '../read/read-service';
+import type { Contents } from '../recovery/manifest';
 import { backUpRange } from '../recovery/tail-backup';
 import type { ReplicaLog } from '../replica-log';
 import type { StoreComponents } from '../store/store-components';
@@ -21,6 +23,11 @@ export interface DamagedMessages {
 
 /** The damage in the commit log and its repair, available as `MessageStore.damage` (docs/decisions/0034-damage.md). */
 export class StoreDamage {
+  /**
+   * The previous manifest, while damage keeps dispatch from reaching it.
+   * @internal
+   */
+  unreached: Contents | undefined;
   private readonly rangeRepair: RangeRepair;
 
   constructor(
@@ -73,7 +80,9 @@ export class StoreDamage {
    */
   async repair(range: DamagedRange, source: RecordSource): Promise<number> {
     // A search can take a body that imitates a record for one, and then the rest of that body for damage.
-    const before = this.deps.damage.finder.recordBefore(range.from);
+    // No record spans two files, and the search would be slow in a previous file that is missing.
+    const isFileStart = range.from % this.deps.commitLog.fileSize === 0;
+    const before = isFileStart ? undefined : this.deps.damage.finder.recordBefore(range.from);
     const start = before === undefined ? range.from : decodeMessage(before).physicalOffset;
     const from = Math.max(range.from, start + (before?.length ?? 0));
     // An older version of a file can have records from before a truncation, at whose end recovery has left dispatch.
@@ -146,6 +155,7 @@ export class StoreDamage {
   /** Called by the store after a truncation. */
   truncated(): void {
     this.rangeRepair.truncated();
+    if (this.deps.commitLog.end < (this.unreached?.position ?? 0)) this.unreached = undefined;
   }
 
   /** Called by the store when it stops. */
@@ -170,6 +180,21 @@ export class StoreDamage {
     this.reads.invalidateReadCache();
     dispatcher.resetCursor();
     if (damage.hidesQueueOffsets) this.log.rebuildQueueOffsets();
+    if (!damage.hidesQueueOffsets) this.restoreIdleQueues();
     this.tickScheduler.schedule();
+  }
+
+  /** A queue that recovery could not rebuild, and whose records have all expired since, must not restart at offset 0. */
+  private restoreIdleQueues(): void {
+    const { table, commitLog } = this.deps;
+    const listed = this.unreached;
+    this.unreached = undefined;
+    if (listed === undefined || listed.position > commitLog.end || listed.logStart >= commitLog.min) return;
+    const used = new Set(
+      [...table.all()].filter((one) => one.nextOffset > 0).map((one) => `${one.topic}/${one.queueId}`),
+    );
+    for (const [topic, queueId, , maxOffset] of listed.queues)
+      if (maxOffset > 0 && !used.has(`${topic}/${queueId}`) && table.topic(topic).ignoreBelow <= listed.position)
+        restoreQueueEnd(table, { topic, queueId, maxOffset, isBatch: false }, commitLog.min, 0);
   }
 }

@@ -66,6 +66,8 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   const { end, confirmOffset, lastTimestamp } = recovered;
   await checksums.truncate(end);
   for (const hole of log.series.holes) if (hole.to <= end) damage.report(hole);
+  // This reports the holes that an earlier start has left. A read would search each of them for its next record.
+  if (hasReplicas) damage.firstPresentOffset();
   await recoverLmqs({ ...common, damage, hasReplicas, isLiteTopic }, recovered.lmqFilesCompleteTo);
   index?.truncateAbove(end);
   dispatchService.beginAt(confirmOffset);
@@ -78,6 +80,7 @@ async function recoverAll(deps: StoreComponents, services: StoreServices, clean:
   table.correctMin(Math.max(0, log.min));
   services.log.rebuildQueueOffsets();
   const isListed = listed !== undefined && listed.position <= dispatcher.position;
+  if (!isListed && damage.hidesQueueOffsets) services.damage.unreached = listed;
   if (listed !== undefined && !isListed) await deps.manifest.discardDurably();
   index?.compareWith(isListed ? listed.index : [], log.min, recovered.reindexedFrom);
   index?.tick();

@@ -35,7 +35,7 @@ export class Manifest {
     return readManifest(this.host, this.root);
   }
 
-  /** Calls must not overlap. The rename is not synced, because the previous version is still true. */
+  /** Calls must not overlap. The rename is synced, because recovery relies on a recent version if log files are missing. */
   async save(): Promise<void> {
     const { files } = this.host;
     const { generation } = this;
@@ -54,6 +54,7 @@ export class Manifest {
     if (generation !== this.generation) return;
     files.rename(`${this.path}.new`, this.path);
     this.savedPosition = contents.position;
+    await files.syncDirs([this.root]);
   }
 
   /** Call before queues shrink on purpose. If a power loss undoes it, they are rebuilt in vain. */

@@ -2,13 +2,14 @@ import type { Clock, Files, Logger } from '@batonmq/host';
 import type { RecordCheck } from '@batonmq/message/internals';
 import type { Checkpoint } from '../checkpoint';
 import type { LogDamage } from '../damage/log-damage';
+import { isMissingFile } from '../damage/missing-file';
 import { StoreError } from '../errors';
 import type { Dispatcher } from '../dispatch/dispatcher';
 import type { IndexService } from '../index-file/index-service';
 import type { CommitLog } from '../log/commit-log';
 import type { QueueTable } from '../queue/queue-table';
 import { type ExpectedQueue, incompleteQueues } from './incomplete-queues';
-import type { Contents } from './manifest';
+import type { Contents, QueueRow } from './manifest';
 import { backUpTail } from './tail-backup';
 import { ProgressLogger } from './progress-logger';
 import { rebuildQueues } from './rebuild-queues';
@@ -75,7 +76,7 @@ type ShutdownKind = 'stopped' | 'killed' | 'lost';
 
 interface Start {
   readonly way: ShutdownKind;
-  /** Start of a log file. Everything below it is known to be dispatched and synced. */
+  /** Start of a log file, or of a record in a missing one. Everything below it is known to be dispatched and synced. */
   readonly from: number;
   /** Records that end at or below this offset may be made visible. */
   readonly confirmed: number;
@@ -224,12 +225,14 @@ function chooseStart(
 ): Start {
   const { log, queues, checkpoint, logger } = deps;
   const last = queues.lastDispatched();
-  // Without a checkpoint, dispatch must still reach the manifest, or the queues could not be compared with it.
-  const saved = checkpoint.confirmOffset || (clean ? (deps.listed?.position ?? 0) : 0);
+  const earliest = controllerMode ? earliestStart(deps) : log.min;
+  // Without a checkpoint, or after missing files, dispatch must still reach the manifest, or the queues could not be compared with it.
+  const needsManifest = earliest > log.min || (clean && checkpoint.confirmOffset === 0);
+  const saved = Math.max(checkpoint.confirmOffset, needsManifest ? (deps.listed?.position ?? 0) : 0);
   const confirmed = controllerMode ? Math.max(saved, last.end) : Infinity;
   const from = chooseStartFile(
     new LogScanner(log, deps.check, HEAD_BYTES).heads(),
-    log.series.first as number,
+    earliest,
     clean
       ? { clean, lastDispatched: last.start }
       : { clean, safeTimestamp: checkpoint.safeTimestamp, atMost: confirmed },
@@ -241,7 +244,24 @@ function chooseStart(
     deps.invalidateMark();
     queues.recover(false);
   }
-  return { way: 'lost', from: withKeys(deps, from), confirmed };
+  return { way: 'lost', from: Math.max(earliest, withKeys(deps, from)), confirmed };
+}
+
+/**
+ * Skips the missing oldest files as far as the manifest covers them. A replay would drop their units, and if the files then
+ * expire, nothing would tell at which offsets their queues continue. If a queue lacks units that the manifest lists, dispatch
+ * must wait at the missing files instead, because they may still be repaired.
+ */
+function earliestStart({ log, queues, listed, checkpoint }: RecoveryDeps): number {
+  const position = listed?.position ?? 0;
+  // The log may end before a position that was never synced, and then the manifest is not used.
+  if (position <= log.min || position > checkpoint.durableEnd) return log.min;
+  const present = log.series.starts.find((start) => !isMissingFile(log, start)) ?? log.min;
+  const isComplete = ([topic, queueId, min, max]: QueueRow): boolean => {
+    const { minOffset = 0, maxOffset = 0 } = queues.bounds(topic, queueId) ?? {};
+    return minOffset <= min && maxOffset >= max;
+  };
+  return present > log.min && listed?.queues.every(isComplete) === true ? Math.min(position, present) : log.min;
 }
 
 /**

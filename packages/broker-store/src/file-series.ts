@@ -1,5 +1,6 @@
 import { codeOf, type Files, type Logger, type OpenFile } from '@batonmq/host';
 import { parentDirectory, type FileStat } from '@batonmq/host/internals';
+import { DISCARDED } from './cleaning/discarded-files';
 import { StoreError } from './errors';
 import { fileName, startOffsetOf } from './format/file-name';
 import type { OpenFiles } from './open-files';
@@ -84,6 +85,7 @@ export class FileSeries {
     this.lastPathStart = -1;
     let lastStat: FileStat | undefined;
     for (const { directory, name } of this.entries()) {
+      if (name === DISCARDED) continue;
       const start = startOffsetOf(name);
       const stat = start === undefined ? undefined : this.files.stat(`${directory}/${name}`);
       if (start === undefined || stat?.kind !== 'file') {

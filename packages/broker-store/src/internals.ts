@@ -1,5 +1,6 @@
 /** For BatonMQ's other packages and tests, at the same version. Not a stable API. */
 export { usedRatio } from './cleaning/clean-policy';
+export { DISCARDED } from './cleaning/discarded-files';
 export { ExpiryClock } from './cleaning/expiry-clock';
 export type { RetentionHold } from './cleaning/retention-holds';
 export { maskBadSectors } from './damage/bad-sectors';

@@ -1,3 +1,4 @@
+import { utimesSync } from 'node:fs';
 import { nodeHost, silentLog, type Files } from '@batonmq/host';
 import { Fixture, message, removeTempRoots, tempRoot } from './store-fixture';
 
@@ -40,7 +41,11 @@ it.each([
   { yieldsToFullDisk: true, cleanFileForciblyEnable: true, deleted: 2 },
   { yieldsToFullDisk: false, cleanFileForciblyEnable: true, deleted: 0 },
   { yieldsToFullDisk: true, cleanFileForciblyEnable: false, deleted: 0 },
-])('a hold yields only as far as sends need: %j', async ({ yieldsToFullDisk, cleanFileForciblyEnable, deleted }) => {
+  { yieldsToFullDisk: true, cleanFileForciblyEnable: false, isExpired: true, deleted: 0 },
+  { yieldsToFullDisk: true, cleanFileForciblyEnable: false, isForCopy: true, deleted: 0 },
+  { yieldsToFullDisk: true, cleanFileForciblyEnable: false, isForCopy: true, isExpired: true, deleted: 2 },
+])('a hold yields only as far as sends need: %j', async (row) => {
+  const { yieldsToFullDisk, cleanFileForciblyEnable, isForCopy = false, isExpired = false, deleted } = row;
   const [host, root] = [nodeHost(silentLog), tempRoot()];
   const files = Object.assign(Object.create(host.files) as Files, {
     diskUsage: (path: string) => {
@@ -51,7 +56,8 @@ it.each([
   const fixture = await Fixture.open(root, { cleanFileForciblyEnable }, { ...host, files });
   const { store } = fixture;
   for (let i = 0; i < 5; i++) await fixture.put(message('T', 0, Buffer.alloc(40_000)));
-  store.retention.hold({ name: 'test', offset: () => 0, yieldsToFullDisk });
+  store.retention.hold({ name: 'test', offset: () => 0, yieldsToFullDisk, isForCopy });
+  if (isExpired) for (const name of files.list(`${root}/commitlog`)) utimesSync(`${root}/commitlog/${name}`, 1, 1);
   await store.deleteExpired();
   const found = [store.writable, store.minOffsetInQueue('T', 0), store.status().heldFilesDeleted];
   await store.stop();

@@ -169,6 +169,7 @@ export class Broker implements Lifecycle {
   private async replaceParts(): Promise<void> {
     const { log, timers } = this.host;
     const report = (error: unknown): void => log.error({ error: textOf(error) }, 'failed to start over; retrying');
+    const heldFrom = Math.min(this.store.log.heldOffset(), this.store.log.dispatchedOffset());
     // Replication stops first, so that this broker cannot be elected with the log that it is about to discard.
     await this.core.group.stop().catch(report);
     await this.end().catch(report);
@@ -176,6 +177,7 @@ export class Broker implements Lifecycle {
       try {
         this.parts = this.build(this.core.config);
         this.core.isLogExpired = true;
+        this.core.expiredLogHeldFrom = heldFrom;
         for (const listener of this.rebuildListeners) listener();
         return await this.start();
       } catch (error) {

@@ -1,6 +1,7 @@
 import { RemotingClient, RequestCode } from '@batonmq/remoting';
+import { allowErrorLogs } from '../../support/error-logs';
 import { settle } from '../../support/raw-client';
-import { COMPACTED, Group } from '../../support/replica-group';
+import { COMPACTED, Group, type BrokerNode } from '../../support/replica-group';
 
 const logged = ({ cluster }: Group, text: string): boolean => cluster.world.trace.some((line) => line.includes(text));
 
@@ -50,26 +51,72 @@ describe('a replica that was away for longer than the retention', () => {
     expect([...series]).not.toEqual([]);
   });
 
-  it.each(['commitlog/0', 'checkpoint', 'discarding'])(
+  it.each(['commitlog/0', 'compaction/', 'checkpoint', 'discarding'])(
     'finishes after a power loss while it removes %s',
     async (name) => {
       const { group, absent } = await withAbsent('slave');
       let hasCrashed = false;
       absent.onCreated(({ core }) => {
         const { files } = core.host;
-        const remove = files.remove.bind(files);
+        const [remove, rename] = [files.remove.bind(files), files.rename.bind(files)];
         if (!core.isLogExpired) return;
-        files.remove = (path) => {
-          remove(path);
+        const removed = (path: string): void => {
           if (hasCrashed || !path.includes(`/store/${name}`)) return;
           hasCrashed = true;
           core.host.timers.endOfTick(() => absent.crash());
+        };
+        files.remove = (path) => {
+          remove(path);
+          removed(path);
+        };
+        files.rename = (from, to) => {
+          rename(from, to);
+          if (to.includes('/discarded/')) removed(from);
         };
       });
       absent.start();
       await group.cluster.until('the power loss', 20_000, () => !absent.machine.running);
       absent.start();
       await expectToTakeOver(group);
+    },
+  );
+
+  it.each([
+    ['not expired', '72', {}],
+    ['held', '0', { TIMER_DELAY_SEC: '600' }],
+  ])(
+    'keeps compacted queues and files that are %s until the disk fills up',
+    async (_, fileReservedTime, properties) => {
+      allowErrorLogs(/disk full/);
+      const group = await Group.start({ fileReservedTime });
+      const { cluster, master, slave } = group;
+      const fillDisk = (node: BrokerNode): void => {
+        const { files } = node.service!.core.host;
+        const usage = files.diskUsage('/store');
+        files.diskUsage = () => ({ ...usage, usedBytes: 90e9, availableBytes: 10e9 });
+      };
+      await group.createTopic('Prices', COMPACTED);
+      await group.send('Prices');
+      await group.send('Orders', 1, properties, { body: 'the only copy' });
+      await group.fill();
+      await cluster.world.run(6000);
+      await settle(cluster, slave.stop());
+      await group.inSync(1);
+      fillDisk(master);
+      await group.expireLog();
+      slave.start();
+      await group.inSync(2);
+      const { files } = slave.service!.core.host;
+      const backups = async (): Promise<string[]> => {
+        await settle(cluster, slave.service!.store.deleteExpired());
+        const parents = ['/store/commitlog/discarded', '/store/compaction/discarded'];
+        return parents.flatMap((parent) => files.list(parent).map((name) => `${parent}/${name}`));
+      };
+      const [log, compacted] = await backups();
+      expect(files.readAll(`${log}/${'0'.repeat(20)}`)?.includes('the only copy')).toBe(true);
+      expect(files.list(`${compacted}/compactionLog`)).toEqual(['Prices']);
+      fillDisk(slave);
+      expect(await backups()).toEqual([]);
     },
   );
 

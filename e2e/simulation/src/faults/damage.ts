@@ -6,7 +6,8 @@ const BLOCK_BYTES = 512;
 
 /** Every kind of file in a broker's store, by its path. The first match counts. */
 export const FILE_KINDS = {
-  'a file that is only evidence, or not in place yet': /^cut-tail\/|\.(rejected|new|next|tmp|pulse)$|\/compacting\//,
+  'a file that is only evidence, or not in place yet':
+    /^cut-tail\/|\.(rejected|new|next|tmp|pulse)$|\/(compacting|discarded)\//,
   'a commit log file': /^commitlog\/\d+$/,
   'record checksums': /^checksums\/\d+$/,
   'the queue of a system topic': /^consumequeue\/(rmq_sys_|RMQ_SYS_|SCHEDULE_TOPIC).*\/\d+$/,

@@ -270,7 +270,7 @@ export class HaClient {
     const end = this.log.maxOffset();
     this.requireDiscardable(master, end);
     const fields = { from: this.log.minOffset(), to: end, masterStart: master.logStart };
-    this.host.log.warn(fields, 'the whole log has expired at the master; discarding it and copying again');
+    this.host.log.warn(fields, 'the master no longer has any of this log; discarding it and copying again');
     link.close();
     this.ports.startOver();
   }

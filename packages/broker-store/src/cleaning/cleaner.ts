@@ -1,15 +1,18 @@
 import { type Host, textOf } from '@batonmq/host';
-import { SharedTask, type DiskUsage } from '@batonmq/host/internals';
+import { SharedTask, parentDirectory, type DiskUsage } from '@batonmq/host/internals';
 import type { Checkpoint } from '../checkpoint';
 import type { IndexService } from '../index-file/index-service';
 import type { CommitLog } from '../log/commit-log';
 import { logDirectories, type ResolvedOptions } from '../options';
 import type { QueueTable } from '../queue/queue-table';
 import { type CleanDecision, decideByUse, effectiveRatio, isDeleteHour, usedRatio } from './clean-policy';
+import { nextDiscarded } from './discarded-files';
 import { ExpiryClock } from './expiry-clock';
 import { RetentionHolds } from './retention-holds';
 
 const HOUR_MS = 3_600_000;
+/** An operator needs time to notice a loss, however short `fileReservedTime` is. */
+const MIN_BACKUP_HOURS = 72;
 
 /** The store keeps running while a pass waits for the disk, so the pass asks again after each wait. */
 export interface CleaningPorts {
@@ -70,9 +73,8 @@ export class Cleaner {
     const wanted = isTime || decision.atAnyHour || decision.immediately;
     let removed = 0;
     if (wanted || this.log.min < this.emptyBelow) {
-      const isForced = decision.immediately && this.options.cleanFileForciblyEnable;
       const expiryMs = wanted ? nowMs - this.options.fileReservedTime * HOUR_MS : -Infinity;
-      this.removing = this.removeLogFiles(ports, expiryMs, isForced).finally(() => (this.removing = undefined));
+      this.removing = this.removeFiles(ports, nowMs, expiryMs).finally(() => (this.removing = undefined));
       removed = await this.removing;
     }
     // Writes are rejected only if the deletions have not made room.
@@ -121,6 +123,41 @@ export class Cleaner {
     } catch {
       return -1;
     }
+  }
+
+  /** Backups go first, so that they never cost a file of the log. @returns the number of deletions */
+  private async removeFiles(ports: CleaningPorts, nowMs: number, expiryMs: number): Promise<number> {
+    const backups = await this.removeBackups(nowMs);
+    const isForced = this.options.cleanFileForciblyEnable && this.decide().immediately;
+    return backups + (await this.removeLogFiles(ports, expiryMs, isForced));
+  }
+
+  /** Deletes what a slave set aside when it started over, once that is old or its volume needs the space. */
+  private async removeBackups(nowMs: number): Promise<number> {
+    const { options } = this;
+    const { files, log } = this.host;
+    const expiryMs = nowMs - Math.max(MIN_BACKUP_HOURS, options.fileReservedTime) * HOUR_MS;
+    let count = 0;
+    try {
+      for (const directory of [
+        ...logDirectories(options.storePathCommitLog),
+        `${options.storePathRootDir}/compaction`,
+      ]) {
+        const ratio = (): number => effectiveRatio(files.diskUsage(directory), options.diskSpaceSufficientBytes);
+        const isDue = (madeMs: number): boolean =>
+          madeMs <= expiryMs || decideByUse(ratio(), options, false).immediately;
+        const next = (): string | undefined => (this.isStopped ? undefined : nextDiscarded(files, directory, isDue));
+        for (let path = next(); path !== undefined; path = next()) {
+          files.removeTree(path);
+          log.warn({ path }, 'deleted a backup from before this replica started over');
+          count++;
+          await files.syncDirs([parentDirectory(path)]);
+        }
+      }
+    } catch (error) {
+      log.warn({ error: textOf(error) }, 'removing backups failed');
+    }
+    return count;
   }
 
   /** Deletes files oldest first, stopping at the first one to retain. The newest file is always retained. */
@@ -182,7 +219,7 @@ export class Cleaner {
     const holds = this.holds.below(start + this.log.fileSize, isForced);
     if (holds.length === 0) return false;
     const fields = { path: this.log.series.path(start), heldBy: holds.map(({ name }) => name) };
-    if (isForced && holds.every((hold) => hold.yieldsToFullDisk) && this.decide().nearlyFull) {
+    if (holds.every((hold) => hold.yieldsToFullDisk && (isForced || hold.isForCopy)) && this.decide().nearlyFull) {
       this.heldFilesDeleted++;
       if (holds.every((hold) => hold.isForCopy))
         this.host.log.warn(fields, 'disk full; deleting a commit log file that a replica has not copied yet');

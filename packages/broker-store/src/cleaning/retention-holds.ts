@@ -9,7 +9,10 @@ export interface RetentionHold {
    * takes a write to the log: a full disk rejects that write, so the broker could never recover. Default: false.
    */
   readonly yieldsToFullDisk?: boolean;
-  /** Whether overriding the hold costs only a repeated copy, and no message. Default: false. */
+  /**
+   * Whether overriding the hold costs only a repeated copy, and no message. On an expired file, `yieldsToFullDisk` then
+   * applies without forced cleaning too. Default: false.
+   */
   readonly isForCopy?: boolean;
   /** Whether the hold applies only to `fileReservedTime`, so that any forced cleaning overrides it. Default: false. */
   readonly yieldsToForcedCleaning?: boolean;

@@ -147,8 +147,10 @@ export class BrokerCore implements Lifecycle {
   /** The entries of the GET_BROKER_RUNTIME_INFO response. */
   readonly runtimeInfo = new RuntimeInfo();
 
-  /** Set before `start` to discard the commit log, all of which has expired at the master. */
+  /** Set before `start` to discard the commit log, none of which the master has. */
   isLogExpired = false;
+  /** With `isLogExpired`: the offset from which that log had pending work. */
+  expiredLogHeldFrom = 0;
 
   private isLoaded = false;
   private cancelStoreHost: Cancel = () => {};
@@ -283,7 +285,12 @@ export class BrokerCore implements Lifecycle {
         { path: paths.epochFile },
         'storePathEpochFile names a directory of the store; using the default',
       );
-    await discardLogIfDue(this.host, paths, { isExpired: this.isLogExpired, wasJavas: this.store.wasJavas });
+    await discardLogIfDue(this.host, paths, {
+      isExpired: this.isLogExpired,
+      heldFrom: this.expiredLogHeldFrom,
+      reservedHours: this.config.fileReservedTime,
+      wasJavas: this.store.wasJavas,
+    });
     // A classic slave can receive records before it has any table.
     const mayLead = this.config.enableControllerMode || this.config.brokerRole !== 'SLAVE';
     if (mayLead && this.store.wasOurs && hasLostTables(this.host.files, paths))

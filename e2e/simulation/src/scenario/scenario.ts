@@ -45,6 +45,8 @@ export interface ScenarioReport {
 
 /** Longer than the 60 s for which a queue stays locked to an ordered consumer. */
 const DRAIN_LIMIT_MS = 80_000;
+/** Until clients have refreshed their routes, a former master forwards their long polls, which hold memory. */
+const STALE_ROUTE_MS = 30_000;
 const RUN_LIMIT_MS = 1_000_000;
 /** The longest outlasts the 120 s after which idle connections and clients expire. */
 const IDLE_MS = [8000, 8000, 8000, 12_000, 12_000, 35_000, 130_000];
@@ -233,6 +235,7 @@ class Scenario {
       await environment.until(
         `${node.name} holds no memory for requests`,
         () => node.service === undefined || clientMemoryOf(node.service.core.host).requests.used === 0,
+        STALE_ROUTE_MS,
       );
   }
 

@@ -5,7 +5,11 @@ import { ScenarioRun } from '../harness/operators/scenario-run';
 import { SCENARIOS } from '../harness/operators/scenarios';
 import { batonServers, javaServers } from '../harness/operators/servers';
 import { E2E_ROOT, withTemporaryDirectory } from '../harness/paths';
+import { allowErrorLogs } from '../support/error-logs';
 import { interopSuite } from '../support/interop-suite';
+
+// A deleted oldest file counts as damage until the other members have reported that they lack it too.
+allowErrorLogs(/"from":0,.*corrupt range in the commit log/);
 
 const make = clusterImplementation();
 const isJava = make === 'java';

@@ -1,7 +1,7 @@
 import type { Clock } from '@batonmq/host';
 import type { RequestCatalog } from '@batonmq/protocol';
 import { ResponseCode, type Peer, type RemotingCommand, type Response } from '@batonmq/remoting';
-import { contentBytesOf, type BackpressureRule } from '@batonmq/remoting/internals';
+import { relayedRequest, type BackpressureRule } from '@batonmq/remoting/internals';
 
 /** Enough for 320 MiB/s at a latency of 100 ms, and little enough for a busy broker to store before the deadline. */
 const WINDOW_BYTES = 32 << 20;
@@ -38,7 +38,7 @@ export class SendWindow implements BackpressureRule {
 
   /** Counts a send until `forwarding` has settled, and returns its outcome. */
   async track(request: RemotingCommand, peer: Pick<Peer, 'user'>, forwarding: Promise<Response>): Promise<Response> {
-    const [key, bytes] = [this.keyOf(request, peer), contentBytesOf(request)];
+    const [key, bytes] = [this.keyOf(request, peer), bodyBytesOf(request)];
     const window = this.windows.get(key) ?? { bytes: 0, progressMs: this.clock.monotonicMs() };
     this.windows.set(key, window);
     window.bytes += bytes;
@@ -48,11 +48,17 @@ export class SendWindow implements BackpressureRule {
       return response;
     } finally {
       window.bytes -= bytes;
-      if (window.bytes === 0) this.windows.delete(key);
+      if (window.bytes === 0 && this.windows.get(key) === window) this.windows.delete(key);
     }
   }
 
   private keyOf(request: RemotingCommand, { user = '' }: Pick<Peer, 'user'>): string {
     return `${user}\n${this.catalog.get(request.code)?.brokerNameOf(request) ?? ''}`;
   }
+}
+
+/** Reading `request.body` would copy a body that has arrived in several chunks. */
+function bodyBytesOf(request: RemotingCommand): number {
+  const { body = [] } = relayedRequest(request);
+  return Buffer.isBuffer(body) ? body.length : body.reduce((sum, chunk) => sum + chunk.length, 0);
 }

@@ -144,7 +144,7 @@ class Scenario {
     runner.start(faults);
     const disarm =
       restartAfterTruncationMs === undefined ? undefined : runner.restartAfterTruncation(restartAfterTruncationMs);
-    if (loadMs !== undefined) cluster.world.after(loadMs, () => this.enter('drain'));
+    const cancelLoadLimit = loadMs === undefined ? undefined : cluster.world.after(loadMs, () => this.enter('drain'));
     await environment.sleep(durationMs);
     if (lasting !== undefined) {
       const inject = (): void => runner.startLasting(lasting, this.operator.random.next());
@@ -162,6 +162,7 @@ class Scenario {
       return runner.isIdle();
     });
     stopLoad();
+    cancelLoadLimit?.();
     this.operatorActs += runner.operatorActs;
     disarm?.();
     this.enter('probe');

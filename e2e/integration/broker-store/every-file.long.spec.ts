@@ -73,14 +73,22 @@ class Trial {
     const { cluster } = group;
     const victim = role === 'master' ? group.master : group.slave;
     const running = victim.service!.core.host.files;
-    const older = new Map(
-      filesByKind(running)
-        .get(kind)
-        ?.map((path) => [path, running.readAll(path)]),
-    );
+    const readFiles = () =>
+      new Map(
+        filesByKind(running)
+          .get(kind)
+          ?.map((path) => [path, running.readAll(path)]),
+      );
+    let older = readFiles();
     await this.work();
     // Long enough for the log to be synced and marked, and for the slaves to copy the offsets.
     await cluster.world.run(2500);
+    if (kind === 'the metadata journal') {
+      // A checkpoint has replaced the journal by now. Damage matters to the entries before the next checkpoint.
+      older = readFiles();
+      await this.work();
+      await cluster.world.run(1500);
+    }
     if (when === 'stopped') {
       // The master stops last, so that no other replica can be elected.
       const others = role === 'master' ? cluster.brokers.filter((one) => one !== victim) : [];

@@ -102,6 +102,22 @@ describe('recovery after a kill', () => {
     rmSync(join(root, 'consumequeue', 'T', '3'), { recursive: true });
     expect((await reopened(root, 'a')).from).toBe(0);
   });
+
+  it('withdraws such a mark before it rebuilds the queues, because it may be killed again', async () => {
+    const root = await killedStore();
+    rmSync(join(root, 'consumequeue', 'T', '3'), { recursive: true });
+    const host = hostOfBoot('a');
+    let markAtRebuild: string | undefined;
+    const files: Host['files'] = Object.assign(Object.create(host.files) as Host['files'], {
+      open: (path: string, mode: 'read' | 'write' | 'create') => {
+        if (mode === 'create' && path.includes('consumequeue'))
+          markAtRebuild ??= readFileSync(join(root, 'abort'), 'latin1');
+        return host.files.open(path, mode);
+      },
+    });
+    await (await Fixture.open(root, {}, { ...host, files })).store.stop();
+    expect(markAtRebuild).toMatch(/^written -{16} a /m);
+  });
 });
 
 it('the written mark is removed by a clean shutdown and recreated on startup', async () => {

@@ -180,7 +180,7 @@ export class Harness {
 
   /** Opens the store, retrying after each crash. */
   async openUntilUp(died = (): void => {}): Promise<void> {
-    if (this.prng.chance(0.1)) this.armDeath();
+    if (this.prng.chance(this.runConfig.interruptedStarts ?? 0.1)) this.armDeath();
     while (!(await this.open())) died();
   }
 

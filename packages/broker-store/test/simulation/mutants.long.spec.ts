@@ -221,8 +221,8 @@ const bugs: readonly Bug[] = [
     file: 'recovery/recover.ts',
     find: '    deps.invalidateMark();',
     replace: '',
-    caughtBy: /queue|offset/,
-    runConfig: { powerLosses: 0, deletions: true, steps: 60 },
+    caughtBy: /queue|offset|index is complete/,
+    runConfig: { powerLosses: 0, interruptedStarts: 1, deletions: true, steps: 60 },
   },
   {
     name: 'what the killed process wrote to queues counts as synced',

@@ -11,6 +11,8 @@ export interface RunConfig {
   readonly writeBackRate: number;
   /** Fraction of unclean restarts that are power losses. */
   readonly powerLosses: number;
+  /** Fraction of starts that are set up to crash. Default 0.1. */
+  readonly interruptedStarts?: number;
   readonly deletions: boolean;
   readonly targets: QueueTargets;
   /** Whether the disk fails at times. `'sync'` selects failed syncs only. */

@@ -8,6 +8,8 @@ import { OpenFiles } from '../open-files';
 const LOG_BYTES_PER_SLOT = 91;
 const SLOT_BYTES = 5;
 const TAGS_AT = 4;
+const SECTOR_BYTES = 512;
+/** A whole number of sectors. */
 const PAGE_SLOTS = 2048;
 const PAGE_LOG_BYTES = PAGE_SLOTS * LOG_BYTES_PER_SLOT;
 /** 1.25 MiB in total. */
@@ -145,9 +147,16 @@ export class RecordChecksums extends RecordCheck {
     }
   }
 
+  /**
+   * A power loss can keep one part of a slot that spans two sectors, and leave zeros in the other. One such slot in 256 passes
+   * its own check and would condemn an intact record, so a slot that may be torn counts as unknown.
+   */
   private slotAt(offset: number): number {
     const page = this.pageOf(offset);
-    return page.slots.readInt32BE(positionIn(page, offset));
+    const position = positionIn(page, offset);
+    const slot = page.slots.readInt32BE(position);
+    const spansSectors = (position % SECTOR_BYTES) + TAGS_AT > SECTOR_BYTES;
+    return spansSectors && (slot >>> 24 === 0 || (slot & 0xff) === 0) ? 0 : slot;
   }
 
   private pageOf(offset: number): Page {

@@ -48,6 +48,20 @@ describe.each([1, 2, 3])('no send through the proxy fails (seed %i)', (seed) => 
     await cluster.world.run(1000);
     expect([...seen.codes]).toEqual([0]);
   });
+
+  it('when the master stops, and the controller rejects it as the second member of the new set', async () => {
+    const { cluster, seen } = await start(seed);
+    const { world, controllers } = cluster;
+    const stopping = cluster.master!;
+    const [first, second] = cluster.brokers.filter((one) => one !== stopping).map(({ name }) => name);
+    // The stopping broker follows its successor before the other slave does, and the rejection takes some time.
+    world.slowLink(first!, second!, 80);
+    for (const { name } of controllers) for (const slave of [first!, second!]) world.slowLink(slave, name, 20);
+    void stopping.stop();
+    await world.run(3000);
+    expect(cluster.master).not.toBe(stopping);
+    expect([...seen.codes]).toEqual([0]);
+  });
 });
 
 it('a new master with too few replicas holds sends, but not queue locks or offsets', async () => {

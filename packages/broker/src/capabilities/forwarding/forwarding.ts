@@ -27,7 +27,11 @@ const LATE_MS = 5000;
 /** How long to hold a request for an epoch that this broker has not yet entered. A role change takes a few ms. */
 const HOLD_MS = 200;
 
-/** How long a new master holds writes while it has fewer than `minInSyncReplicas`: every election empties the set. */
+/**
+ * For this long after an election, the new master holds writes whenever it has fewer than `minInSyncReplicas` members,
+ * because every election removes the slaves from the SyncStateSet. That can be the case more than once: a proposed
+ * member already counts, and the controller rejects the proposal if that member is the previous master and is stopping.
+ */
 const REJOIN_MS = 2000;
 const REJOIN_POLL_MS = 10;
 
@@ -75,6 +79,8 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
   });
   /** Set while a new master waits for its slaves. */
   let rejoining: Promise<void> | undefined;
+  /** The monotonic time at which a new master stops waiting for its slaves. */
+  let rejoinEndMs = 0;
   const drain = new Drain(host, () => forwarder.openCount);
 
   requests.intercept((request, peer) => {
@@ -92,7 +98,8 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
       needsMaster: type?.servedBy === 'master' && !(type.classicSlaveFallback && hasNoMasterToAsk()),
       hop: ForwardingHeader.field(request, 'hop'),
     };
-    switch (hopRule.decide(arrival, { isMaster, epoch, serves: isMaster && serves() })) {
+    const acceptance = isMaster ? group.canAccept() : 'not-master';
+    switch (hopRule.decide(arrival, { isMaster, epoch, serves: acceptance !== 'not-master' })) {
       case 'wait':
         return hold(request, client, limitMs ?? host.clock.monotonicMs() + HOLD_MS);
       case 'reject':
@@ -101,6 +108,8 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
         if (!isMaster) drain.recordActivity();
         return forwarder.forward(request, client);
       case 'serve':
+        if (acceptance === 'not-enough-in-sync' && host.clock.monotonicMs() < rejoinEndMs)
+          rejoining ??= waitForSlaves();
         if (rejoining !== undefined && isWrite(code))
           return forwarder
             .hold(request, () => rejoining)
@@ -129,9 +138,8 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
   }
 
   async function waitForSlaves(): Promise<void> {
-    const endMs = host.clock.monotonicMs() + REJOIN_MS;
     do await new Promise<void>((resolve) => void host.timers.after(REJOIN_POLL_MS, resolve));
-    while (group.canAccept() === 'not-enough-in-sync' && host.clock.monotonicMs() < endMs);
+    while (group.canAccept() === 'not-enough-in-sync' && host.clock.monotonicMs() < rejoinEndMs);
     rejoining = undefined;
   }
 
@@ -152,7 +160,7 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
   return {
     lead: () => {
       wasMaster = true;
-      if (group.canAccept() === 'not-enough-in-sync') rejoining ??= waitForSlaves();
+      rejoinEndMs = host.clock.monotonicMs() + REJOIN_MS;
       watch.changed();
     },
     follow: () => {

@@ -93,7 +93,8 @@ public final class Producer {
                 }
                 why = result.getSendStatus().name();
             } catch (Exception failed) {
-                why = firstLine(failed);
+                // After the client's own retries, only the cause has the broker's response code.
+                why = firstLine(failed) + (failed.getCause() == null ? "" : " caused by " + firstLine(failed.getCause()));
             }
             events.emit("rejected", "n", number, "why", why);
             if (System.nanoTime() > giveUpAt) {
@@ -105,7 +106,7 @@ public final class Producer {
         }
     }
 
-    private static String firstLine(Exception failed) {
+    private static String firstLine(Throwable failed) {
         String text = String.valueOf(failed);
         byte[] bytes = text.split("\n", 2)[0].getBytes(StandardCharsets.UTF_8);
         return new String(bytes, 0, Math.min(bytes.length, 300), StandardCharsets.UTF_8);

@@ -138,7 +138,10 @@ interopSuite('the web console on a cluster with access control', ['chromium'], (
     await tab.check('access');
     expect(await tab.perform('Delete intern', { 'Type intern to confirm': 'intern' })).toBe('Deleted intern');
     expect(JSON.stringify(await mqadmin('listUser -c DefaultCluster'))).not.toContain('intern');
-    expect(mqconsole.log()).toMatch(/"action":"deleteUser","user":"admin".*intern/);
+    await soon('the audit records', () => {
+      expect(mqconsole.log()).toMatch(/"audit":"login","user":"admin"/);
+      expect(mqconsole.log()).toMatch(/"audit":"changed","action":"deleteUser","user":"admin".*intern/);
+    });
     expect(mqconsole.log() + (await (await tab.page.request.get('/api/access')).text())).not.toContain('-password');
   });
 

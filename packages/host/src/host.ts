@@ -129,7 +129,12 @@ export interface Machine {
   residentBytes(): number;
 }
 
-/** A structured logger. Put variable data in `fields` and keep `message` constant. */
+/**
+ * A structured logger. Put variable data in `fields` and keep `message` constant.
+ *
+ * The programs drop lines when one message repeats quickly. A line that must never be dropped, such as the record of a
+ * change that an operator requested, needs the field `audit`.
+ */
 export interface Logger {
   debug(fields: Fields, message: string): void;
   info(fields: Fields, message: string): void;

@@ -55,7 +55,7 @@ export function containerRouter(
     running.add(request);
     try {
       const remark = await change();
-      host.log.info({ ...about, remote }, `${what} completed`);
+      host.log.info({ audit: 'changed', ...about, remote }, `${what} completed`);
       return { code: ResponseCode.SUCCESS, ...(remark === undefined ? {} : { remark }) } satisfies Response;
     } catch (error) {
       const code = codeOf(error) ?? 'UNEXPECTED';

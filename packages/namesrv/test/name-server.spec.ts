@@ -15,7 +15,7 @@ import { NameServer, type NameServerConfig } from '../src';
 
 /** A real host with a manual clock and manually triggered periodic tasks. */
 function hostWithManualClock() {
-  const real = nodeHost(silentLog);
+  const real = nodeHost({ ...silentLog });
   let skippedMs = 0;
   const periodic: (() => void)[] = [];
   const host: Host = {
@@ -276,6 +276,24 @@ describe('a name server on loopback', () => {
       code: 0,
       extFields: { wipeTopicCount: '0' },
     });
+  });
+
+  it("logs an operator's changes as audit records, which the log's rate limit does not drop", async () => {
+    await start();
+    await register(0);
+    const info = jest.spyOn(host.log, 'info');
+    await invoke(RequestCode.WIPE_WRITE_PERM_OF_BROKER, { brokerName: 'b' });
+    await invoke(RequestCode.ADD_WRITE_PERM_OF_BROKER, { brokerName: 'b' });
+    await invoke(RequestCode.DELETE_TOPIC_IN_NAMESRV, { topic: 'T' });
+    await invoke(RequestCode.UPDATE_NAMESRV_CONFIG, {}, 'orderMessageEnable=true');
+    const audited = info.mock.calls.filter(([fields]) => fields['audit'] === 'changed').map(([, message]) => message);
+    info.mockRestore();
+    expect(audited).toEqual([
+      'write permission revoked',
+      'write permission granted',
+      'topic deleted',
+      'configuration updated by request',
+    ]);
   });
 
   it('serves topic lists, members and clusters', async () => {

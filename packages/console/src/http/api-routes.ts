@@ -3,7 +3,7 @@ import { textOf, type Logger } from '@batonmq/host';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { actions, queries } from '../api';
 import { exportDeadLetters } from '../api/dead-letters';
-import { ConsoleError } from '../errors';
+import { ConsoleError, failureOf } from '../errors';
 import type { ConsoleOptions } from '../options';
 import type { Authenticate } from './session-routes';
 
@@ -46,10 +46,13 @@ export function apiRoutes(
       const fields = { action: name, user, from: request.ip, input };
       try {
         const result = await action.run(workspace, request.body);
-        log.info(fields, 'action succeeded');
+        log.info({ audit: 'changed', ...fields }, 'action succeeded');
         return result ?? {};
       } catch (error) {
-        log.warn({ ...fields, error: textOf(error) }, 'action failed');
+        // An action that fails in the cluster may have changed some brokers, so it needs an audit record too. The line
+        // of a rejected action stays rate-limited, because a user without permissions could fill the disk with it.
+        const audit = failureOf(error).status >= 500 ? { audit: 'failed' } : {};
+        log.warn({ ...audit, ...fields, error: textOf(error) }, 'action failed');
         throw error;
       } finally {
         workspace.invalidate();

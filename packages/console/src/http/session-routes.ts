@@ -50,7 +50,7 @@ export async function sessionRoutes(api: FastifyInstance, options: ConsoleOption
     });
     sessions.close(request.cookies[COOKIE]);
     const token = sessions.open(user, () => new Workspace({ ...cluster, credentials }, options.proxies));
-    log.info({ user, from: request.ip }, 'logged in');
+    log.info({ audit: 'login', user, from: request.ip }, 'logged in');
     // The origin tells the scheme that the browser sees, also behind a proxy.
     const secure = request.protocol === 'https' || request.headers.origin?.startsWith('https:') === true;
     reply.setCookie(COOKIE, token, { path: '/api', httpOnly: true, sameSite: 'strict', secure });

@@ -19,7 +19,8 @@ export class LogRateLimiter {
     const write =
       (level: Level) =>
       (fields: Fields, text: string): void => {
-        // Audit records have their own rate limit.
+        // Each audit record describes a different event, so a count cannot replace it. The writer of a record that an
+        // unauthorized client can cause must limit the rate itself.
         if (fields['audit'] !== undefined || this.isWritten(log, level, text)) log[level](fields, text);
       };
     return {

@@ -61,3 +61,4 @@ jobs:
           node-version: 20.19.0
       - run: npm ci && npm run demo
       - run: npm ci && npm test
+      - run: npm run test:integration

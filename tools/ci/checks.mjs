@@ -50,6 +50,7 @@ const emulated = (emulator) => ({
 export const mandatoryChecks = [
   { name: 'long tests', command: 'npm run test:long' },
   { name: 'lint', command: 'npm run lint' },
+  { name: 'integration tests', command: 'npm run test:integration' },
   { name: 'types', command: 'npm run typecheck' },
 ];
 

@@ -91,6 +91,27 @@ it('a new master with too few replicas holds sends, but not queue locks or offse
   expect(await settle(cluster, Promise.all(wereHeld))).toEqual([false, false, true]);
 });
 
+it('a new master whose slave has joined rejects a send at once when that slave fails', async () => {
+  const brokerProperties = { minInSyncReplicas: '2' };
+  const cluster = new SimulatedCluster({ seed: 2, pace: 'default', brokers: 2, controllers: 1, brokerProperties });
+  await cluster.start();
+  await cluster.createTopic('Orders', 1);
+  const { remoting } = new RawClient(cluster);
+  const previous = cluster.master!;
+  const next = cluster.brokers.find((one) => one !== previous)!;
+  const hasMembers = (count: number) => () => next.service?.core.group.state().syncStateSet.length === count;
+  await switchMaster(cluster);
+  const electedMs = cluster.world.now();
+  await cluster.until('the slave has joined', 1000, hasMembers(2));
+  await cluster.world.run(100);
+  cluster.kill(previous.name);
+  await cluster.until('the master is alone', 1000, hasMembers(1));
+  const response = await settle(cluster, remoting.invoke(next.address, send('broker-a'), 3000));
+  expect(response.remark).toContain('IN_SYNC_REPLICAS_NOT_ENOUGH');
+  // A new master may hold writes for 2 s.
+  expect(cluster.world.now() - electedMs).toBeLessThan(1000);
+});
+
 it.each([
   [{}, ResponseCode.SYSTEM_ERROR],
   [{ remotingSendTimeoutMillis: 10_000 }, ResponseCode.SUCCESS],

@@ -28,9 +28,9 @@ const LATE_MS = 5000;
 const HOLD_MS = 200;
 
 /**
- * For this long after an election, the new master holds writes whenever it has fewer than `minInSyncReplicas` members,
- * because every election removes the slaves from the SyncStateSet. That can be the case more than once: a proposed
- * member already counts, and the controller rejects the proposal if that member is the previous master and is stopping.
+ * Every election removes the slaves from the SyncStateSet. Until the controller has confirmed `minInSyncReplicas` members
+ * again, but for at most this long, the new master holds the writes that it would otherwise reject. A proposal is not
+ * enough to end this period: the controller rejects a proposed member that is the previous master and is stopping.
  */
 const REJOIN_MS = 2000;
 const REJOIN_POLL_MS = 10;
@@ -143,6 +143,15 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
     rejoining = undefined;
   }
 
+  /** After the slaves have rejoined, a set that shrinks again is an ordinary failure, which senders learn of at once. */
+  function endRejoinWhenConfirmed(): void {
+    if (host.clock.monotonicMs() >= rejoinEndMs) return;
+    // Without a controller the set is empty, and there is nothing to confirm.
+    const { length } = group.state().syncStateSet;
+    if (group.canAccept() === 'ok' && (length === 0 || length >= core.config.minInSyncReplicas)) rejoinEndMs = 0;
+    else host.timers.after(REJOIN_POLL_MS, endRejoinWhenConfirmed);
+  }
+
   /** A slave serves the pull itself and forwards the offset commit in it to the master. */
   function forwardCommit(request: RemotingCommand, client: Origin): void {
     const pull = Requests.PullMessage.header.of(request);
@@ -161,6 +170,7 @@ export const forwarding = standardCapability(keys, (core: Core, settings) => {
     lead: () => {
       wasMaster = true;
       rejoinEndMs = host.clock.monotonicMs() + REJOIN_MS;
+      endRejoinWhenConfirmed();
       watch.changed();
     },
     follow: () => {

@@ -5,7 +5,7 @@ import tseslint from 'typescript-eslint';
 import prettier from 'eslint-config-prettier';
 import regexp from 'eslint-plugin-regexp';
 import * as jsonc from 'jsonc-eslint-parser';
-import { noBlockingSync } from './tools/blocking-syncs.mjs';
+import { noBlockingSync } from './tools/lint/blocking-syncs.mjs';
 
 const nodeBuiltins = [
   { group: ['node:*'], message: 'Only host and the apps may use Node.js built-ins; use the Host.' },
@@ -166,7 +166,7 @@ const restrictedFolders = (folders) => ({
   ],
 });
 
-/** A few files load only their own projects. For the whole workspace, tools/lint.mjs asks for shared programs. */
+/** A few files load only their own projects. For the whole workspace, tools/lint/lint.mjs asks for shared programs. */
 const typeInformation = process.env.BATONMQ_LINT_ALL
   ? { project: ['tsconfig.lint.json', 'packages/console/tsconfig.ui.json'] }
   : { projectService: true };

@@ -10,7 +10,7 @@ export function oldBuild(commit: string): string | undefined {
   const root = join(E2E_ROOT, '..');
   const known = spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root, stdio: 'ignore' });
   if (known.status !== 0) return undefined;
-  const script = join(root, 'tools', 'old-build.mjs');
+  const script = join(root, 'tools', 'build', 'old-build.mjs');
   const { status, stdout } = spawnSync(process.execPath, [script, commit], {
     cwd: root,
     encoding: 'utf8',

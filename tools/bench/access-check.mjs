@@ -3,7 +3,7 @@
 // Prints one JSON line in microseconds of CPU time: {"checkUs":…,"signatureUs":…,"besideUs":…}. Values are medians of
 // alternating rounds; `besideUs` excludes the cost of the signature.
 import { createRequire } from 'node:module';
-import { optionsOf } from '../options.mjs';
+import { optionsOf } from '../support/options.mjs';
 import { median } from './statistics.mjs';
 
 const require = createRequire(import.meta.url);

@@ -6,8 +6,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
-import { PLACE } from '../old-build.mjs';
-import { optionsOf } from '../options.mjs';
+import { PLACE } from '../build/old-build.mjs';
+import { optionsOf } from '../support/options.mjs';
 import { LiteTopicBench } from './lite-topics/measure.mjs';
 import { plot, tables } from './lite-topics/report.mjs';
 import { sideOf } from './sides.mjs';

@@ -2,7 +2,7 @@
 // measurements and open(side, variant) -> { round(), close() }. Tables go to standard error, and JSON to standard output.
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { PLACE } from '../old-build.mjs';
+import { PLACE } from '../build/old-build.mjs';
 import { alternateSuspended, sideBySide } from './order.mjs';
 import { sideOf } from './sides.mjs';
 import { compare, median, spread } from './statistics.mjs';

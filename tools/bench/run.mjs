@@ -8,7 +8,7 @@
 //   --quick   checks that everything works: one short round, which is not published
 //   --report  only rewrites the documents from results.json
 //   --case    runs a special case in cases/ instead, for 7 rounds; repeatable
-import { optionsOf } from '../options.mjs';
+import { optionsOf } from '../support/options.mjs';
 import { ROW_IDS, compare } from './comparison/compare.mjs';
 import { report } from './comparison/report/documents.mjs';
 import { CASES, runCases, say } from './run-cases.mjs';

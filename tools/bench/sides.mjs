@@ -3,7 +3,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { builtOf } from '../old-build.mjs';
+import { builtOf } from '../build/old-build.mjs';
 import { cpuMsOf } from './capacity/usage.mjs';
 
 const require = createRequire(import.meta.url);

@@ -21,7 +21,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { optionsOf } from '../options.mjs';
+import { optionsOf } from '../support/options.mjs';
 
 const USAGE = `usage: node tools/bench/store-bench.mjs [--rounds 3] [--messages 100000] [--sync-messages 20000] [--cold-mb 1024]
        [--recovery-mb 4096] [--topics 1000] [--dir DIRECTORY] [--only append,sync,cold,recovery]

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { optionsOf } from '../options.mjs';
+import { optionsOf } from '../support/options.mjs';
 import { pullLoad } from './pull-load.mjs';
 import { sendLoad } from './send-load.mjs';
 import { median } from './statistics.mjs';

@@ -57,8 +57,8 @@ export const mandatoryChecks = [
 /** Must run alone: it writes source files that violate the rules. */
 export const lintRules = {
   name: 'lint rules',
-  inputs: [/^(eslint\.config|tools\/check-boundaries)\.mjs$/],
-  command: 'node tools/check-boundaries.mjs',
+  inputs: [/^(eslint\.config|tools\/lint\/check-boundaries)\.mjs$/],
+  command: 'node tools/lint/check-boundaries.mjs',
 };
 
 /** Checks that run when a changed path matches one of their `inputs`, and otherwise in rotation. */

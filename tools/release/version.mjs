@@ -13,7 +13,7 @@ if (!/^\d+\.\d+\.\d+(-[\da-z][\da-z.-]*)?$/i.test(version ?? '') || extra.length
 
 const options = /** @type {const} */ ({ cwd: ROOT, stdio: 'inherit' });
 execSync(`npm version ${version} --no-git-tag-version --allow-same-version`, options);
-execFileSync(process.execPath, ['tools/nx.mjs', 'release', 'version', version], options);
+execFileSync(process.execPath, ['tools/build/nx.mjs', 'release', 'version', version], options);
 for (const { file, field } of VERSION_FIELDS) {
   const path = join(ROOT, file);
   writeFileSync(path, readFileSync(path, 'utf8').replace(field, version));

@@ -6,7 +6,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { optionsOf } from '../../options.mjs';
+import { optionsOf } from '../../support/options.mjs';
 import { BrokerSession } from './broker-session.mjs';
 import { startServer, stopServers } from './server.mjs';
 import { cpuDuring, report, residentMbOf } from './usage.mjs';

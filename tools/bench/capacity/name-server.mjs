@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { optionsOf } from '../../options.mjs';
+import { optionsOf } from '../../support/options.mjs';
 import { startServer, stopServers } from './server.mjs';
 import { cpuDuring, report, residentMbOf } from './usage.mjs';
 

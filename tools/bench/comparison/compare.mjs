@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PLACE } from '../../old-build.mjs';
+import { PLACE } from '../../build/old-build.mjs';
 import { environment, number, writeResults } from '../documents.mjs';
 import { PUBLISHED, readResults, report, scratch } from './report/documents.mjs';
 import { rateText } from './report/tables.mjs';

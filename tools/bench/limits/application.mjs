@@ -3,7 +3,7 @@
 //
 // node tools/bench/limits/application.mjs [--build CHECKOUT] [--profiles defaults,acl,secure] [--only PATTERN]
 import { setTimeout as sleep } from 'node:timers/promises';
-import { optionsOf } from '../../options.mjs';
+import { optionsOf } from '../../support/options.mjs';
 import { report } from '../capacity/usage.mjs';
 import { Client, Code, GrpcClient, batchOf } from './client.mjs';
 import { Cluster, GRPC, MASTER, PROXY } from './cluster.mjs';

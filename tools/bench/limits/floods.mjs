@@ -6,7 +6,7 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import { optionsOf } from '../../options.mjs';
+import { optionsOf } from '../../support/options.mjs';
 import { report } from '../capacity/usage.mjs';
 import { Code, QUEUES, batchOf } from './client.mjs';
 import { Cluster, MASTER, PROXY } from './cluster.mjs';

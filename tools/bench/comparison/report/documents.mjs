@@ -1,7 +1,7 @@
 // Writes the documents that quote the results.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { PLACE } from '../../../old-build.mjs';
+import { PLACE } from '../../../build/old-build.mjs';
 import { ROOT, formatted, withSection } from '../../documents.mjs';
 import { costPerMessage } from './capacity.mjs';
 import { latencyPlot } from './latency-plot.mjs';

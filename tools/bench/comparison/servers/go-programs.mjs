@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { PLACE } from '../../../old-build.mjs';
+import { PLACE } from '../../../build/old-build.mjs';
 
 const PACKAGES = { load: '.', relay: './relay', 'nats-server': 'github.com/nats-io/nats-server/v2' };
 

@@ -7,7 +7,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { freePorts } from '../../../../e2e/dist/free-ports.js';
 import { javaClassPath } from '../../../../e2e/dist/java-programs.js';
-import { builtOf } from '../../../old-build.mjs';
+import { builtOf } from '../../../build/old-build.mjs';
 import { ROOT } from '../../documents.mjs';
 import { updateConfig } from './admin.mjs';
 import { Ceiling } from './ceiling.mjs';

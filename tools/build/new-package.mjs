@@ -1,11 +1,11 @@
-// Makes the files every package has: node tools/new-package.mjs <folder> <type> [@batonmq dependencies...]
+// Makes the files every package has: node tools/build/new-package.mjs <folder> <type> [@batonmq dependencies...]
 // Existing files are left alone, so it also adds what an older package lacks.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 
 const [folder, type, ...named] = process.argv.slice(2);
 if (!folder || !/^(ground|engine|service|capability|runtime|app|testkit|world)$/.test(type ?? '')) {
   console.error(
-    'usage: node tools/new-package.mjs <folder> <ground|engine|service|capability|runtime|app|testkit|world> [dependency folders...]',
+    'usage: node tools/build/new-package.mjs <folder> <ground|engine|service|capability|runtime|app|testkit|world> [dependency folders...]',
   );
   process.exit(2);
 }

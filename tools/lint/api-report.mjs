@@ -1,4 +1,4 @@
-// Compares each package's public API with its api.txt: node tools/api-report.mjs [--write] [package directories...]
+// Compares each package's public API with its api.txt: node tools/lint/api-report.mjs [--write] [package directories...]
 // Reads the build output. The reports are API Extractor's; they are not Markdown files, because they are no documentation.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ const compilerOptions = {
   lib: ['es2023'],
   // A package may use Node.js globals, such as AbortSignal, without importing anything that declares them.
   types: ['node'],
-  typeRoots: [fileURLToPath(new URL('../node_modules/@types', import.meta.url))],
+  typeRoots: [fileURLToPath(new URL('../../node_modules/@types', import.meta.url))],
   strict: true,
   skipLibCheck: true,
 };

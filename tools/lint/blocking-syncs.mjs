@@ -64,7 +64,7 @@ export const noBlockingSync = {
         context.report({
           node,
           message:
-            'This waits for the disk on the event loop. Use datasync, syncDirs, replaceFile or a SyncQueue; see tools/blocking-syncs.mjs.',
+            'This waits for the disk on the event loop. Use datasync, syncDirs, replaceFile or a SyncQueue; see tools/lint/blocking-syncs.mjs.',
         });
       },
     };

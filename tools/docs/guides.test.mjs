@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
 
-const read = (file) => readFileSync(new URL(`../${file}`, import.meta.url), 'utf8');
+const read = (file) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
 const SPRING = 'e2e/java/spring-boot-starter-2.3.6';
 const SOURCES = {
   ts: read('e2e/examples/shop.ts'),
@@ -36,7 +36,7 @@ test('an edited example is noticed in each language', () => {
 });
 
 test('every program of the composing guide is a tested file', () => {
-  const programs = readdirSync(new URL('../examples/compose', import.meta.url))
+  const programs = readdirSync(new URL('../../examples/compose', import.meta.url))
     .filter((file) => /(?<!\.test)\.ts$/.test(file))
     .map((file) => read(`examples/compose/${file}`));
   const shown = [...read('docs/composing.md').matchAll(/^```ts\n([^]*?)^```/gm)].map(([, code]) => code);

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 
-const ROOT = fileURLToPath(new URL('..', import.meta.url));
+const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 export const PAGE = 'docs/promises.md';
 const GUIDE = 'docs/protocol/deployment-guide.md';
 const LOSSES = 'docs/protocol/known-losses.md';
@@ -72,7 +72,7 @@ export async function promisesPage() {
   const table = (rows, textAt) =>
     rows.map((row) => `| ${row[0]} | ${row[textAt]} | ${testsCell(tests.get(row[0]))} |`).join('\n');
   const missing = [...guide, ...losses].map(([name]) => name).filter((name) => !tests.has(name));
-  const text = `<!-- Written by tools/promises.mjs from the names of tests; do not edit. -->
+  const text = `<!-- Written by tools/docs/promises.mjs from the names of tests; do not edit. -->
 
 # Guarantees and their tests
 

@@ -3,7 +3,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-const ROOT = join(import.meta.dirname, '..');
+const ROOT = join(import.meta.dirname, '../..');
 /** On Windows, npm runs scripts with cmd.exe: no variable assignments, `$`, single quotes, globs or POSIX file commands. */
 const POSIX_ONLY = /(^|&& )(\w+=|(rm|cp|mv|mkdir|export) )|[$'*]/;
 

@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
 const bin = createRequire(import.meta.url).resolve('nx/bin/nx.js');
-const cache = fileURLToPath(new URL('../.nx/cache', import.meta.url));
+const cache = fileURLToPath(new URL('../../.nx/cache', import.meta.url));
 const child = spawn(process.execPath, [bin, ...process.argv.slice(2)], {
   stdio: 'inherit',
   env: { NX_DAEMON: 'false', NX_ISOLATE_PLUGINS: 'false', NX_CACHE_DIRECTORY: cache, ...process.env },

@@ -1,4 +1,4 @@
-// Compiles with TypeScript 7: node tools/tsc.mjs build|typecheck [project directories...]
+// Compiles with TypeScript 7: node tools/build/tsc.mjs build|typecheck [project directories...]
 // Without directories it compiles all workspaces in one process. (`tsc` on the PATH is TypeScript 6, which ESLint and Nx need.)
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';

@@ -14,21 +14,21 @@ import { createRequire } from 'node:module';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { sum } from './bench/capacity/usage.mjs';
-import { DOCS, environment, writeResults, writeSection } from './bench/documents.mjs';
-import { optionsOf } from './options.mjs';
-import { LONG_LIVED_BROKER, failOver, untilAllInSync } from './soak/failovers.mjs';
-import { RESOURCES, growthOf } from './soak/levels.mjs';
-import { injectRandomFaults } from './soak/random-faults.mjs';
-import { markdown, plot } from './soak/report.mjs';
-import { RETENTION_PROPERTIES, deletedLogFiles, expireFiles, usageOf } from './soak/resources.mjs';
-import { Traffic } from './soak/traffic.mjs';
+import { sum } from '../bench/capacity/usage.mjs';
+import { DOCS, environment, writeResults, writeSection } from '../bench/documents.mjs';
+import { optionsOf } from '../support/options.mjs';
+import { LONG_LIVED_BROKER, failOver, untilAllInSync } from './failovers.mjs';
+import { RESOURCES, growthOf } from './levels.mjs';
+import { injectRandomFaults } from './random-faults.mjs';
+import { markdown, plot } from './report.mjs';
+import { RETENTION_PROPERTIES, deletedLogFiles, expireFiles, usageOf } from './resources.mjs';
+import { Traffic } from './traffic.mjs';
 
 const require = createRequire(import.meta.url);
 const { LocalCluster } = require('batonmq');
-const { Prng } = require('../packages/simulator/dist/index.js');
+const { Prng } = require('../../packages/simulator/dist/index.js');
 
-const RESULTS = join(import.meta.dirname, 'soak', 'results.json');
+const RESULTS = join(import.meta.dirname, 'results.json');
 const FULL_MINUTES = 30;
 const SAMPLES = 180;
 

@@ -7,7 +7,8 @@ const BASELINE = 'e2e/integration/broker/costs/baseline.json';
 const RECENT_CHANGES = 10;
 
 /** Returns what git prints; nothing outside a repository, or for a file that a commit lacks. */
-const git = (...args) => spawnSync('git', args, { cwd: new URL('..', import.meta.url), encoding: 'utf8' }).stdout ?? '';
+const git = (...args) =>
+  spawnSync('git', args, { cwd: new URL('../..', import.meta.url), encoding: 'utf8' }).stdout ?? '';
 const baselineAt = (commit) => JSON.parse(git('show', `${commit}:${BASELINE}`) || '{}');
 
 /** The costs that have risen without a reason in `message`. A new workload raises nothing, an absent cost is 0, and a removed workload could hide any increase. */

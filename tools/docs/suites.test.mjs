@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
 
-const e2e = new URL('../e2e/', import.meta.url);
+const e2e = new URL('../../e2e/', import.meta.url);
 
 test('e2e/README.md lists each area of suites, and no other', () => {
   const listed = [...readFileSync(new URL('README.md', e2e), 'utf8').matchAll(/^\| `([\w-]+)` /gm)].map(

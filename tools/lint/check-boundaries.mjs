@@ -132,7 +132,7 @@ const violations = [
 let said = '';
 try {
   for (const { file, code } of violations) writeFileSync(file, code);
-  const args = ['tools/lint.mjs', ...violations.map(({ file }) => file)];
+  const args = ['tools/lint/lint.mjs', ...violations.map(({ file }) => file)];
   const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   said = stdout + stderr;
 } finally {

@@ -1,10 +1,10 @@
-// Builds and caches another commit: `node tools/old-build.mjs COMMIT` prints the build directory.
+// Builds and caches another commit: `node tools/build/old-build.mjs COMMIT` prints the build directory.
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const ROOT = fileURLToPath(new URL('..', import.meta.url));
+const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 /** Ignored by git and by all tools. */
 export const PLACE = join(ROOT, '.nx', 'bench');
 

@@ -6,8 +6,8 @@ import { PAGE, heldBy, promisesPage, rowsOf } from './promises.mjs';
 test('the guarantees page is up to date and every guarantee has a test', async () => {
   const { page, missing } = await promisesPage();
   assert.deepEqual(missing, [], 'name a test after the guarantee: `name: description`');
-  const written = readFileSync(new URL(`../${PAGE}`, import.meta.url), 'utf8');
-  assert.ok(written === page, `${PAGE} is out of date: node tools/promises.mjs`);
+  const written = readFileSync(new URL(`../../${PAGE}`, import.meta.url), 'utf8');
+  assert.ok(written === page, `${PAGE} is out of date: node tools/docs/promises.mjs`);
 });
 
 test('names count at the beginning of a title, and nowhere else', () => {

@@ -34,7 +34,9 @@ if (missing.length > 0)
   });
 
   it('another broker serves the address of a failed machine until it returns', async () => {
-    const said = await mustRun(process.execPath, [join(E2E_ROOT, 'moved-address.mjs')], { limitMs: 240_000 });
+    const said = await mustRun(process.execPath, [join(E2E_ROOT, 'deployment/moved-address.mjs')], {
+      limitMs: 240_000,
+    });
     const { atHome, substitute } = JSON.parse(said) as { atHome: number; substitute: number };
     expect(substitute).toBeGreaterThan(0);
     expect(substitute).not.toBe(atHome);

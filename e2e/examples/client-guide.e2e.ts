@@ -48,7 +48,7 @@ const inTypeScript: Start = async (nameServers, record) => {
 
 const inJava: Start = async (namesrv, record, directory) => {
   const start = await javaProgram('spring-boot-starter-2.3.6', directory);
-  const settings = join(E2E_ROOT, 'java/spring-boot-starter-2.3.6/shop.properties');
+  const settings = join(E2E_ROOT, 'programs/java/spring-boot-starter-2.3.6/shop.properties');
   const program = start('ShopDriver', { namesrv, settings }, ({ event, text }) => {
     if (event === 'effect') record(String(text));
   });

@@ -44,7 +44,7 @@ async function saturate(cluster: LocalCluster): Promise<number> {
   const producer = new Producer({ nameServers: cluster.namesrvAddress });
   const hogs = Array.from(
     { length: HOGS },
-    () => new TestProcess([process.execPath, join(__dirname, '../node/cpu-hog.mjs')], { ipc: true }),
+    () => new TestProcess([process.execPath, join(__dirname, '../programs/node/cpu-hog.mjs')], { ipc: true }),
   );
   const endMs = performance.now() + BUSY_MS;
   let acknowledged = 0;

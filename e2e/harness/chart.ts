@@ -62,6 +62,6 @@ export async function validateManifests(manifests: readonly Manifest[]): Promise
   await withTemporaryDirectory('chart', async (directory) => {
     const file = join(directory, 'manifests.json');
     writeFileSync(file, JSON.stringify(manifests));
-    await mustRun(python, [join(E2E_ROOT, 'python/validate_manifests.py'), file], { limitMs: LIMIT_MS });
+    await mustRun(python, [join(E2E_ROOT, 'programs/python/validate_manifests.py'), file], { limitMs: LIMIT_MS });
   });
 }

@@ -63,7 +63,7 @@ export async function cppClient(directory: string): Promise<Client> {
     new LineProgram({
       name: `c++ ${program}`,
       command: python,
-      args: [join(E2E_ROOT, 'python', `cpp_${program}.py`), ...pairs(args)],
+      args: [join(E2E_ROOT, 'programs/python', `cpp_${program}.py`), ...pairs(args)],
       cwd: directory,
       env: { ...process.env, HOME: directory },
       onEvent,

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { E2E_ROOT, cacheDirectory } from './paths';
 import { mustRun } from './run-command';
 
-/** The programs of e2e/go. */
+/** The programs of e2e/programs/go. */
 const PROGRAMS = ['producer', 'consumer', 'steady', 'everykind', 'grpcclient', 'grpctraffic'] as const;
 export type GoProgram = (typeof PROGRAMS)[number];
 
@@ -12,7 +12,7 @@ const BUILD_LIMIT_MS = 480_000;
 export async function builtGoPrograms(): Promise<string> {
   const output = cacheDirectory('go');
   await mustRun('go', ['build', '-o', `${output}/`, ...PROGRAMS.map((name) => `./${name}`)], {
-    cwd: join(E2E_ROOT, 'go'),
+    cwd: join(E2E_ROOT, 'programs/go'),
     limitMs: BUILD_LIMIT_MS,
   });
   return output;

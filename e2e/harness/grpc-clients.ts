@@ -30,7 +30,7 @@ export interface GrpcClient {
 const pairs = (args: object): string[] => Object.entries(args).map(([name, value]) => `${name}=${value}`);
 
 export function nodeProgram(name: string, directory: string, args: object, onEvent: OnEvent): LineProgram {
-  const program = join(E2E_ROOT, 'node', `${name}.mjs`);
+  const program = join(E2E_ROOT, 'programs/node', `${name}.mjs`);
   return new LineProgram({
     name,
     command: process.execPath,
@@ -67,7 +67,7 @@ export const grpcClients: readonly GrpcClient[] = [
       return new LineProgram({
         name: `python ${program}`,
         command: join(await pythonWith(PYTHON_CLIENT), 'bin', 'python'),
-        args: [join(E2E_ROOT, 'python', `grpc_${program}.py`), ...pairs(args)],
+        args: [join(E2E_ROOT, 'programs/python', `grpc_${program}.py`), ...pairs(args)],
         cwd: directory,
         env: { ...process.env, HOME: directory },
         onEvent,

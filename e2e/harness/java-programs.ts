@@ -4,7 +4,7 @@ import { delimiter, join } from 'node:path';
 import { E2E_ROOT, cacheDirectory, fingerprint } from './paths';
 import { mustRun } from './run-command';
 
-/** A folder of e2e/java with a pom.xml: one set of artifacts in one version. */
+/** A folder of e2e/programs/java with a pom.xml: one set of artifacts in one version. */
 export type JavaArtifacts =
   | 'client-5.5.0'
   | 'client-5.4.0'
@@ -22,7 +22,7 @@ export type JavaArtifacts =
   | StoreArtifacts;
 export type StoreArtifacts = 'store-5.4.0' | 'store-4.9.7';
 
-/** The programs of e2e/java/programs, and of the folders store, grpc, spring* and admin for their artifacts. */
+/** The programs of e2e/programs/java/programs, and of the folders store, grpc, spring* and admin for their artifacts. */
 export type JavaProgram =
   | 'StoreDriver'
   | 'Producer'
@@ -54,7 +54,7 @@ export type JavaProgram =
 
 const MAVEN_LIMIT_MS = 480_000;
 const JAVAC_LIMIT_MS = 120_000;
-const JAVA = join(E2E_ROOT, 'java');
+const JAVA = join(E2E_ROOT, 'programs/java');
 const BENCHMARKS = join(E2E_ROOT, '..', 'tools', 'bench', 'java');
 const PACKAGE = join('batonmq', 'e2e');
 /** Source files shared by all programs. */
@@ -70,7 +70,7 @@ export function javaClassPath(artifacts: JavaArtifacts): Promise<string> {
 }
 
 async function resolveClassPath(artifacts: JavaArtifacts): Promise<string> {
-  const pom = join(E2E_ROOT, 'java', artifacts, 'pom.xml');
+  const pom = join(E2E_ROOT, 'programs/java', artifacts, 'pom.xml');
   const file = join(cacheDirectory('java'), `${artifacts}-${fingerprint([pom])}.classpath`);
   const known = existsSync(file) ? readFileSync(file, 'utf8').trim() : '';
   if (known !== '' && known.split(delimiter).every((jar) => existsSync(jar))) return known;

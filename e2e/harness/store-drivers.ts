@@ -12,7 +12,7 @@ export type StoreImplementation = 'ours' | StoreArtifacts;
 
 export interface StoreRun {
   readonly store: string;
-  /** Lines as of `planText`; see java/store StoreDriver. */
+  /** Lines as of `planText`; see programs/java/store StoreDriver. */
   readonly plan: string;
   readonly settings: Readonly<Record<string, string>>;
   /** stop: a clean stop at the end. kill: SIGKILL at the end, or after that many acknowledgements. Default stop. */
@@ -71,7 +71,7 @@ async function startDriver(
     name: 'our store',
     command: process.execPath,
     args: [
-      join(E2E_ROOT, 'node', 'store-driver.mjs'),
+      join(E2E_ROOT, 'programs/node', 'store-driver.mjs'),
       ...Object.entries(args).map(([name, value]) => `${name}=${value}`),
     ],
     cwd: home,

@@ -9,7 +9,7 @@ import { TestProcess, cliOf } from '../harness/test-process';
 
 /** @param script the name of the npm script that runs the command */
 function launch(script: string, args: readonly string[], directory: string): TestProcess {
-  const NODE_OPTIONS = `--require ${JSON.stringify(join(E2E_ROOT, 'node', 'laptop-disk.cjs'))}`;
+  const NODE_OPTIONS = `--require ${JSON.stringify(join(E2E_ROOT, 'programs/node', 'laptop-disk.cjs'))}`;
   const env = { ...process.env, TMPDIR: directory, TEMP: directory, NODE_OPTIONS, npm_lifecycle_event: script };
   return TestProcess.ours('batonmq', args, { env, hasInput: true });
 }

@@ -4,7 +4,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
 
 const read = (file) => readFileSync(new URL(`../../${file}`, import.meta.url), 'utf8');
-const SPRING = 'e2e/java/spring-boot-starter-2.3.6';
+const SPRING = 'e2e/programs/java/spring-boot-starter-2.3.6';
 const SOURCES = {
   ts: read('e2e/examples/shop.ts'),
   java: read(`${SPRING}/batonmq/e2e/Shop.java`),

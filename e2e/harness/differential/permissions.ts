@@ -43,7 +43,7 @@ export async function requiredPermissions(
   });
   writeFileSync(input, frames.join('\n'));
   const output = join(directory, 'permissions.txt');
-  const program = join(E2E_ROOT, 'java', 'server-5.5.0', 'RequiredPermissions.java');
+  const program = join(E2E_ROOT, 'programs/java', 'server-5.5.0', 'RequiredPermissions.java');
   await mustRun(
     'java',
     [...javaFlags(directory), '-cp', await javaClassPath('server-5.5.0'), program, clusterName, input, output],

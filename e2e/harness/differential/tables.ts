@@ -59,7 +59,10 @@ export function rejectedKeys(): [key: string, remedy: string][] {
 
 /** Reads the tables from the jars of RocketMQ 5.5.0. */
 export async function readJavaTables(directory: string): Promise<JavaTables> {
-  const [program, output] = [join(E2E_ROOT, 'java', 'proxy-5.5.0', 'Tables.java'), join(directory, 'tables.json')];
+  const [program, output] = [
+    join(E2E_ROOT, 'programs/java', 'proxy-5.5.0', 'Tables.java'),
+    join(directory, 'tables.json'),
+  ];
   const args = ['-cp', await javaClassPath('proxy-5.5.0'), program, output, ...Object.keys(SCHEMAS)];
   await mustRun('java', [...javaFlags(directory), ...args], { limitMs: 300_000 });
   return JSON.parse(readFileSync(output, 'utf8')) as JavaTables;

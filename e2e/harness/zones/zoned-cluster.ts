@@ -30,7 +30,7 @@ export class ZonedCluster {
     command: 'setsid',
     args: [
       'python3',
-      join(E2E_ROOT, 'python/zone_network.py'),
+      join(E2E_ROOT, 'programs/python/zone_network.py'),
       String(DELAY_MS),
       BALANCER,
       ...ZONES.flatMap(machinesOf),

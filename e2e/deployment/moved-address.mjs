@@ -1,6 +1,6 @@
 // Fails a machine so that keepalived moves its address. Used by deployment/floating-addresses; needs a build.
-import { moveAddress } from './dist/moved-address.js';
-import { Namespaces } from './raft/network.mjs';
+import { moveAddress } from '../dist/moved-address.js';
+import { Namespaces } from '../raft/network.mjs';
 
 const BROKERS = 3;
 

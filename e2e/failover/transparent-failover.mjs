@@ -1,6 +1,6 @@
 // Measures the impact of failovers on clients with default settings. Run `npm run build` first; see --help.
-import { transparentFailover } from './dist/transparent-failover/command.js';
-import { Namespaces } from './raft/network.mjs';
+import { transparentFailover } from '../dist/transparent-failover/command.js';
+import { Namespaces } from '../raft/network.mjs';
 
 const BROKERS = 3;
 
